@@ -58,7 +58,7 @@ internal static class AgentHosting
 
     private static WebApplication Build(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, TlsIdentity? tls)
     {
-        var builder = WebApplication.CreateSlimBuilder();
+        var builder = ProgramHosting.CreateBuilder();
         builder.Logging.AddProcessLog(flags, "agent");
         CheckpointFileStore.MakePrivate(new CheckpointLayout(workDirectory).Meta);
         var socket = new ExecutorSocketStore(workDirectory);

@@ -40,7 +40,7 @@ try
     // Who starts agents with it need not wait until it serves: they ask until it does.
     Console.WriteLine($"silo starting: {address}");
 
-    var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { WebRootPath = Path.Combine(AppContext.BaseDirectory, "wwwroot") });
+    var builder = ProgramHosting.CreateBuilder(Path.Combine(AppContext.BaseDirectory, "wwwroot"));
     builder.UseWebFiles();
     builder.Logging.AddProcessLog(flags, "silo");
     builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>

@@ -27,6 +27,11 @@ public sealed class StartTests(SharedCluster shared)
         Assert.Single(await Cluster.Slaves());
     }
 
+    [Fact]
+    public void Neither_a_silo_nor_an_agent_watches_the_directory_that_it_was_started_in() => Assert.All(
+        [Cluster.Silo, Cluster.Agents[0]],
+        program => Assert.DoesNotContain("anon_inode:inotify", new DirectoryInfo($"/proc/{program.Pid}/fd").EnumerateFileSystemInfos().Select(file => file.LinkTarget)));
+
     [Theory, InlineData("Silo"), InlineData("AgentHost")]
     public async Task A_port_that_is_in_use_is_named_and_nothing_is_left_behind(string program)
     {
