@@ -9,9 +9,6 @@ namespace MesosOrleans.Authentication;
 /// </summary>
 internal sealed class GatewayMessages(TimeProvider time)
 {
-    /// <summary>Who sends more in a second is read no faster: far beyond any agent or scheduler, whose calls carry many items each.</summary>
-    public const int MessagesPerSecond = 5_000;
-
     private const int PreambleMax = 1024;
 
     /// <summary>As Orleans's own limits.</summary>
@@ -57,11 +54,11 @@ internal sealed class GatewayMessages(TimeProvider time)
     {
         var (hasPreamble, isPartial) = (false, true);
         byte[]? client = null;
-        var (messages, second) = (0, time.GetTimestamp());
+        var pace = new MessagePace(time);
         while (true)
         {
             var read = await from.ReadAsync(isPartial ? patience.Token : CancellationToken.None);
-            var (waiting, passed) = (read.Buffer, messages);
+            var (waiting, messages) = (read.Buffer, 0);
             while (Size(waiting, hasPreamble) is { } size && waiting.Length >= size.Total)
             {
                 if (hasPreamble && FrameHead.Judge(waiting.Slice(size.Prefix, size.Head).ToArray(), ref client) is { } refusal)
@@ -80,7 +77,7 @@ internal sealed class GatewayMessages(TimeProvider time)
             }
 
             hold(waiting.Length);
-            if (messages != passed || !isPartial)
+            if (messages > 0 || !isPartial)
             {
                 isPartial = !waiting.IsEmpty;
                 patience.CancelAfter(isPartial ? Patience : Timeout.InfiniteTimeSpan);
@@ -88,17 +85,7 @@ internal sealed class GatewayMessages(TimeProvider time)
 
             from.AdvanceTo(waiting.Start, read.Buffer.End);
             var flushed = await to.FlushAsync();
-            if (messages >= MessagesPerSecond)
-            {
-                // Many may have come at once.
-                if (TimeSpan.FromSeconds((double)messages / MessagesPerSecond) - time.GetElapsedTime(second) is var rest && rest > TimeSpan.Zero)
-                {
-                    await Task.Delay(rest, time);
-                }
-
-                (messages, second) = (0, time.GetTimestamp());
-            }
-
+            await Task.Delay(pace.Spend(messages), time);
             if (read.IsCompleted || read.IsCanceled || flushed.IsCompleted)
             {
                 return;

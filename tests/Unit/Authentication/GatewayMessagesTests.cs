@@ -48,16 +48,16 @@ public sealed class GatewayMessagesTests
         await passing;
     }
 
-    [Theory, InlineData(1), InlineData(3)]
-    public async Task Five_thousand_messages_pass_in_a_second_and_the_next_one_waits_for_its_turn(int seconds)
+    [Theory, InlineData(5_010, 2), InlineData(15_000, 2_000)]
+    public async Task Beyond_five_thousand_messages_the_next_one_waits_as_long_as_those_too_many_take(int messages, int milliseconds)
     {
         var passing = new GatewayMessages(_time).Pass(_client.Reader, _silo.Writer);
         // The preamble counts as one.
-        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many((seconds * 5_000) - 1)], TestContext.Current.CancellationToken);
-        Assert.Equal(Preamble.Length + (((seconds * 5_000) - 1) * Message.Length), Passed());
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(messages - 1)], TestContext.Current.CancellationToken);
+        Assert.Equal(Preamble.Length + ((messages - 1) * Message.Length), Passed());
 
         await _client.Writer.WriteAsync(Message, TestContext.Current.CancellationToken);
-        _time.Advance(TimeSpan.FromSeconds(seconds) - TimeSpan.FromMilliseconds(1));
+        _time.Advance(TimeSpan.FromMilliseconds(milliseconds - 1));
         Assert.Equal(0, Passed());
         _time.Advance(TimeSpan.FromMilliseconds(1));
 
