@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Text;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 
@@ -29,36 +28,14 @@ internal static partial class CgroupStore
     /// <exception cref="IsolatorException">The kernel refuses.</exception>
     public static void Write(string cgroup, ControlWrite write)
     {
-        if (Refusal(cgroup, write) is { } e)
-            throw new IsolatorException($"{write.File} of the cgroup {cgroup} cannot be set to '{write.Value}': {e.Message}", e);
+        if (Refusal(cgroup, write) is { } reason)
+            throw new IsolatorException($"{write.File} of the cgroup {cgroup} cannot be set to '{write.Value}': {reason}");
     }
 
-    private static Exception? Refusal(string cgroup, ControlWrite write)
-    {
-        try
-        {
-            using var file = File.OpenHandle(Path.Combine(cgroup, write.File), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-            RandomAccess.Write(file, Encoding.ASCII.GetBytes(write.Value), 0);
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return e;
-        }
-    }
+    private static string? Refusal(string cgroup, ControlWrite write) => ControlFileStore.Write(Path.Combine(cgroup, write.File), write.Value);
 
     /// <summary>Null if the cgroup or the file is not there, or does not tell.</summary>
-    public static string? Read(string cgroup, string file)
-    {
-        try
-        {
-            return File.ReadAllText(Path.Combine(cgroup, file));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static string? Read(string cgroup, string file) => ControlFileStore.Read(Path.Combine(cgroup, file));
 
     /// <summary>The processes of a cgroup and of those below it.</summary>
     public static List<int> ProcessesOf(string cgroup)
