@@ -15,7 +15,7 @@ public static class GrainKeys
     public const string Pool = "0";
 
     // Orleans looks at the attributes of the interface each time; a sixteenth of what a registration costs was that.
-    private static readonly ConditionalWeakTable<IGrainFactory, Singletons> Known = [];
+    private static readonly ConditionalWeakTable<IGrainFactory, References> Known = [];
 
     /// <summary>The registrar.</summary>
     public static IRegistrarGrain Registrar(this IGrainFactory grains) => Of(grains).Registrar;
@@ -24,17 +24,26 @@ public static class GrainKeys
     public static IAllocatorGrain Allocator(this IGrainFactory grains) => Of(grains).Allocator;
 
     /// <summary>A slave.</summary>
-    public static ISlaveGrain Slave(this IGrainFactory grains, SlaveId id) => grains.GetGrain<ISlaveGrain>(id.Value);
+    public static ISlaveGrain Slave(this IGrainFactory grains, SlaveId id) => Like(grains, Of(grains).AnySlave, id.Value);
 
     /// <summary>A framework.</summary>
-    public static IFrameworkGrain Framework(this IGrainFactory grains, FrameworkId id) => grains.GetGrain<IFrameworkGrain>(id.Value);
+    public static IFrameworkGrain Framework(this IGrainFactory grains, FrameworkId id) => Like(grains, Of(grains).AnyFramework, id.Value);
 
     /// <summary>A task.</summary>
     public static ITaskGrain Task(this IGrainFactory grains, FrameworkId framework, TaskId task) =>
         grains.GetGrain<ITaskGrain>(TaskKeys.Of(framework, task));
 
-    private static Singletons Of(IGrainFactory grains) =>
-        Known.GetValue(grains, static factory => new Singletons(factory.GetGrain<IRegistrarGrain>(Pool), factory.GetGrain<IAllocatorGrain>(Pool)));
+    /// <summary>Another grain of the same kind, without a look at its interface.</summary>
+    private static T Like<T>(IGrainFactory grains, T model, string key)
+        where T : IAddressable
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(key);
+        var reference = (GrainReference)(IAddressable)model;
+        return (T)grains.GetGrain(GrainId.Create(reference.GrainId.Type, key), reference.InterfaceType);
+    }
 
-    private sealed record Singletons(IRegistrarGrain Registrar, IAllocatorGrain Allocator);
+    private static References Of(IGrainFactory grains) => Known.GetValue(grains, static factory => new References(
+        factory.GetGrain<IRegistrarGrain>(Pool), factory.GetGrain<IAllocatorGrain>(Pool), factory.GetGrain<ISlaveGrain>(Pool), factory.GetGrain<IFrameworkGrain>(Pool)));
+
+    private sealed record References(IRegistrarGrain Registrar, IAllocatorGrain Allocator, ISlaveGrain AnySlave, IFrameworkGrain AnyFramework);
 }

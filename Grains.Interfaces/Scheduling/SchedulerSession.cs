@@ -171,8 +171,6 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
         {
             _session?.End();
         }
-
-        _keeper.Dispose();
     }
 
     private void Hand(SchedulerEvent happening)

@@ -8,7 +8,7 @@ public sealed class Inbox
     /// <summary>Streams of before that are remembered: a sender that ended may have left a batch on its way, which must not begin its stream anew.</summary>
     private const int FormerMax = 8;
 
-    private readonly List<(Guid Stream, long Next)> _former = [];
+    private (Guid Stream, long Next)[] _former = [];
     private Guid _stream;
     private long _next;
 
@@ -57,12 +57,10 @@ public sealed class Inbox
     private void Turn(Guid stream, long first)
     {
         var next = NextOf(stream) ?? first;
-        // Streams of several senders may come in turns: what is remembered of each is the newest.
-        _former.RemoveAll(former => former.Stream == stream);
-        _former.Add((_stream, _next));
-        if (_former.Count > FormerMax)
+        if (_stream != Guid.Empty || _next != 0)
         {
-            _former.RemoveAt(0);
+            // Streams of several senders may come in turns: what is remembered of each is the newest.
+            _former = [.. _former.Where(former => former.Stream != stream).TakeLast(FormerMax - 1), (_stream, _next)];
         }
 
         (_stream, _next) = (stream, next);

@@ -30,8 +30,10 @@ public sealed class Outbox<T>
     private readonly Lock _gate = new();
     private readonly Queue<T> _waiting = new();
     private readonly Guid _stream = Guid.NewGuid();
-    private readonly Queue<(long End, TaskCompletionSource Answered)> _flushes = new();
-    private TaskCompletionSource _repeat = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Queue<(long End, TaskCompletionSource Answered)>? _flushes;
+
+    // Of the attempt that is under way. An idle outbox keeps none: there are hundreds of thousands, and the collector would carry along what each has kept.
+    private TaskCompletionSource? _repeat;
     private long _first;
     private long _due;
     private bool _holding;
@@ -111,7 +113,7 @@ public sealed class Outbox<T>
             }
 
             var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _flushes.Enqueue((_first + _waiting.Count, answered));
+            (_flushes ??= new()).Enqueue((_first + _waiting.Count, answered));
             SendAll();
             return answered.Task;
         }
@@ -122,7 +124,7 @@ public sealed class Outbox<T>
     {
         lock (_gate)
         {
-            _repeat.TrySetResult();
+            _repeat?.TrySetResult();
         }
     }
 
@@ -155,7 +157,7 @@ public sealed class Outbox<T>
     private void SendAll()
     {
         _due = _first + _waiting.Count;
-        if (!_pumping && !_halted)
+        if (!_pumping && !_halted && _waiting.Count > 0)
         {
             _pumping = true;
             _ = Pump();
@@ -177,12 +179,12 @@ public sealed class Outbox<T>
         // Lets the caller's turn add what else it has, so that it travels together.
         await Task.Yield();
         var pause = PauseMin;
-        while (Next() is { } batch)
+        while (Next() is var (batch, repeat))
         {
             var receipt = Receipt.Busy;
             try
             {
-                receipt = await Send(batch);
+                receipt = await Send(batch, repeat);
             }
             catch (Exception e)
             {
@@ -196,7 +198,7 @@ public sealed class Outbox<T>
             }
             else if (receipt == Receipt.Busy)
             {
-                pause = await Rest(pause);
+                pause = await Rest(pause, repeat);
             }
             else
             {
@@ -206,9 +208,8 @@ public sealed class Outbox<T>
     }
 
     /// <returns>The pause of the next time.</returns>
-    private async Task<TimeSpan> Rest(TimeSpan pause)
+    private async Task<TimeSpan> Rest(TimeSpan pause, Task repeat)
     {
-        var repeat = Repeated();
         if (!repeat.IsCompleted)
         {
             using var over = new CancellationTokenSource();
@@ -225,23 +226,10 @@ public sealed class Outbox<T>
         return pause * 2 < PauseMax ? pause * 2 : PauseMax;
     }
 
-    private Task Repeated()
-    {
-        lock (_gate)
-        {
-            return _repeat.Task;
-        }
-    }
-
     /// <returns>Busy if it is to be sent again.</returns>
-    private async Task<Receipt> Send(Batch<T> batch)
+    private async Task<Receipt> Send(Batch<T> batch, Task repeat)
     {
-        lock (_gate)
-        {
-            _repeat = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        }
-
-        var (repeat, sending) = (Repeated(), _send(batch));
+        var sending = _send(batch);
         if (await Task.WhenAny(sending, repeat) == sending)
         {
             return await sending;
@@ -251,13 +239,13 @@ public sealed class Outbox<T>
         return Receipt.Busy;
     }
 
-    private Batch<T>? Next()
+    private (Batch<T> Batch, Task Repeat)? Next()
     {
         lock (_gate)
         {
             if (_first >= _due || _closed || _halted)
             {
-                _pumping = false;
+                (_pumping, _repeat) = (false, null);
                 return null;
             }
 
@@ -272,7 +260,8 @@ public sealed class Outbox<T>
                 items.Add(item);
             }
 
-            return new Batch<T>(_stream, _first, items.DrainToImmutable());
+            _repeat = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return (new Batch<T>(_stream, _first, items.DrainToImmutable()), _repeat.Task);
         }
     }
 
@@ -309,7 +298,7 @@ public sealed class Outbox<T>
 
     private void EndFlushes(long end)
     {
-        while (_flushes.TryPeek(out var flush) && flush.End <= end)
+        while (_flushes is not null && _flushes.TryPeek(out var flush) && flush.End <= end)
         {
             _flushes.Dequeue().Answered.TrySetResult();
         }

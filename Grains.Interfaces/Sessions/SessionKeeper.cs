@@ -4,7 +4,7 @@ namespace MesosOrleans.Sessions;
 /// Keeps one side's session with its grain: opens it (again and again, with growing pauses), then watches it. After a silence, or when the connection was in doubt, it asks the grain
 /// whether the session stands; when the grain does not know it any more, it is opened anew.
 /// </summary>
-internal sealed class SessionKeeper : IDisposable
+internal sealed class SessionKeeper
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
@@ -16,7 +16,7 @@ internal sealed class SessionKeeper : IDisposable
     private readonly Func<Task<Receipt>> _confirm;
     private readonly Action<Exception> _failed;
     private readonly TimeProvider _time;
-    private readonly SemaphoreSlim _wakeUp = new(0);
+    private TaskCompletionSource? _wakeUp;
     private long _heardAt;
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _broken;
@@ -44,7 +44,7 @@ internal sealed class SessionKeeper : IDisposable
     public void Doubt()
     {
         _doubted = true;
-        _wakeUp.Release();
+        WakeUp();
     }
 
     /// <summary>The silos changed: ask now, and once more when they have settled. What is under way may have been lost with a silo, and then is never answered: it is not waited for any more.</summary>
@@ -59,7 +59,7 @@ internal sealed class SessionKeeper : IDisposable
     public void Broken()
     {
         _broken = true;
-        _wakeUp.Release();
+        WakeUp();
     }
 
     /// <summary>Runs until cancelled.</summary>
@@ -74,18 +74,17 @@ internal sealed class SessionKeeper : IDisposable
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _wakeUp.Dispose();
+    private void WakeUp() => Interlocked.Exchange(ref _wakeUp, null)?.SetResult();
 
     private async Task Watch(TimeSpan silence, CancellationToken cancel)
     {
+        using var ending = cancel.Register(WakeUp);
         while (true)
         {
-            // Wakes of before: what they were for is looked at now.
-            while (_wakeUp.Wait(0, CancellationToken.None))
-            {
-            }
-
+            // Before the reasons are looked at: who gives one later finds it, and wakes.
+            var wakeUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Interlocked.Exchange(ref _wakeUp, wakeUp);
+            cancel.ThrowIfCancellationRequested();
             if (_broken)
             {
                 return;
@@ -95,17 +94,9 @@ internal sealed class SessionKeeper : IDisposable
             var left = (changes == _settled || silence < Settling ? silence : Settling) - _time.GetElapsedTime(Volatile.Read(ref _heardAt));
             if (left > TimeSpan.Zero && !_doubted)
             {
-                using var timer = new CancellationTokenSource(left, _time);
-                using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, timer.Token);
-                try
-                {
-                    await _wakeUp.WaitAsync(either.Token);
-                }
-                catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-                {
-                    // The silence was long enough.
-                }
-
+                // A timer that wakes, not one that cancels: that would be an exception for each ping.
+                using var timer = _time.CreateTimer(static keeper => ((SessionKeeper)keeper!).WakeUp(), this, left, Timeout.InfiniteTimeSpan);
+                await wakeUp.Task;
                 continue;
             }
 

@@ -127,6 +127,20 @@ public sealed class AgentLedger(Resources total)
             && entry.Task.State.IsTerminal() && _tasks.Remove((framework, task));
     }
 
+    /// <summary>Whether any update waits for its acknowledgement. Looks at each task.</summary>
+    public bool HasUnacknowledged()
+    {
+        foreach (var entry in _tasks.Values)
+        {
+            if (entry.Updates.Pending.Count > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Updates that are to be sent again, as nobody has acknowledged them for a while.</summary>
     public IEnumerable<StatusUpdate> Retries(DateTimeOffset now)
     {

@@ -18,9 +18,6 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <summary>Messages of executors are dropped while so much waits for the masters: they are not reliable, and must not crowd out what is.</summary>
     public const int MessagesWaitingMax = 10_000;
 
-    // How often unacknowledged updates are looked at.
-    private static readonly TimeSpan RetryLook = TimeSpan.FromSeconds(5);
-
     private readonly MasterConnection _connection;
     private readonly IAgentWork _work;
     private readonly TimeProvider _time;
@@ -70,6 +67,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
 
         _self = connection.Client.CreateObjectReference<IAgentObserver>(this);
         _keeper = new SessionKeeper(Open, Confirm, Unreachable, _time);
+        _retries = _time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         connection.Changed += Changed;
     }
 
@@ -93,7 +91,6 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     public async Task Run(CancellationToken cancel)
     {
         await Task.Delay(_backoff * Random.Shared.NextDouble(), _time, cancel);
-        await using var retries = _time.CreateTimer(_ => Retry(), null, RetryLook, RetryLook);
         await _keeper.Run(cancel);
     }
 
@@ -113,6 +110,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
 
             TaskTrace.Note("agent.update", update.FrameworkId, update.Status.TaskId, update.Status.State);
             _session?.Outgoing.Add(new AgentFact.Updated(update));
+            RetryLater();
             return true;
         }
     }
@@ -161,9 +159,9 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         {
             _session?.End();
             _session = null;
+            _retries.Dispose();
         }
 
-        _keeper.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -200,6 +198,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         {
             _session?.End();
             _session = session;
+            RetryLater();
             // The clock lets it rise through a restart, too.
             _number = Math.Max(_number + 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
             registration = _ledger.Snapshot(_info) with { Again = _recovered || _registered.Task.IsCompleted, Number = _number, History = history };
@@ -241,23 +240,6 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     private async Task<Receipt> Confirm() => _session?.Standing is { } epoch
         ? await _connection.Client.Slave(_info.Id!.Value).Confirm(epoch)
         : Receipt.UnknownSession;
-
-    /// <summary>Nothing if something is on its way: the masters are slow, or not there.</summary>
-    private void Retry()
-    {
-        lock (_gate)
-        {
-            if (_session is not { Outgoing.Count: 0 } session)
-            {
-                return;
-            }
-
-            foreach (var update in _ledger.Retries(_time.GetUtcNow()))
-            {
-                session.Outgoing.Add(new AgentFact.Updated(update));
-            }
-        }
-    }
 
     private void Changed()
     {

@@ -112,14 +112,15 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _epochNumber = _state.State.Epoch;
         var epoch = new Epoch(Guid.NewGuid(), _epochNumber);
         _scheduler = new SchedulerLine(epoch, subscription.Scheduler, scheduler, SchedulerOutbox(epoch, scheduler), subscription.Http is not null);
-        var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
+        // A new framework asks for none of them, and there may be 50,000.
+        var admitted = new Lazy<HashSet<SlaveId>>(() => [.. registry.Slaves.Select(slave => slave.Id!.Value)]);
         if (!isNew && !_subscribedHere)
         {
             // This activation knows nothing yet, and the scheduler perhaps not all: every slave tells what it has.
-            _machine.AskAll(admitted, _effects);
+            _machine.AskAll(admitted.Value, _effects);
         }
 
-        _machine.Subscribe(_epochNumber, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Contains(slave), Now, _effects);
+        _machine.Subscribe(_epochNumber, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Value.Contains(slave), Now, _effects);
         _subscribedHere = true;
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
         CarryOut();

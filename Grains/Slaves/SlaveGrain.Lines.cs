@@ -28,7 +28,11 @@ public sealed partial class SlaveGrain
 
     private void CarryOut()
     {
-        SendCommands();
+        if (_effects.Commands.Count > 0)
+        {
+            SendCommands();
+        }
+
         foreach (var (framework, fact) in _effects.Facts)
         {
             var outbox = FrameworkOutbox(framework);

@@ -27,6 +27,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly Pump _removal;
     private readonly OfferDeadlines _deadlines;
     private readonly Guid _removalId = Guid.NewGuid();
+    private SlaveId? _id;
     private SlaveMachine? _machine;
     private IGrainTimer? _offerTimer;
     private HealthProbe _health = null!;
@@ -54,7 +55,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 
     string? IOwned.Owner => _owner;
 
-    private SlaveId Id => new(this.GetPrimaryKeyString());
+    private SlaveId Id => _id ??= new(this.GetPrimaryKeyString());
 
     private double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 

@@ -199,7 +199,6 @@ public sealed class SessionKeeperTests : IDisposable
     public void Dispose()
     {
         _cancel.Cancel();
-        _keeper.Dispose();
         _cancel.Dispose();
     }
 
