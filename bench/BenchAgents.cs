@@ -7,7 +7,10 @@ namespace MesosOrleans.Bench;
 internal sealed class BenchAgents : IAsyncDisposable
 {
     /// <summary>Emulated agents share so many connections, as an operator's are spread over gateways.</summary>
-    private const int ConnectionsMax = 4;
+    private const int Connections = 4;
+
+    /// <summary>And more where they are many: a gateway reads 5,000 messages a second of one connection, which a real agent has for itself.</summary>
+    private const int AgentsPerConnection = 4_000;
 
     /// <summary>What each of them has: more than any bench takes.</summary>
     public static readonly Resources Each = Resources.Parse("cpus:10000;mem:1000000;disk:1000000");
@@ -20,7 +23,7 @@ internal sealed class BenchAgents : IAsyncDisposable
     {
         var agents = new BenchAgents();
         var connections = new List<MasterConnection>();
-        for (var i = 0; i < Math.Min(count, ConnectionsMax); i++)
+        for (var i = 0; i < Math.Max(Math.Min(count, Connections), count / AgentsPerConnection); i++)
         {
             connections.Add(await MasterConnection.Connect(master, new MasterConnectionOptions { Credential = security?.Credential, Tls = security?.Tls }, cancel));
         }

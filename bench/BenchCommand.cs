@@ -97,11 +97,13 @@ internal static class BenchCommand
         const int Warm = 20;
         var rounds = flags.Get(BenchFlags.OfferCount);
         await using var silo = await BenchProgram.Silo();
+        var begin = TimeProvider.System.GetTimestamp();
         await using var connection = await MasterConnection.Connect(silo.Master, cancel: cancel);
+        var connected = TimeProvider.System.GetElapsedTime(begin);
         await using var cluster = await BenchAgents.Emulated(silo.Master, flags.Get(BenchFlags.OfferedAgents), BenchAgents.Each, cancel);
         var bench = new OffersBench(connection);
         await bench.FirstOffers(Warm, cancel);
-        var first = await bench.FirstOffers(rounds, cancel);
+        var (subscribed, first) = await bench.FirstOffers(rounds, cancel);
         await bench.Reoffers(Warm, cancel);
         var again = await bench.Reoffers(rounds, cancel);
         return new JsonObject
@@ -109,6 +111,8 @@ internal static class BenchCommand
             ["bench"] = "offers",
             ["agents"] = flags.Get(BenchFlags.OfferedAgents),
             ["rounds"] = rounds,
+            ["connect_ms"] = Math.Round(connected.TotalMilliseconds, 1),
+            ["subscribed_p50_ms"] = subscribed.At(0.5),
             ["first_offer_p50_ms"] = first.At(0.5),
             ["first_offer_p99_ms"] = first.At(0.99),
             ["reoffer_p50_ms"] = again.At(0.5),

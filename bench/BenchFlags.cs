@@ -33,12 +33,18 @@ internal static class BenchFlags
     public static readonly Flag<int> InFlight = Flag.Integer("in-flight", 256, "How many tasks run at once at most.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<int?> WarmUp = Flag.OptionalValue(
-        "warm-up", FlagKinds.Integer(1, 10_000_000, 1), "How many tasks run before those that are measured, so that the silo is compiled for what it does; left out: 50000 of kind noop, 5000 of kind executor, 2500 of kind command.")
+        "warm-up", FlagKinds.Integer(1, 10_000_000, 1), "How many tasks run before those that are measured, so that silo and agents are compiled for what they do; left out: 50000 of kind noop, else 10000 for each agent.")
         .FromCommandLineOnly();
 
     public static readonly Flag<decimal?> Rate = Flag.OptionalValue(
         "rate", FlagKinds.Number(0.1m, 1_000_000m, 500m), "Tasks per second of an open loop; latency then counts from the intended time of a launch.")
         .FromCommandLineOnly();
+
+    public static readonly Flag<int> Tick = Flag.Integer(
+        "tick", 1, "An open loop launches what has become due every so many milliseconds, together.", min: 1).FromCommandLineOnly();
+
+    public static readonly Flag<bool> Floor = Flag.Bool(
+        "floor", false, "Measures also what a bare call and a bare push cost the silo: the least that a batch of tasks can cost. One silo, not secure.").FromCommandLineOnly();
 
     public static readonly Flag<int> SlaveCount = Flag.Integer("slaves", 50_000, "How many slaves the registry gets.", min: 2_000).FromCommandLineOnly();
 
@@ -93,7 +99,7 @@ internal static class BenchFlags
 
     public static readonly FlagSet Tasks = new(
         "mesos bench tasks", "Launches tasks and measures how many end in a second, and how soon they run.",
-        [TaskCount, Silos, Agents, Kind, Api, InFlight, WarmUp, Rate, Checkpoint, Secure, IsolationFlags.Isolation]);
+        [TaskCount, Silos, Agents, Kind, Api, InFlight, WarmUp, Rate, Tick, Floor, Checkpoint, Secure, IsolationFlags.Isolation]);
 
     public static readonly Flag<int> Seconds = Flag.Integer("seconds", 10, "How long it is measured.", min: 1).FromCommandLineOnly();
 
@@ -106,7 +112,7 @@ internal static class BenchFlags
     public static readonly Flag<int> SleeperCount = Count(1_000, "How many tasks sleep.");
 
     public static readonly FlagSet Idle = new(
-        "mesos bench idle", "Measures the memory of an agent and of its launchers while tasks sleep.", [SleeperCount]);
+        "mesos bench idle", "Measures the memory of an agent without tasks, and with its launchers while tasks sleep.", [SleeperCount]);
 
     public static readonly Flag<int> RunningTasks = Flag.Integer("tasks", 500, "How many tasks run while the agent is killed.", min: 1).FromCommandLineOnly();
 

@@ -13,10 +13,10 @@ internal sealed class OffersBench(MasterConnection connection)
     /// <summary>What a framework's end sets off on every slave is over by then.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Milliseconds from the subscription to the first offer, one new framework after the other.</summary>
-    public async Task<Percentiles> FirstOffers(int rounds, CancellationToken cancel)
+    /// <summary>Milliseconds from the call that subscribes to its answer, and to the first offer; one new framework after the other.</summary>
+    public async Task<(Percentiles Subscribed, Percentiles Offered)> FirstOffers(int rounds, CancellationToken cancel)
     {
-        var latency = new Percentiles();
+        var (subscribed, offered) = (new Percentiles(), new Percentiles());
         for (var round = 0; round < rounds; round++)
         {
             await Task.Delay(Rest, cancel);
@@ -24,15 +24,19 @@ internal sealed class OffersBench(MasterConnection connection)
             await using var scheduler = await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "first-offer" });
             await foreach (var happening in scheduler.Events(cancel))
             {
-                if (happening is SchedulerEvent.OffersMade)
+                if (happening is SchedulerEvent.Subscribed)
                 {
-                    latency.Add(Stopwatch.GetElapsedTime(begin).TotalMilliseconds);
+                    subscribed.Add(Stopwatch.GetElapsedTime(begin).TotalMilliseconds);
+                }
+                else if (happening is SchedulerEvent.OffersMade)
+                {
+                    offered.Add(Stopwatch.GetElapsedTime(begin).TotalMilliseconds);
                     break;
                 }
             }
         }
 
-        return latency;
+        return (subscribed, offered);
     }
 
     /// <summary>Milliseconds from the acknowledged end of a task that used all that was offered to the offer that holds it again; 0 if the offer came first.</summary>

@@ -24,7 +24,11 @@ internal static class SiloMetrics
     {
         var calls = await Sum(silo, "orleans_messaging_processing_dispatcher_received_total", "Direction=\"Request\"", cancel);
         var made = await Sum(silo, "orleans_app_requests_latency_milliseconds_count", "", cancel);
-        var between = await Sum(silo, "mesos_grain_call_duration_seconds_count", "", cancel);
-        return (calls, made - between);
+        var received = await Sum(silo, "orleans_gateway_received_total", "", cancel);
+        // Taken: from clients and between grains. Made: between grains and to observers. Received: from clients, and the observers' answers.
+        return (calls, (made + received - calls) / 2);
     }
+
+    /// <summary>For how long collections of garbage have stopped the silo so far.</summary>
+    public static Task<double> PausedSeconds(BenchProgram silo, CancellationToken cancel) => Sum(silo, "dotnet_gc_pause_time_seconds_total", "", cancel);
 }

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Bench.Failover;
 using MesosOrleans.Bench.Registrar;
 using MesosOrleans.Bench.Scale;
+using MesosOrleans.Bench.Tasks;
 using MesosOrleans.Registrar;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -35,6 +36,7 @@ internal static class StartupHook
                     .AddSingleton<SnapshotWatch>()
                     .AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<SnapshotWatch>())
                     .AddSingleton<IStartupFilter, HeapFilter>()
+                    .AddSingleton<IStartupFilter, FloorBench.PushFilter>()
                     .AddSingleton<IStartupFilter, GrainPlacesFilter>()
                     .AddSingleton<IStartupFilter, RegistrarBenchFilter>());
             }

@@ -15,6 +15,7 @@ internal static class AllBenches
     {
         var (isQuick, results) = (flags.Get(BenchFlags.Quick), new JsonArray());
         var (met, missed, failed) = (0, 0, 0);
+        var done = new Dictionary<string, IReadOnlyList<JsonObject>>();
         Console.WriteLine($"{"",-84} {"figure",10}  {"aim",10}");
         foreach (var run in Chosen(flags.Get(BenchFlags.Only)))
         {
@@ -25,9 +26,12 @@ internal static class AllBenches
             failed += figures is null ? 1 : 0;
             if (figures is null)
                 continue;
-            foreach (var measure in run.Measures)
+            done.Add(arguments, figures);
+            foreach (var measure in run.Measures.Where(measure => measure.Of is null || done.ContainsKey(measure.Of)))
             {
                 var figure = Median(figures.Select(measure.Read));
+                if (measure.Of is { } baseline)
+                    figure = Math.Round(figure / Median(done[baseline].Select(measure.Read)), 3);
                 // What is aimed at is meant for the whole bench.
                 var isMet = isQuick ? null : measure.IsMet(figure);
                 (met, missed) = (met + (isMet is true ? 1 : 0), missed + (isMet is false ? 1 : 0));
@@ -58,9 +62,11 @@ internal static class AllBenches
         if (only is null)
             return BenchRuns.All;
         var beginnings = only.Split(',');
+        var named = BenchRuns.All.Where(run => beginnings.Any(beginning => Begins(run, beginning))).ToArray();
+        var baselines = named.SelectMany(run => run.Measures).Select(measure => measure.Of).ToArray();
         return beginnings.FirstOrDefault(beginning => !BenchRuns.All.Any(run => Begins(run, beginning))) is { } unknown
             ? throw new FlagException($"--only: no bench's command line begins with '{unknown}'; they are {string.Join(", ", BenchRuns.All.Select(run => $"'{run.Full}'"))}")
-            : BenchRuns.All.Where(run => beginnings.Any(beginning => Begins(run, beginning)));
+            : BenchRuns.All.Where(run => named.Contains(run) || baselines.Contains(run.Full));
     }
 
     private static bool Begins(BenchRun run, string with) => $"{run.Full} ".StartsWith(with.Trim() + " ", StringComparison.Ordinal);

@@ -14,6 +14,9 @@ internal sealed record Measure(string Text, Func<JsonObject, double> Read, doubl
     {
     }
 
+    /// <summary>The command line of another bench, by whose figure this one is divided; null: it stands for itself.</summary>
+    public string? Of { get; init; }
+
     public bool? IsMet(double figure) => Aim is { } aim ? IsLeast ? figure >= aim : figure <= aim : null;
 }
 

@@ -11,6 +11,9 @@ namespace MesosOrleans.Bench.Scale;
 /// </summary>
 internal static class LaunchesBench
 {
+    /// <summary>A gateway reads 5,000 messages a second of one connection, which a real scheduler has for itself; all frameworks here send more.</summary>
+    private const int Connections = 8;
+
     /// <summary>Of a slave; a task takes all of it.</summary>
     private static readonly Resources Each = Resources.Parse("cpus:1;mem:64");
 
@@ -23,10 +26,12 @@ internal static class LaunchesBench
         // What is connected to the silo ends with this process: the farewell of so many would take longer than the bench.
         var connection = await MasterConnection.Connect(silos.Masters, cancel: cancel);
         _ = await BenchAgents.Emulated(silos.Masters, slaves, Each, cancel);
+        var shared = await Task.WhenAll(Enumerable.Range(0, Connections).Select(_ => MasterConnection.Connect(silos.Masters, cancel: cancel)));
         var rhythm = new TaskRhythm(TaskTime);
-        var frameworks = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => BusyFramework.Start(connection, rhythm.Next)));
+        var frameworks = await Task.WhenAll(Enumerable.Range(0, count).Select(i => BusyFramework.Start(shared[i % Connections], rhythm.Next)));
         await Task.Delay(rhythm.Settled, cancel);
 
+        var (paused, ownPaused, ownCpu) = (await SiloMetrics.PausedSeconds(silos.First, cancel), GC.GetTotalPauseDuration(), Environment.CpuUsage.TotalTime);
         var (mass, cpu) = (new Percentiles(), silos.CpuSeconds);
         Array.ForEach(frameworks, framework => framework.Measure(mass));
         var begin = TimeProvider.System.GetTimestamp();
@@ -42,6 +47,7 @@ internal static class LaunchesBench
             ["launches_per_s"] = Math.Round(mass.Count / seconds, 1),
             ["p50_ms"] = mass.At(0.5),
             ["p99_ms"] = mass.At(0.99),
+            ["max_ms"] = mass.At(1),
             ["probe_p50_ms"] = launch.At(0.5),
             ["probe_p99_ms"] = launch.At(0.99),
             ["probe_with_offer_p50_ms"] = wish.At(0.5),
@@ -49,6 +55,9 @@ internal static class LaunchesBench
             ["failed"] = frameworks.Sum(framework => framework.Failed),
             ["silo_cores"] = Math.Round((silos.CpuSeconds - cpu) / seconds, 2),
             ["silo_rss_mb"] = silos.ResidentMegabytes,
+            ["silo_paused"] = Math.Round((await SiloMetrics.PausedSeconds(silos.First, cancel) - paused) / seconds, 3),
+            ["bench_cores"] = Math.Round((Environment.CpuUsage.TotalTime - ownCpu).TotalSeconds / seconds, 2),
+            ["bench_paused"] = Math.Round((GC.GetTotalPauseDuration() - ownPaused).TotalSeconds / seconds, 3),
         };
         return figures;
     }

@@ -36,25 +36,25 @@ internal static class SoakCommand
         var load = Load(connection, over.Token);
         var begin = TimeProvider.System.GetTimestamp();
         using var resident = new ResidentMemory(cluster.Program(0));
+        var (begun, window) = time < 2 * Begun ? (time / 2, time / 4) : (Begun, Window);
         Sample? first = null;
         for (var failure = 0; TimeProvider.System.GetElapsedTime(begin) < time; failure++)
         {
             await Task.Delay(BetweenFailures, cancel);
             await Fail(cluster, failure, cancel);
-            var sample = await Look(cluster, cancel);
+            var elapsed = TimeProvider.System.GetElapsedTime(begin);
             if (tell)
-                await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{TimeProvider.System.GetElapsedTime(begin).TotalMinutes:0.0} min: {sample}"));
-            if (first is null && TimeProvider.System.GetElapsedTime(begin) >= (time < 2 * Begun ? time / 2 : Begun))
-                first = sample;
+                await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{elapsed.TotalMinutes:0.0} min: {cluster.Program(0).ResidentMegabytes} MB resident"));
+            // A look collects all garbage, as nobody does in an operator's silo: so there are two, each after what is resident was measured.
+            if (first is null && elapsed >= begun + window)
+                first = await Look(cluster, cancel);
         }
 
         var last = await Look(cluster, cancel);
         first ??= last;
         await over.CancelAsync();
         var (tasks, failed) = await load;
-        var window = time < 2 * Begun ? time / 4 : Window;
-        var begun = time < 2 * Begun ? time / 2 : Begun;
-        var (before, after) = (resident.Median(begun, begun + window), resident.Median(time - window, TimeSpan.MaxValue));
+        var (before, after) = (resident.Median(begun, begun + window), resident.Median(time - window, time));
         return new JsonObject
         {
             ["bench"] = "soak",

@@ -12,7 +12,8 @@ namespace MesosOrleans.Bench.Tasks;
 /// <param name="Seconds">From the first launch to the last acknowledged end.</param>
 /// <param name="Latency">Milliseconds from launch (in an open loop: from the intended time of it) to RUNNING, as the scheduler sees it.</param>
 /// <param name="Failed">Tasks that ended otherwise than FINISHED.</param>
-internal sealed record TasksResult(double Seconds, Percentiles Latency, int Failed);
+/// <param name="Accepts">How many offers the tasks were launched with.</param>
+internal sealed record TasksResult(double Seconds, Percentiles Latency, int Failed, int Accepts);
 
 /// <summary>Launches a number of equal tasks, a bounded number at a time, and acknowledges every update. With a rate it is an open loop.</summary>
 /// <param name="connection">To the masters.</param>
@@ -32,8 +33,11 @@ internal sealed class TasksBench(
     private readonly Percentiles _latency = new();
     private readonly Dictionary<TaskId, long> _started = [];
     private readonly Queue<Offer> _offers = new();
+    private readonly Lock _gate = new();
     private MesosScheduler _scheduler = null!;
     private long _begin;
+    private int _due = rate is null ? count : 1;
+    private int _accepts;
     private int _launched;
     private int _ended;
     private int _failed;
@@ -47,35 +51,22 @@ internal sealed class TasksBench(
     /// <summary>Whether offers of other agents than emulated ones are declined.</summary>
     public bool OnlyEmulated { get; init; }
 
+    /// <summary>An open loop launches what has become due no more often than this; the wait counts for the latency.</summary>
+    public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(1);
+
+    private int Launchable => _offers.Count == 0 ? 0 : Math.Min(inFlightMax - _started.Count, _due - _launched);
+
     public async Task<TasksResult> Run(CancellationToken cancel)
     {
         await using var scheduler = await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "bench", Checkpoint = Checkpoint });
         _scheduler = scheduler;
+        // A timer of its own: while the reader of events waited for a task's time, it would not see that others run.
+        await using var clock = rate is { } perSecond ? TimeProvider.System.CreateTimer(_ => LaunchDue(perSecond), null, Tick, Tick) : null;
         await foreach (var happening in scheduler.Events(cancel))
         {
-            switch (happening)
+            lock (_gate)
             {
-                case SchedulerEvent.OffersMade made:
-                    foreach (var offer in made.Offers)
-                    {
-                        if (OnlyEmulated && !offer.Hostname.StartsWith("emulated", StringComparison.Ordinal))
-                        {
-                            scheduler.Decline(offer, new Filters { RefuseSeconds = 3600 });
-                            continue;
-                        }
-
-                        _offers.Enqueue(offer);
-                    }
-
-                    break;
-                case SchedulerEvent.OfferRescinded gone:
-                    Forget(gone.OfferId);
-                    break;
-                case SchedulerEvent.TaskUpdated { Update: var update }:
-                    Note(update.Status);
-                    break;
-                case SchedulerEvent.Error error:
-                    throw new InvalidOperationException(error.Message);
+                Take(happening);
             }
 
             if (_ended == count)
@@ -83,11 +74,47 @@ internal sealed class TasksBench(
                 break;
             }
 
-            await Launch(cancel);
+            if (between is not null && _started.Count == 0 && Launchable > 0)
+            {
+                await between();
+            }
+
+            lock (_gate)
+            {
+                Launch();
+            }
         }
 
         await scheduler.Flush(cancel);
-        return new TasksResult(Stopwatch.GetElapsedTime(_begin).TotalSeconds, _latency, _failed);
+        return new TasksResult(Stopwatch.GetElapsedTime(_begin).TotalSeconds, _latency, _failed, _accepts);
+    }
+
+    private void Take(SchedulerEvent happening)
+    {
+        switch (happening)
+        {
+            case SchedulerEvent.OffersMade made:
+                foreach (var offer in made.Offers)
+                {
+                    if (OnlyEmulated && !EmulatedAgent.Made(offer))
+                    {
+                        _scheduler.Decline(offer, new Filters { RefuseSeconds = 3600 });
+                        continue;
+                    }
+
+                    _offers.Enqueue(offer);
+                }
+
+                break;
+            case SchedulerEvent.OfferRescinded gone:
+                Forget(gone.OfferId);
+                break;
+            case SchedulerEvent.TaskUpdated { Update: var update }:
+                Note(update.Status);
+                break;
+            case SchedulerEvent.Error error:
+                throw new InvalidOperationException(error.Message);
+        }
     }
 
     private void Note(TaskStatus status)
@@ -115,45 +142,28 @@ internal sealed class TasksBench(
         }
     }
 
-    private async Task Launch(CancellationToken cancel)
+    private void Launch()
     {
-        while (_offers.Count > 0 && _launched < count && _started.Count < inFlightMax)
+        while (Launchable is > 0 and var most)
         {
-            if (between is not null && _started.Count == 0)
-            {
-                await between();
-            }
-
-            var due = await Due(cancel);
+            _begin = _begin == 0 ? Stopwatch.GetTimestamp() : _begin;
             var offer = _offers.Dequeue();
-            var tasks = Fill(offer, due);
-            _scheduler.Accept(offer, tasks, Filters.None);
+            _scheduler.Accept(offer, Fill(offer, most), Filters.None);
+            _accepts++;
         }
     }
 
-    /// <summary>How many tasks may be launched now; in an open loop it waits for the next one's time.</summary>
-    private async Task<int> Due(CancellationToken cancel)
+    /// <summary>The time of an open loop begins with its first launch.</summary>
+    private void LaunchDue(double perSecond)
     {
-        if (_begin == 0)
+        lock (_gate)
         {
-            _begin = Stopwatch.GetTimestamp();
+            if (_begin != 0)
+            {
+                _due = (int)Math.Min(count, Math.Ceiling(Stopwatch.GetElapsedTime(_begin).TotalSeconds * perSecond));
+                Launch();
+            }
         }
-
-        var free = Math.Min(inFlightMax - _started.Count, count - _launched);
-        if (rate is null)
-        {
-            return free;
-        }
-
-        var wait = TimeSpan.FromSeconds(_launched / rate.Value) - Stopwatch.GetElapsedTime(_begin);
-        if (wait > TimeSpan.Zero)
-        {
-            await Task.Delay(wait, cancel);
-        }
-
-        // At least the one that was waited for: a timer may end a moment early.
-        var intended = (int)Math.Ceiling(Stopwatch.GetElapsedTime(_begin).TotalSeconds * rate.Value);
-        return Math.Clamp(intended - _launched, 1, free);
     }
 
     private List<TaskInfo> Fill(Offer offer, int most)

@@ -9,10 +9,18 @@ internal static class TasksCommand
 {
     private const int WarmUpInFlight = 256;
 
+    /// <summary>.NET optimizes what was called 8,192 times (Directory.Build.props): after fewer tasks it would be its compiler that is measured.</summary>
+    private const int WarmUpOfAgent = 10_000;
+
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
         var (agents, kind, isReal) = (flags.Get(BenchFlags.Agents), flags.Get(BenchFlags.Kind), flags.Get(BenchFlags.Kind) != "noop");
         var count = flags.Get(BenchFlags.TaskCount) ?? (isReal ? 10_000 : 100_000);
+        if (flags.Get(BenchFlags.Floor) && (flags.Get(BenchFlags.Secure) || flags.Get(BenchFlags.Silos) > 1))
+        {
+            throw new FlagException("--floor is measured in one silo that answers anybody: leave out --secure and --silos");
+        }
+
         // Half of the baseline before and half after, since other work of the machine comes and goes.
         var before = kind == "command" ? await SpawnBench.Run((count + 1) / 2) : null;
         using var security = new BenchSecurity(flags.Get(BenchFlags.Secure));
@@ -27,37 +35,27 @@ internal static class TasksCommand
         {
             Executor = kind == "executor" ? InstantExecutor.Info : null,
             Checkpoint = flags.Get(BenchFlags.Checkpoint),
+            Tick = TimeSpan.FromMilliseconds(flags.Get(BenchFlags.Tick)),
         };
-        var warmUp = flags.Get(BenchFlags.WarmUp) ?? (kind == "noop" ? 50_000 : kind == "executor" ? 5_000 : 2_500);
+        var warmUp = flags.Get(BenchFlags.WarmUp) ?? (isReal ? WarmUpOfAgent * agents : 50_000);
         var warm = await Bench(warmUp, WarmUpInFlight, null).Run(cancel);
         var (cpu, messages) = (silos.CpuSeconds, await Messages(silos, security, cancel));
         var result = await Bench(count, flags.Get(BenchFlags.InFlight), (double?)flags.Get(BenchFlags.Rate)).Run(cancel);
         var (spent, sent) = (silos.CpuSeconds - cpu, await Messages(silos, security, cancel));
-        var figures = new JsonObject
-        {
-            ["bench"] = "tasks",
-            ["secure"] = flags.Get(BenchFlags.Secure),
-            ["checkpoint"] = flags.Get(BenchFlags.Checkpoint),
-            ["kind"] = kind,
-            ["count"] = count,
-            ["silos"] = flags.Get(BenchFlags.Silos),
-            ["agents"] = agents,
-            ["isolation"] = string.Join(',', flags.Get(IsolationFlags.Isolation)),
-            ["in_flight"] = flags.Get(BenchFlags.InFlight),
-            ["failed"] = warm.Failed + result.Failed,
-            ["warm_up"] = warmUp,
-            ["warm_up_tasks_per_s"] = Math.Round(warmUp / warm.Seconds, 1),
-            ["seconds"] = Math.Round(result.Seconds, 3),
-            ["tasks_per_s"] = Math.Round(count / result.Seconds, 1),
-            ["p50_ms"] = result.Latency.At(0.5),
-            ["p99_ms"] = result.Latency.At(0.99),
-            ["silo_us"] = Math.Round(1e6 * spent / count, 1),
-            ["silo_rss_mb"] = silos.ResidentMegabytes,
-        };
+        var figures = Figures(flags, warmUp, warm, count, result);
+        figures["silo_us"] = Math.Round(1e6 * spent / count, 1);
+        figures["silo_rss_mb"] = silos.ResidentMegabytes;
         if (messages is { } first && sent is { } last)
         {
             figures["grain_calls"] = Math.Round((last.Calls - first.Calls) / count, 3);
             figures["pushes"] = Math.Round((last.Pushes - first.Pushes) / count, 3);
+            // Each is answered.
+            figures["messages"] = Math.Round(2 * (last.Calls - first.Calls + last.Pushes - first.Pushes) / count, 3);
+        }
+
+        if (flags.Get(BenchFlags.Floor))
+        {
+            figures["floor"] = await FloorBench.Run(connection, silos.First, (double)count / result.Accepts, cancel);
         }
 
         if (flags.Get(BenchFlags.Api) == "http")
@@ -76,6 +74,27 @@ internal static class TasksCommand
 
         return figures;
     }
+
+    private static JsonObject Figures(FlagValues flags, int warmUp, TasksResult warm, int count, TasksResult result) => new()
+    {
+        ["bench"] = "tasks",
+        ["secure"] = flags.Get(BenchFlags.Secure),
+        ["checkpoint"] = flags.Get(BenchFlags.Checkpoint),
+        ["kind"] = flags.Get(BenchFlags.Kind),
+        ["count"] = count,
+        ["silos"] = flags.Get(BenchFlags.Silos),
+        ["agents"] = flags.Get(BenchFlags.Agents),
+        ["isolation"] = string.Join(',', flags.Get(IsolationFlags.Isolation)),
+        ["in_flight"] = flags.Get(BenchFlags.InFlight),
+        ["failed"] = warm.Failed + result.Failed,
+        ["warm_up"] = warmUp,
+        ["warm_up_tasks_per_s"] = Math.Round(warmUp / warm.Seconds, 1),
+        ["seconds"] = Math.Round(result.Seconds, 3),
+        ["tasks_per_s"] = Math.Round(count / result.Seconds, 1),
+        ["p50_ms"] = result.Latency.At(0.5),
+        ["p99_ms"] = result.Latency.At(0.99),
+        ["tasks_per_accept"] = Math.Round((double)count / result.Accepts, 1),
+    };
 
     /// <summary>Those of one silo, which answers anybody; else null.</summary>
     private static async Task<(double Calls, double Pushes)?> Messages(BenchSilos silos, BenchSecurity security, CancellationToken cancel) =>
