@@ -8,7 +8,7 @@ namespace MesosOrleans.Sessions;
 /// A batch that was not answered, or was answered <see cref="Receipt.Busy"/>, is sent again under the same numbers after a growing pause.
 /// Safe for several threads; within a grain it runs on the grain's own scheduler.
 /// </summary>
-public sealed class Outbox<T>
+public sealed partial class Outbox<T>
 {
     /// <summary>Items in one call: bounds a message to about a megabyte.</summary>
     public const int BatchSizeMax = 1000;
@@ -19,9 +19,6 @@ public sealed class Outbox<T>
     /// <summary>So many are not held any longer: waiting for more would make them late and no cheaper.</summary>
     public const int Enough = 64;
 
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
-
     private readonly Func<Batch<T>, Task<Receipt>> _send;
     private readonly Action<Receipt> _refused;
     private readonly Action<Exception>? _failed;
@@ -29,10 +26,11 @@ public sealed class Outbox<T>
     private readonly Backlog? _backlog;
     private readonly Lock _gate = new();
     private readonly Queue<T> _waiting = new();
-    private readonly Guid _stream = Guid.NewGuid();
+    private Guid? _stream;
+    private Action<StreamPosition>? _drained;
     private Queue<(long End, TaskCompletionSource Answered)>? _flushes;
 
-    // Of the attempt that is under way. An idle outbox keeps none: there are hundreds of thousands, and the collector would carry along what each has kept.
+    // Of the attempt that is under way. An idle outbox keeps none: there is one for each slave, and the collector would carry along what each has kept.
     private TaskCompletionSource? _repeat;
     private long _first;
     private long _due;
@@ -142,6 +140,18 @@ public sealed class Outbox<T>
         }
     }
 
+    /// <summary>Before the first item: it goes on where a former outbox ended, and itself ends, saying where, when all is answered (<see cref="Outboxes{TKey, T}"/>).</summary>
+    internal void Continue(StreamPosition from, Action<StreamPosition> drained) => (_stream, _first, _due, _drained) = (from.Stream, from.Next, from.Next, drained);
+
+    private void EndIfDrained()
+    {
+        if (_drained is not null && _waiting.Count == 0 && !_pumping && !_holding && !_closed)
+        {
+            _closed = true;
+            _drained(new StreamPosition(_stream, _first));
+        }
+    }
+
     private bool Enqueue(T item)
     {
         if (_closed)
@@ -171,136 +181,7 @@ public sealed class Outbox<T>
         {
             _holding = false;
             SendAll();
-        }
-    }
-
-    private async Task Pump()
-    {
-        // Lets the caller's turn add what else it has, so that it travels together.
-        await Task.Yield();
-        var pause = PauseMin;
-        while (Next() is var (batch, repeat))
-        {
-            var receipt = Receipt.Busy;
-            try
-            {
-                receipt = await Send(batch, repeat);
-            }
-            catch (Exception e)
-            {
-                _failed?.Invoke(e);
-            }
-
-            if (receipt == Receipt.Taken)
-            {
-                Remove(batch);
-                pause = PauseMin;
-            }
-            else if (receipt == Receipt.Busy)
-            {
-                pause = await Rest(pause, repeat);
-            }
-            else
-            {
-                Halt(receipt);
-            }
-        }
-    }
-
-    /// <returns>The pause of the next time.</returns>
-    private async Task<TimeSpan> Rest(TimeSpan pause, Task repeat)
-    {
-        if (!repeat.IsCompleted)
-        {
-            using var over = new CancellationTokenSource();
-            await Task.WhenAny(Task.Delay(pause, _time, over.Token), repeat);
-            await over.CancelAsync();
-        }
-
-        if (repeat.IsCompleted)
-        {
-            await Task.Delay(PauseMin, _time);
-            return PauseMin;
-        }
-
-        return pause * 2 < PauseMax ? pause * 2 : PauseMax;
-    }
-
-    /// <returns>Busy if it is to be sent again.</returns>
-    private async Task<Receipt> Send(Batch<T> batch, Task repeat)
-    {
-        var sending = _send(batch);
-        if (await Task.WhenAny(sending, repeat) == sending)
-        {
-            return await sending;
-        }
-
-        _ = sending.ContinueWith(late => _ = late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        return Receipt.Busy;
-    }
-
-    private (Batch<T> Batch, Task Repeat)? Next()
-    {
-        lock (_gate)
-        {
-            if (_first >= _due || _closed || _halted)
-            {
-                (_pumping, _repeat) = (false, null);
-                return null;
-            }
-
-            var items = ImmutableArray.CreateBuilder<T>(Math.Min(_waiting.Count, BatchSizeMax));
-            foreach (var item in _waiting)
-            {
-                if (items.Count == BatchSizeMax)
-                {
-                    break;
-                }
-
-                items.Add(item);
-            }
-
-            _repeat = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return (new Batch<T>(_stream, _first, items.DrainToImmutable()), _repeat.Task);
-        }
-    }
-
-    private void Halt(Receipt receipt)
-    {
-        lock (_gate)
-        {
-            if (_closed)
-            {
-                return;
-            }
-
-            _halted = true;
-        }
-
-        _refused(receipt);
-    }
-
-    private void Remove(Batch<T> batch)
-    {
-        lock (_gate)
-        {
-            _first += batch.Items.Length;
-            var answered = Math.Min(batch.Items.Length, _waiting.Count);
-            _backlog?.Add(-answered);
-            for (var i = 0; i < answered; i++)
-            {
-                _waiting.Dequeue();
-            }
-
-            EndFlushes(_first);
-        }
-    }
-
-    private void EndFlushes(long end)
-    {
-        while (_flushes is not null && _flushes.TryPeek(out var flush) && flush.End <= end)
-        {
-            _flushes.Dequeue().Answered.TrySetResult();
+            EndIfDrained();
         }
     }
 }

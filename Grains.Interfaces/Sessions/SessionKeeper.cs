@@ -91,11 +91,10 @@ internal sealed class SessionKeeper
             }
 
             var changes = _changes;
-            var left = (changes == _settled || silence < Settling ? silence : Settling) - _time.GetElapsedTime(Volatile.Read(ref _heardAt));
-            if (left > TimeSpan.Zero && !_doubted)
+            var patience = changes == _settled || silence < Settling ? silence : Settling;
+            if (Left(patience) is var left && left > TimeSpan.Zero && !_doubted)
             {
-                // A timer that wakes, not one that cancels: that would be an exception for each ping.
-                using var timer = _time.CreateTimer(static keeper => ((SessionKeeper)keeper!).WakeUp(), this, left, Timeout.InfiniteTimeSpan);
+                using var timer = WakeAfter(patience, left);
                 await wakeUp.Task;
                 continue;
             }
@@ -107,6 +106,24 @@ internal sealed class SessionKeeper
             }
 
             Heard();
+        }
+    }
+
+    private TimeSpan Left(TimeSpan silence) => silence - _time.GetElapsedTime(Volatile.Read(ref _heardAt));
+
+    /// <summary>Wakes after a silence. While the grain is heard the timer puts itself off, so that a session which stands makes no garbage.</summary>
+    private ITimer WakeAfter(TimeSpan silence, TimeSpan first)
+    {
+        ITimer? timer = null;
+        return timer = _time.CreateTimer(Look, null, first, Timeout.InfiniteTimeSpan);
+
+        void Look(object? _)
+        {
+            var left = Left(silence);
+            if (left <= TimeSpan.Zero || timer?.Change(left, Timeout.InfiniteTimeSpan) != true)
+            {
+                WakeUp();
+            }
         }
     }
 

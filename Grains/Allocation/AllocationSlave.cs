@@ -8,6 +8,7 @@ internal sealed class AllocationSlave(SlaveId id)
 {
     private Resources _unreserved = Resources.Empty;
     private bool _reserves;
+    private bool _isOfUse;
 
     public SlaveId Id { get; } = id;
 
@@ -47,12 +48,13 @@ internal sealed class AllocationSlave(SlaveId id)
     /// <summary>Where it stands in the allocator's list of slaves.</summary>
     public int Index { get; set; }
 
-    /// <summary>Something of it could be offered to somebody.</summary>
-    public bool IsOpen => Active && Allowed && !Removed && Proposed.Count == 0 && IsOfUse(Available);
+    /// <summary>Something of it could be offered to somebody. Asked of all slaves when a framework wants offers again: a full one answers without a look at anything else.</summary>
+    public bool IsOpen => _isOfUse && Active && Allowed && !Removed && Proposed.Count == 0;
 
     public void SetAvailable(Resources available)
     {
         Available = available.Allocatable;
+        _isOfUse = IsOfUse(Available);
         _unreserved = Available.Unreserved;
         _reserves = !ReferenceEquals(_unreserved, Available);
     }

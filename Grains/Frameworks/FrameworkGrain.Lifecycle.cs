@@ -29,7 +29,7 @@ public sealed partial class FrameworkGrain
         if (_state.State.Info is null)
         {
             // Its last words must reach the slaves first, or its tasks would run on; and those who follow it want to know how its tasks ended.
-            if (_slaves.Values.All(slave => slave.Count == 0) && !_machine.Ends.IsAwaited)
+            if (_slaves.IsEmpty && !_machine.Ends.IsAwaited)
             {
                 DeactivateOnIdle();
             }
@@ -125,7 +125,7 @@ public sealed partial class FrameworkGrain
             }
 
             // Those of an activation before are not known here: then every slave is told.
-            var met = _subscribedHere ? _slaves.Keys : (await GrainFactory.Registrar().Read()).Slaves.Select(slave => slave.Id!.Value);
+            var met = _subscribedHere ? _slaves.Receivers : (await GrainFactory.Registrar().Read()).Slaves.Select(slave => slave.Id!.Value);
             _machine.End(met, _effects);
             CarryOut();
             _completed = View(_state.State.Info!) with { Active = false, UnregisteredAt = _time.GetUtcNow() };
@@ -133,8 +133,8 @@ public sealed partial class FrameworkGrain
         }
 
         // What does not arrive in this time is waited for from tick to tick.
-        await Task.WhenAny(Task.WhenAll(_slaves.Values.Select(slave => slave.Flush())), Task.Delay(LastWordsPatience, _time));
-        if (_slaves.Values.All(slave => slave.Count == 0))
+        await Task.WhenAny(_slaves.Flush(), Task.Delay(LastWordsPatience, _time));
+        if (_slaves.IsEmpty)
         {
             await GrainFactory.Registrar().RemoveFramework(Id, _completed);
             await GrainFactory.Allocator().RemoveFramework(Id);

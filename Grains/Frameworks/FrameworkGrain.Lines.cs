@@ -51,7 +51,7 @@ public sealed partial class FrameworkGrain
 
         foreach (var (slave, call) in _effects.Calls)
         {
-            var outbox = SlaveOutbox(slave);
+            var outbox = _slaves.To(slave);
             if (call is FrameworkCall.Acknowledge)
             {
                 outbox.Hold(call);
@@ -109,20 +109,18 @@ public sealed partial class FrameworkGrain
 
         foreach (var (slave, call) in overrulings)
         {
-            SlaveOutbox(slave).Add(call);
+            _slaves.To(slave).Add(call);
         }
 
         return true;
     }
 
-    private Outbox<FrameworkCall> SlaveOutbox(SlaveId slave) => _slaves.TryGetValue(slave, out var outbox) ? outbox : MakeOutbox(slave);
-
     private Outbox<FrameworkCall> MakeOutbox(SlaveId slave)
     {
         var grain = GrainFactory.Slave(slave);
         // A scheduler may name any: nothing is made for one that there is not.
-        var exists = _inboxes.ContainsKey(slave);
-        var outbox = new Outbox<FrameworkCall>(
+        var exists = _slaves.Knows(slave) || _inboxes.ContainsKey(slave);
+        return new Outbox<FrameworkCall>(
             async batch => (exists = exists || await _lookup.Exists(slave))
                 ? await _instruments.Latency.Call("slave", grain.Submit(new FrameworkSubmission(_state.State.Info ?? Ended(), Epoch, batch)))
                 : Receipt.Gone,
@@ -130,8 +128,6 @@ public sealed partial class FrameworkGrain
             _time,
             e => LogFailed(_log, Id.Value, "calls to a slave", e),
             _callsToSlaves);
-        _slaves.Add(slave, outbox);
-        return outbox;
     }
 
     /// <summary>Stands for a framework that has ended while its last words travel.</summary>
@@ -139,8 +135,7 @@ public sealed partial class FrameworkGrain
 
     private void SlaveRefused(SlaveId slave, Receipt receipt)
     {
-        _slaves.Remove(slave, out var outbox);
-        outbox?.Close();
+        _slaves.Close(slave);
         if (receipt == Receipt.Gone)
         {
             _machine.SlaveLost(slave, $"Slave {slave} was removed", Now, _effects);

@@ -22,7 +22,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly TimeProvider _time;
     private readonly ILogger<FrameworkGrain> _log;
     private readonly FrameworkEffects _effects = new();
-    private readonly Dictionary<SlaveId, Outbox<FrameworkCall>> _slaves = [];
+    private readonly Outboxes<SlaveId, FrameworkCall> _slaves;
     private readonly Dictionary<SlaveId, Inbox> _inboxes = [];
     private readonly Dictionary<TaskId, ITaskGrain> _watchers = [];
     private readonly Pump _allocator;
@@ -48,6 +48,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _instruments = instruments;
         _time = time;
         _log = log;
+        _slaves = new(MakeOutbox);
         _gauges = new FrameworkGauges(instruments);
         _launches = new LaunchTimes(instruments.Latency.Launch, time);
         _allowance = new CallAllowance(time);
@@ -74,11 +75,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     {
         _allocator.Stop();
         _scheduler?.Events.Close();
-        foreach (var outbox in _slaves.Values)
-        {
-            outbox.Close();
-        }
-
+        _slaves.Close();
         _gauges.Clear(_machine.Unfinished());
         return Task.CompletedTask;
     }
@@ -228,7 +225,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         if (facts.Items.Any(fact => fact is SlaveFact.TasksListed))
         {
             // It has a session: what it could not take without one, it takes now.
-            _slaves.GetValueOrDefault(slave)?.Repeat();
+            _slaves.Find(slave)?.Repeat();
         }
 
         return Receipt.Taken;

@@ -18,12 +18,13 @@ public enum ProbeVerdict
 /// A slave that has no session is not judged here: the registrar waits for it (<see cref="Registrar.SlaveRecovery"/>).
 /// </summary>
 /// <param name="missesMax">So many misses in a row remove the slave.</param>
-/// <param name="phase">Any number, another for each slave: those that have registered at once remind and ask one after the other.</param>
+/// <param name="phase">A hash of the slave: those that have registered at once are pinged, remind and ask one after the other.</param>
 public sealed class HealthProbe(int missesMax, uint phase = 0)
 {
     /// <summary>Every so many ticks frameworks are reminded of their offers: rarely, since it only mends what a silo's loss may leave.</summary>
     private const int TicksPerReminder = 20;
 
+    private readonly double _offset = (double)phase / uint.MaxValue;
     private int _ticks = (int)(phase % TicksPerReminder);
     private bool _hasSession;
     private bool _outstanding;
@@ -39,6 +40,9 @@ public sealed class HealthProbe(int missesMax, uint phase = 0)
     /// nobody else tells the one that serves the agent (design, invariant 3).
     /// </summary>
     public bool AsksRegistrar => Reminds && _hasSession && Misses == 0;
+
+    /// <summary>Until the first tick: from half a period to one and a half, so that slaves which came at once are pinged evenly over each period and not in a burst.</summary>
+    public TimeSpan FirstTick(TimeSpan period) => period * (0.5 + _offset);
 
     /// <summary>The agent was heard.</summary>
     public void Heard()

@@ -24,7 +24,7 @@ public sealed partial class SlaveGrain
     private bool IsCrowded(FrameworkId framework) =>
         _agent?.Commands.Count >= WaitingMax
         || _machine?.EarlyKillCount >= WaitingMax
-        || (_frameworks.TryGetValue(framework, out var outbox) && outbox.Count >= WaitingMax);
+        || _frameworks.Find(framework)?.Count >= WaitingMax;
 
     private void CarryOut()
     {
@@ -35,7 +35,7 @@ public sealed partial class SlaveGrain
 
         foreach (var (framework, fact) in _effects.Facts)
         {
-            var outbox = FrameworkOutbox(framework);
+            var outbox = _frameworks.To(framework);
             if (fact is not SlaveFact.Message || outbox.Count < MessagesWaitingMax)
             {
                 outbox.Add(_fences.Sign(framework, fact));
@@ -49,10 +49,7 @@ public sealed partial class SlaveGrain
         foreach (var framework in _effects.Ended)
         {
             _fences.Forget(framework);
-            if (_frameworks.Remove(framework, out var outbox))
-            {
-                outbox.Close();
-            }
+            _frameworks.Close(framework);
         }
 
         _effects.Clear();
@@ -112,18 +109,14 @@ public sealed partial class SlaveGrain
         }
     }
 
-    private Outbox<SlaveFact> FrameworkOutbox(FrameworkId framework) => _frameworks.TryGetValue(framework, out var outbox) ? outbox : MakeOutbox(framework);
-
     private Outbox<SlaveFact> MakeOutbox(FrameworkId framework)
     {
         var (grain, id) = (GrainFactory.Framework(framework), Id);
-        var outbox = new Outbox<SlaveFact>(
+        return new Outbox<SlaveFact>(
             batch => _instruments.Latency.Call("framework", grain.Report(id, _fences.EpochOf(framework), batch)),
             _ => EndFramework(framework),
             _time,
             e => LogFailed(_log, id.Value, "facts to a framework", e));
-        _frameworks.Add(framework, outbox);
-        return outbox;
     }
 
     private void EndFramework(FrameworkId framework)

@@ -21,7 +21,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly Guid _activation = Guid.NewGuid();
     private readonly SlaveEffects _effects = new();
     private readonly SlaveGauges _gauges;
-    private readonly Dictionary<FrameworkId, Outbox<SlaveFact>> _frameworks = [];
+    private readonly Outboxes<FrameworkId, SlaveFact> _frameworks;
     private readonly FrameworkFences _fences = new();
     private readonly Pump _allocatorPump;
     private readonly Pump _removal;
@@ -48,6 +48,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         _time = time;
         _log = log;
         _deadlines = new OfferDeadlines(settings.OfferTimeout);
+        _frameworks = new(MakeOutbox);
         _gauges = new SlaveGauges(instruments);
         _allocatorPump = new Pump(ReportToAllocator, time, e => LogFailed(log, Id.Value, "report to the allocator", e));
         _removal = new Pump(Remove, time, e => LogFailed(log, Id.Value, "removal", e));
@@ -62,7 +63,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _health = new HealthProbe(_settings.MaxSlavePingTimeouts, this.GetGrainId().GetUniformHashCode());
-        this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(_settings.SlavePingTimeout, _settings.SlavePingTimeout) { KeepAlive = true });
+        this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(_health.FirstTick(_settings.SlavePingTimeout), _settings.SlavePingTimeout) { KeepAlive = true });
         return Task.CompletedTask;
     }
 
@@ -72,11 +73,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         _allocatorPump.Stop();
         _removal.Stop();
         _agent?.Commands.Close();
-        foreach (var outbox in _frameworks.Values)
-        {
-            outbox.Close();
-        }
-
+        _frameworks.Close();
         return Task.CompletedTask;
     }
 
@@ -190,7 +187,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 
         var items = submission.Calls.Items;
         // Of a removed slave a framework hears first why it was removed: that is on its way.
-        var isTold = !_frameworks.TryGetValue(submission.Framework.Id.Value, out var facts) || facts.Count == 0;
+        var isTold = _frameworks.Find(submission.Framework.Id.Value) is not { Count: > 0 };
         var (verdict, ready) = _removed is null ? _machine!.Judge(submission.Calls) : isTold ? new CallsJudgement(CallsVerdict.Take, items.Length) : new CallsJudgement(CallsVerdict.Wait, 0);
         switch (verdict)
         {

@@ -12,7 +12,7 @@ internal sealed class ArmedTime : FakeTimeProvider
     {
         var timer = base.CreateTimer(callback, state, dueTime, period);
         _armed.Writer.TryWrite(dueTime);
-        return timer;
+        return new ArmedTimer(timer, _armed.Writer);
     }
 
     /// <summary>The next wait that begins.</summary>
@@ -24,6 +24,15 @@ internal sealed class ArmedTime : FakeTimeProvider
         var wait = await Armed();
         Advance(wait);
         return wait;
+    }
+
+    private sealed class ArmedTimer(ITimer timer, ChannelWriter<TimeSpan> armed) : ITimer
+    {
+        public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(dueTime, period) && armed.TryWrite(dueTime);
+
+        public void Dispose() => timer.Dispose();
+
+        public ValueTask DisposeAsync() => timer.DisposeAsync();
     }
 }
 

@@ -57,6 +57,8 @@ public sealed class SessionKeeperTests : IDisposable
 
         Assert.Equal(Silence / 2, await _time.Armed());
         Assert.Equal(0, _asked.Reader.Count);
+        _time.Advance(Silence / 2);
+        await Next(_asked);
     }
 
     [Fact]

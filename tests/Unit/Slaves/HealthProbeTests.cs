@@ -36,6 +36,10 @@ public sealed class HealthProbeTests
         Assert.Equal(verdicts, seen);
     }
 
+    [Theory, InlineData(0u, 8), InlineData(1u << 30, 12), InlineData(uint.MaxValue, 24)]
+    public void First_ticks_are_spread_over_one_whole_period(uint phase, double seconds) =>
+        Assert.Equal(seconds, new HealthProbe(5, phase).FirstTick(TimeSpan.FromSeconds(16)).TotalSeconds, 3);
+
     [Fact]
     public void A_slave_without_a_session_is_silent_however_long_and_never_removed_here()
     {
