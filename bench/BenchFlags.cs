@@ -41,7 +41,7 @@ internal static class BenchFlags
         .FromCommandLineOnly();
 
     public static readonly Flag<int> Tick = Flag.Integer(
-        "tick", 1, "An open loop launches what has become due every so many milliseconds, together.", min: 1).FromCommandLineOnly();
+        "tick", 4, "An open loop launches what has become due every so many milliseconds, together; the timers of many kernels know no less than 4.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<bool> Floor = Flag.Bool(
         "floor", false, "Measures also what a bare call and a bare push cost the silo: the least that a batch of tasks can cost. One silo, not secure.").FromCommandLineOnly();

@@ -36,7 +36,7 @@ internal static class SoakCommand
         var load = Load(connection, over.Token);
         var begin = TimeProvider.System.GetTimestamp();
         using var resident = new ResidentMemory(cluster.Program(0));
-        var (begun, window) = time < 2 * Begun ? (time / 2, time / 4) : (Begun, Window);
+        var (begun, window) = time < 2 * Begun ? (time / 4, time / 4) : (Begun, Window);
         Sample? first = null;
         for (var failure = 0; TimeProvider.System.GetElapsedTime(begin) < time; failure++)
         {

@@ -5,6 +5,7 @@ using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace MesosOrleans.Bench.Tasks;
@@ -13,27 +14,38 @@ namespace MesosOrleans.Bench.Tasks;
 internal static class FloorBench
 {
     private const string Path = "/bench/push";
-    private const int AtOnce = 64, Rounds = 300;
+
+    /// <summary>Together fewer than a gateway reads of a connection without a pause; each turn has a connection of its own.</summary>
+    private const int AtOnce = 64, Rounds = 75;
+
+    /// <summary>During the first ones the code is optimized.</summary>
+    private const int WarmTurns = 4, Turns = 10;
 
     /// <summary>Microseconds of the silo's processor for a call, for a push, and for both divided among the tasks of a batch.</summary>
-    public static async Task<JsonObject> Run(MasterConnection connection, BenchProgram silo, double tasksPerBatch, CancellationToken cancel)
+    public static async Task<JsonObject> Run(BenchProgram silo, double tasksPerBatch, CancellationToken cancel)
     {
         using var http = new HttpClient();
-        var (slave, idle) = (connection.Client.Slave(new SlaveId("floor")), new IdleObserver());
-        var observer = connection.Client.CreateObjectReference<IAgentObserver>(idle).GetGrainId();
-        var call = await Cost(silo, () => Repeat(() => slave.Confirm(Epoch.None)));
-        var push = await Cost(silo, () => http.GetStringAsync(new Uri(silo.Address, $"{Path}?to={Uri.EscapeDataString(observer.ToString())}"), cancel));
+        var idle = new IdleObserver();
+        var call = await Cost(silo, grains => Repeat(() => grains.Slave(new SlaveId("floor")).Confirm(Epoch.None)), cancel);
+        var push = await Cost(silo, grains => Push(grains.CreateObjectReference<IAgentObserver>(idle).GetGrainId()), cancel);
         GC.KeepAlive(idle);
         return new JsonObject { ["call_us"] = Math.Round(call, 1), ["push_us"] = Math.Round(push, 1), ["task_us"] = Math.Round((call + push) / tasksPerBatch, 2) };
+
+        Task Push(GrainId observer) => http.GetStringAsync(new Uri(silo.Address, $"{Path}?to={Uri.EscapeDataString(observer.ToString())}"), cancel);
     }
 
-    /// <summary>Of the second time: during the first its code is optimized.</summary>
-    private static async Task<double> Cost(BenchProgram silo, Func<Task> all)
+    private static async Task<double> Cost(BenchProgram silo, Func<IGrainFactory, Task> turn, CancellationToken cancel)
     {
-        await all();
-        var before = silo.CpuSeconds;
-        await all();
-        return 1e6 * (silo.CpuSeconds - before) / (AtOnce * Rounds);
+        var seconds = 0.0;
+        for (var number = -WarmTurns; number < Turns; number++)
+        {
+            await using var connection = await MasterConnection.Connect(silo.Master, cancel: cancel);
+            var before = silo.CpuSeconds;
+            await turn(connection.Client);
+            seconds += number < 0 ? 0 : silo.CpuSeconds - before;
+        }
+
+        return 1e6 * seconds / (Turns * Rounds * AtOnce);
     }
 
     private static async Task Repeat(Func<Task> one)
@@ -47,13 +59,17 @@ internal static class FloorBench
     {
         public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
         {
-            app.Map(Path, push => push.Run(http =>
-            {
-                var observer = http.RequestServices.GetRequiredService<IGrainFactory>().GetGrain<IAgentObserver>(GrainId.Parse(http.Request.Query["to"]!));
-                return Repeat(() => observer.Ping(Epoch.None));
-            }));
+            app.Map(Path, push => push.Run(Push));
             next(app);
         };
+
+        private static async Task Push(HttpContext http)
+        {
+            var observer = http.RequestServices.GetRequiredService<IGrainFactory>().GetGrain<IAgentObserver>(GrainId.Parse(http.Request.Query["to"]!));
+            await Repeat(Ping);
+
+            Task Ping() => observer.Ping(Epoch.None);
+        }
     }
 
     private sealed class IdleObserver : IAgentObserver

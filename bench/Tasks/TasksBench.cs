@@ -52,7 +52,7 @@ internal sealed class TasksBench(
     public bool OnlyEmulated { get; init; }
 
     /// <summary>An open loop launches what has become due no more often than this; the wait counts for the latency.</summary>
-    public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(1);
+    public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(4);
 
     private int Launchable => _offers.Count == 0 ? 0 : Math.Min(inFlightMax - _started.Count, _due - _launched);
 

@@ -55,7 +55,7 @@ internal static class TasksCommand
 
         if (flags.Get(BenchFlags.Floor))
         {
-            figures["floor"] = await FloorBench.Run(connection, silos.First, (double)count / result.Accepts, cancel);
+            figures["floor"] = await FloorBench.Run(silos.First, (double)count / result.Accepts, cancel);
         }
 
         if (flags.Get(BenchFlags.Api) == "http")
