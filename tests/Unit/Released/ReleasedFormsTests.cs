@@ -3,6 +3,7 @@ using MesosOrleans.Log;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Tests.Support;
+using MesosOrleans.Tests.Unit.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Xunit;
@@ -62,7 +63,7 @@ public sealed class ReleasedFormsTests : IDisposable
         foreach (var (name, bytes) in Kept(version))
         {
             Assert.True(_forms.TryGetValue(name, out var form), $"{version}.txt has {name}, which no sample is of any more");
-            Assert.True(form!.Rewritten(bytes).AsSpan().SequenceEqual(form.Written), $"{name} as version {version} has written it is read as something else");
+            Assert.Equal($"{name}: {Contents.Of(form!.Sample)}", $"{name}: {Contents.Of(form.Read(bytes))}");
         }
     }
 
@@ -90,10 +91,11 @@ public sealed class ReleasedFormsTests : IDisposable
             ? _checkpoints.Message<T>(whole.Payload)
             : throw new InvalidDataException($"it is no whole frame of kind {kind}"));
 
+    /// <param name="Sample">What each version has written.</param>
     /// <param name="Written">The sample, as this version writes it.</param>
-    /// <param name="Rewritten">What was read from bytes, as this version writes it.</param>
-    private sealed record Form(byte[] Written, Func<byte[], byte[]> Rewritten)
+    /// <param name="Read">As this version reads.</param>
+    private sealed record Form(object? Sample, byte[] Written, Func<byte[], object?> Read)
     {
-        public static Form Of<T>(T sample, Func<T, byte[]> write, Func<byte[], T> read) => new(write(sample), bytes => write(read(bytes)));
+        public static Form Of<T>(T sample, Func<T, byte[]> write, Func<byte[], T> read) => new(sample, write(sample), bytes => read(bytes));
     }
 }
