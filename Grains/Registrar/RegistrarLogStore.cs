@@ -202,7 +202,7 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
         if (batch.Count == 0 && _snapshot is null)
             return;
 
-        var registry = Current;
+        var draft = new RegistryDraft(Current);
         var mutations = new List<RegistryOperation>();
         var verdicts = new List<ImmutableArray<RegistryVerdict>>(batch.Count);
         foreach (var pending in batch)
@@ -210,7 +210,7 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
             var given = ImmutableArray.CreateBuilder<RegistryVerdict>(pending.Operations.Count);
             foreach (var operation in pending.Operations)
             {
-                (registry, var verdict) = RegistryRules.Apply(registry, operation, _options.Strict);
+                var verdict = RegistryRules.Apply(draft, operation, _options.Strict);
                 given.Add(verdict);
                 if (verdict is RegistryVerdict.Mutated)
                     mutations.Add(operation);
@@ -219,7 +219,7 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
             verdicts.Add(given.MoveToImmutable());
         }
 
-        var began = _time.GetTimestamp();
+        var (registry, began) = (draft.ToRegistry(), _time.GetTimestamp());
         await Within(_options.StoreTimeout, "--registry_store_timeout", cancellation => Append(registry, mutations, cancellation));
         _timings?.Stored(_time.GetElapsedTime(began), mutations.Count, _snapshot is not null);
         _registry = registry;
