@@ -2,7 +2,7 @@ using MesosOrleans.Http;
 
 namespace MesosOrleans.Silo.Web;
 
-/// <summary>Looks at the overview once, soon after the start, so that the first person who does need not wait for code that never ran.</summary>
+/// <summary>Looks at the overview once, as soon as the silo is calm, so that the first person who does need not wait for code that never ran.</summary>
 internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimeProvider time, IHostApplicationLifetime lifetime, ILogger<PageWarmer> log) : BackgroundService
 {
     /// <summary>Agents and frameworks that have waited for this silo come first.</summary>
@@ -13,7 +13,7 @@ internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimePro
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = lifetime.ApplicationStarted.Register(started.SetResult);
         await started.Task.WaitAsync(stoppingToken);
-        await Task.Delay(Rest, time, stoppingToken);
+        await Calm(stoppingToken);
         try
         {
             using var client = new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler());
@@ -24,6 +24,18 @@ internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimePro
         {
             LogFailed(log, e);
         }
+    }
+
+    /// <summary>Ends after a rest in which less than half a processor was used.</summary>
+    private async Task Calm(CancellationToken cancel)
+    {
+        TimeSpan before;
+        do
+        {
+            before = Environment.CpuUsage.TotalTime;
+            await Task.Delay(Rest, time, cancel);
+        }
+        while (Environment.CpuUsage.TotalTime - before > Rest / 2);
     }
 
     [LoggerMessage(4202, LogLevel.Information, "The overview could not be looked at; the first look at it takes longer")]
