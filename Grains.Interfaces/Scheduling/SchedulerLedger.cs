@@ -102,8 +102,19 @@ internal sealed class SchedulerLedger
         [.. _unfinished.SelectMany(task => task.Value.FormerEnds.Select(end => new FormerEnd(task.Key, end)))];
 
     /// <summary>The same, of tasks that are being launched.</summary>
-    public ImmutableArray<FormerEnd> FormerEnds(ImmutableArray<TaskInfo> launched) =>
-        [.. launched.SelectMany(task => _unfinished[task.TaskId].FormerEnds.Select(end => new FormerEnd(task.TaskId, end)))];
+    public ImmutableArray<FormerEnd> FormerEnds(ImmutableArray<TaskInfo> launched)
+    {
+        var ends = new List<FormerEnd>();
+        foreach (var task in launched)
+        {
+            foreach (var end in _unfinished[task.TaskId].FormerEnds)
+            {
+                ends.Add(new FormerEnd(task.TaskId, end));
+            }
+        }
+
+        return [.. ends];
+    }
 
     /// <summary>Where an unfinished task is; null if it is unknown.</summary>
     public SlaveId? SlaveOf(TaskId task) => _unfinished.TryGetValue(task, out var entry) ? entry.Task?.SlaveId : null;
@@ -112,7 +123,7 @@ internal sealed class SchedulerLedger
     {
         _unfinished.Remove(id);
         UnfinishedCount -= entry.Task is null ? 0 : 1;
-        _ended[id] = new Ended([.. entry.FormerEnds.TakeLast(FormerMax - 1), uuid], [.. entry.Seen.TakeLast(FormerMax)]);
+        _ended[id] = new Ended(Newest(entry.FormerEnds.Add(uuid)), Newest([.. entry.Seen]));
         _endedOrder.Enqueue((id, uuid));
         while (_endedOrder.Count > EndedMax)
         {
@@ -123,6 +134,8 @@ internal sealed class SchedulerLedger
             }
         }
     }
+
+    private static ImmutableArray<Guid> Newest(ImmutableArray<Guid> uuids) => uuids.Length > FormerMax ? uuids[^FormerMax..] : uuids;
 
     /// <summary>The tasks that had an ID; what came last is last.</summary>
     private readonly record struct Ended(ImmutableArray<Guid> Ends, ImmutableArray<Guid> Seen);
