@@ -128,7 +128,9 @@ internal static class BenchFlags
     public static readonly FlagSet Containers = new(
         "mesos bench containers", "Measures how soon tasks run in containers, and the same containers by hand; needs root.", [Backend, ContainerCount]);
 
-    public static readonly FlagSet Slaves = new("mesos bench slaves", "Registers emulated agents, all at once.", [AgentCount, Replicas]);
+    public static readonly Flag<int> WaitingFrameworks = Flag.Integer("frameworks", 0, "How many frameworks are subscribed meanwhile, and keep what they are offered.", min: 0).FromCommandLineOnly();
+
+    public static readonly FlagSet Slaves = new("mesos bench slaves", "Registers emulated agents, all at once.", [AgentCount, Replicas, WaitingFrameworks]);
 
     public static readonly FlagSet Memory = new("mesos bench memory", "Measures what a silo keeps for an idle slave, a running task and an ended one.", [StateSlaves, StateTasks]);
 

@@ -15,6 +15,7 @@ internal sealed class MesosContainer : IContainer
     private readonly LaunchedTask _task;
     private readonly ImmutableArray<IIsolation> _isolations;
     private readonly TimeProvider _time;
+    private readonly Lock _gate = new();
     private Resources _resources;
     private Limitation? _limitation;
 
@@ -46,7 +47,7 @@ internal sealed class MesosContainer : IContainer
     public Task Update(Resources resources, CancellationToken cancel)
     {
         if (Ended.IsCompleted) return Task.CompletedTask;
-        Volatile.Write(ref _resources, resources);
+        lock (_gate) _resources = resources;
         try
         {
             foreach (var isolation in _isolations) isolation.Update(resources);
@@ -67,7 +68,8 @@ internal sealed class MesosContainer : IContainer
     /// <summary>Rule 16.7.</summary>
     public Task<ResourceStatistics> Usage(CancellationToken cancel)
     {
-        var resources = Volatile.Read(ref _resources);
+        Resources resources;
+        lock (_gate) resources = _resources;
         var usage = new ResourceStatistics
         {
             Timestamp = (_time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalSeconds,

@@ -9,8 +9,11 @@ namespace MesosOrleans.Allocation;
 public interface IAllocatorGrain : IGrainWithStringKey
 {
     /// <summary>The ledger of a slave after a change; older versions than one seen are ignored.</summary>
+    /// <returns>
+    /// Grants: proposals that the allocator counts as offered without another word, so a slave that refuses one, or gets no answer, reports again. Of an allocator of a former version the default, which is none.
+    /// </returns>
     [Alias("ReportLedger")]
-    Task ReportLedger(LedgerReport report);
+    Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report);
 
     /// <summary>A slave was removed.</summary>
     [Alias("RemoveSlave")]
@@ -94,6 +97,10 @@ public sealed record LedgerReport
     /// <summary>It has no tasks, not even ended ones whose framework does not know.</summary>
     [Id(10)]
     public bool IsEmpty { get; init; }
+
+    /// <summary>The slave reads the answer to this report; those of former versions do not.</summary>
+    [Id(11)]
+    public bool TakesGrants { get; init; }
 }
 
 /// <summary>What one framework holds on one slave in one of its roles, used and offered.</summary>

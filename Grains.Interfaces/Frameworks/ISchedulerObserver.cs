@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Frameworks;
 
@@ -18,7 +19,7 @@ public interface ISchedulerObserver : IGrainObserver
 }
 
 /// <summary>One thing that a scheduler learns. The SDK hands these to its user.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.SchedulerEvent")]
+[GenerateSerializer, Immutable, Alias("mesos.SchedulerEvent"), Sparse]
 public abstract record SchedulerEvent
 {
     private SchedulerEvent()
@@ -70,7 +71,7 @@ public abstract record SchedulerEvent
 }
 
 /// <summary>One thing that a scheduler wants.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.SchedulerCall")]
+[GenerateSerializer, Immutable, Alias("mesos.SchedulerCall"), Sparse]
 public abstract record SchedulerCall
 {
     private SchedulerCall()

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Frameworks;
 
 /// <summary>One thing that a slave tells a framework.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.SlaveFact")]
+[GenerateSerializer, Immutable, Alias("mesos.SlaveFact"), Sparse]
 public abstract record SlaveFact
 {
     private SlaveFact()

@@ -19,7 +19,6 @@ public sealed record ResourcesDocument(
     /// <summary>The document of a value.</summary>
     public static ResourcesDocument Of(Resources resources)
     {
-        ArgumentNullException.ThrowIfNull(resources);
         return new ResourcesDocument(
             resources.Cpus, resources.Milli("disk") / 1000, resources.Milli("mem") / 1000, resources.RangesOf("ports")?.ToString());
     }

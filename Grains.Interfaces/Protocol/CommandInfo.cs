@@ -5,7 +5,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>A command for <c>/bin/sh -c</c> and what it finds when it starts (mesos.CommandInfo).</summary>
-[GenerateSerializer, Immutable, Alias("mesos.CommandInfo"), Message]
+[GenerateSerializer, Immutable, Alias("mesos.CommandInfo"), Message, Sparse]
 public sealed record CommandInfo
 {
     /// <summary>Nothing to run.</summary>

@@ -4,7 +4,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>What a framework says of itself when it subscribes (mesos.FrameworkInfo).</summary>
-[GenerateSerializer, Immutable, Alias("mesos.FrameworkInfo"), Message]
+[GenerateSerializer, Immutable, Alias("mesos.FrameworkInfo"), Message, Sparse]
 public sealed record FrameworkInfo
 {
     /// <summary>The operating system's user that its tasks run as; empty means the user of the scheduler's process.</summary>

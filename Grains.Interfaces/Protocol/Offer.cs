@@ -5,7 +5,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>Resources of one slave that one framework may use now (mesos.Offer). It lives in the slave's ledger and ends by accept, decline or rescind.</summary>
-[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.Offer"), Message]
+[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.Offer"), Message, Sparse]
 public sealed record Offer
 {
     /// <summary>Names it when it is accepted or declined.</summary>

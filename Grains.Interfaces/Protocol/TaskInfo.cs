@@ -5,7 +5,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>A task as its scheduler asks for it (mesos.TaskInfo): a command, or something for an executor.</summary>
-[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.TaskInfo"), Message]
+[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.TaskInfo"), Message, Sparse]
 public sealed record TaskInfo
 {
     /// <summary>Shown to people.</summary>

@@ -4,7 +4,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>A task's state at one moment (mesos.TaskStatus).</summary>
-[GenerateSerializer, Immutable, Alias("mesos.TaskStatus"), Message]
+[GenerateSerializer, Immutable, Alias("mesos.TaskStatus"), Message, Sparse]
 public sealed record TaskStatus
 {
     /// <summary>Whose state it is.</summary>
@@ -72,7 +72,7 @@ public sealed record TaskStatus
 }
 
 /// <summary>A change of a task's state on its way to the framework, sent until it is acknowledged (mesos.internal.StatusUpdate).</summary>
-[GenerateSerializer, Immutable, Alias("mesos.internal.StatusUpdate"), Message]
+[GenerateSerializer, Immutable, Alias("mesos.internal.StatusUpdate"), Message, Sparse]
 public sealed record StatusUpdate
 {
     /// <summary>Whose task it is.</summary>

@@ -3,7 +3,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>Who speaks in a status (mesos.TaskStatus.Source; since Mesos 0.21).</summary>
-[WireEnum("SOURCE_")]
+[GenerateSerializer, WireEnum("SOURCE_")]
 public enum TaskStatusSource
 {
     /// <summary>The masters.</summary>
@@ -17,7 +17,7 @@ public enum TaskStatusSource
 }
 
 /// <summary>Why a task is in its state, for programs (mesos.TaskStatus.Reason; since Mesos 0.21). The numbers are Mesos's.</summary>
-[WireEnum("REASON_")]
+[GenerateSerializer, WireEnum("REASON_")]
 public enum TaskStatusReason
 {
     /// <summary>What ran the command ended without a word.</summary>

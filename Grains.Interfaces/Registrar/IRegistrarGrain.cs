@@ -46,8 +46,9 @@ public interface IRegistrarGrain : IGrainWithStringKey
     Task RemoveFramework(FrameworkId framework, FrameworkView? completed);
 
     /// <summary>The slaves and frameworks as they are now.</summary>
+    /// <param name="brief">The slaves and the frameworks that have ended may be left out: they can be megabytes.</param>
     [Alias("Read")]
-    Task<RegistryView> Read();
+    Task<RegistryView> Read(bool brief = false);
 
     /// <summary>
     /// Who leads: the silo that hosts the registrar. It asks no quorum, so that it is cheap: an activation that was replaced and has not learnt it names itself

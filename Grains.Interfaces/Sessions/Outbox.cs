@@ -17,7 +17,7 @@ public sealed partial class Outbox<T>
     public static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
 
     /// <summary>So many are not held any longer: waiting for more would make them late and no cheaper.</summary>
-    public const int Enough = 64;
+    public const int Enough = 256;
 
     private readonly Func<Batch<T>, Task<Receipt>> _send;
     private readonly Action<Receipt> _refused;

@@ -11,7 +11,9 @@ public sealed class Pump(Func<Task> act, TimeProvider time, Action<Exception>? f
     private readonly Lock _gate = new();
     private bool _asked;
     private bool _running;
-    private bool _stopped;
+
+    /// <summary>For an action that is under way: whether <see cref="Stop"/> came meanwhile.</summary>
+    public bool IsStopped { get; private set; }
 
     /// <summary>Asks for the action.</summary>
     public void Raise()
@@ -19,7 +21,7 @@ public sealed class Pump(Func<Task> act, TimeProvider time, Action<Exception>? f
         lock (_gate)
         {
             _asked = true;
-            if (_running || _stopped)
+            if (_running || IsStopped)
             {
                 return;
             }
@@ -35,7 +37,7 @@ public sealed class Pump(Func<Task> act, TimeProvider time, Action<Exception>? f
     {
         lock (_gate)
         {
-            _stopped = true;
+            IsStopped = true;
         }
     }
 
@@ -66,7 +68,7 @@ public sealed class Pump(Func<Task> act, TimeProvider time, Action<Exception>? f
     {
         lock (_gate)
         {
-            _running = _asked && !_stopped;
+            _running = _asked && !IsStopped;
             _asked = false;
             return _running;
         }

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Slaves;
 
 /// <summary>One thing that an agent tells its slave grain.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.AgentFact")]
+[GenerateSerializer, Immutable, Alias("mesos.AgentFact"), Sparse]
 public abstract record AgentFact
 {
     private AgentFact()

@@ -10,14 +10,12 @@ namespace MesosOrleans.Slaves;
 /// </summary>
 public sealed class AgentLedger(Resources total)
 {
-    private readonly ResourceSum _total = total;
     private readonly Dictionary<(FrameworkId, TaskId), Entry> _tasks = [];
     private readonly ExecutorTable _executors = new();
     private readonly Dictionary<FrameworkId, FrameworkInfo> _executorFrameworks = [];
-    private ResourceSum _used;
 
     /// <summary>By the tasks that have not ended and the executors that have not exited.</summary>
-    public Resources Used => _used.ToResources();
+    public Resources Used { get; private set; }
 
     /// <summary>Tasks that are not forgotten.</summary>
     public int Count => _tasks.Count;
@@ -39,7 +37,7 @@ public sealed class AgentLedger(Resources total)
 
         var refusal = Refusal(id, task, startsExecutor, out var newExecutor);
         _tasks.Add(key, new Entry(framework, TaskSummary.Of(id, task)));
-        _used += task.Resources;
+        Used += task.Resources;
         if (refusal is null && newExecutor is not null)
         {
             Add(framework, newExecutor);
@@ -61,7 +59,7 @@ public sealed class AgentLedger(Resources total)
         foreach (var task in former.Tasks)
         {
             _tasks.Add((task.FrameworkId, task.TaskId), new Entry(frameworks[task.FrameworkId], task));
-            _used += task.State.IsTerminal() ? Resources.Empty : task.Resources;
+            Used += task.State.IsTerminal() ? Resources.Empty : task.Resources;
         }
 
         foreach (var update in former.Pending)
@@ -97,7 +95,7 @@ public sealed class AgentLedger(Resources total)
         entry.Updates.Add(update);
         if (update.Status.State.IsTerminal())
         {
-            _used -= entry.Task.Resources;
+            Used -= entry.Task.Resources;
         }
 
         return true;
@@ -111,7 +109,7 @@ public sealed class AgentLedger(Resources total)
             return false;
         }
 
-        _used -= info.Resources;
+        Used -= info.Resources;
         if (_executors.Of(framework).IsEmpty)
         {
             _executorFrameworks.Remove(framework);
@@ -161,7 +159,7 @@ public sealed class AgentLedger(Resources total)
         {
             if (!entry.Task.State.IsTerminal())
             {
-                _used -= entry.Task.Resources;
+                Used -= entry.Task.Resources;
             }
 
             tasks.Add(key.Item2);
@@ -170,7 +168,7 @@ public sealed class AgentLedger(Resources total)
 
         foreach (var executor in _executors.Remove(framework))
         {
-            _used -= executor.Resources;
+            Used -= executor.Resources;
         }
 
         _executorFrameworks.Remove(framework);
@@ -209,15 +207,15 @@ public sealed class AgentLedger(Resources total)
             }
         }
 
-        var needed = newExecutor is null ? ResourceSum.Of(task.Resources) : ResourceSum.Of(task.Resources) + newExecutor.Resources;
-        return _total.Contains(_used + needed) ? null : $"The task needs {needed}, but {_total - _used} of {_total} is free on its slave";
+        var needed = newExecutor is null ? task.Resources : task.Resources + newExecutor.Resources;
+        return total.Contains(Used + needed) ? null : $"The task needs {needed}, but {total - Used} of {total} is free on its slave";
     }
 
     private void Add(FrameworkInfo framework, ExecutorInfo executor)
     {
         _executors.Add(executor);
         _executorFrameworks[framework.Id!.Value] = framework;
-        _used += executor.Resources;
+        Used += executor.Resources;
     }
 
     private sealed class Entry(FrameworkInfo framework, TaskSummary task)

@@ -199,9 +199,10 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
             _session?.End();
             _session = session;
             RetryLater();
+            var isFirst = _number == 0 && !_recovered;
             // The clock lets it rise through a restart, too.
             _number = Math.Max(_number + 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
-            registration = _ledger.Snapshot(_info) with { Again = _recovered || _registered.Task.IsCompleted, Number = _number, History = history };
+            registration = _ledger.Snapshot(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
         }
 
         try

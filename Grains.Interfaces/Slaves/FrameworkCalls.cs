@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Slaves;
 
@@ -14,7 +15,7 @@ public sealed record FrameworkSubmission(
     [property: Id(0)] FrameworkInfo Framework, [property: Id(1)] Epoch Epoch, [property: Id(2)] Batch<FrameworkCall> Calls);
 
 /// <summary>One thing that a framework wants of a slave.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.FrameworkCall")]
+[GenerateSerializer, Immutable, Alias("mesos.FrameworkCall"), Sparse]
 public abstract record FrameworkCall
 {
     private FrameworkCall()

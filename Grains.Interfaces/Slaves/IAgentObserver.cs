@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Slaves;
 
@@ -19,7 +20,7 @@ public interface IAgentObserver : IGrainObserver
 }
 
 /// <summary>One thing that an agent shall do.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.AgentCommand")]
+[GenerateSerializer, Immutable, Alias("mesos.AgentCommand"), Sparse]
 public abstract record AgentCommand
 {
     private AgentCommand()

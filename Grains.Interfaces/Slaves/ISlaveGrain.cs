@@ -117,6 +117,10 @@ public sealed record AgentRegistration
     /// <summary>The newest of the tasks that have ended and that nobody needs to hear of any more, oldest first, at most <see cref="HistoryMax"/> (rule 4.1.5): for the people who ask new masters.</summary>
     [Id(7)]
     public ImmutableArray<TaskSummary> History { get; init; } = [];
+
+    /// <summary>The slave has just been admitted and no registration was composed before this one, not even one without an answer: no framework can have sent it anything.</summary>
+    [Id(8)]
+    public bool IsFirst { get; init; }
 }
 
 /// <summary>The answer to <see cref="ISlaveGrain.Register"/>.</summary>

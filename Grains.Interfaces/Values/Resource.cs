@@ -104,14 +104,14 @@ public sealed record Resource
 
     internal Resource Plus(Resource other) => Type switch
     {
-        ValueType.Scalar => WithMilli(Sum(other)),
+        ValueType.Scalar => WithMilli(Sum(Name, Role, Milli, other.Milli)),
         ValueType.Ranges => WithRanges(Ranges + other.Ranges),
         _ => WithSet(Set + other.Set),
     };
 
     internal Resource Minus(Resource other) => Type switch
     {
-        ValueType.Scalar => WithMilli(Difference(other)),
+        ValueType.Scalar => WithMilli(Difference(Name, Role, Milli, other.Milli)),
         ValueType.Ranges => WithRanges(Ranges - other.Ranges),
         _ => WithSet(Set - other.Set),
     };
@@ -144,18 +144,18 @@ public sealed record Resource
 
     private Resource WithSet(SetValue set) => ReferenceEquals(set, Set) ? this : new(Name, Type, Role, Milli, Ranges, set);
 
-    private long Sum(Resource other)
+    internal static long Sum(string name, string role, long left, long right)
     {
-        var sum = unchecked(Milli + other.Milli);
-        return ((Milli ^ sum) & (other.Milli ^ sum)) < 0 ? throw Overflow(other, "sum") : sum;
+        var sum = unchecked(left + right);
+        return ((left ^ sum) & (right ^ sum)) < 0 ? throw Overflow("sum", name, role, left, right) : sum;
     }
 
-    private long Difference(Resource other)
+    internal static long Difference(string name, string role, long left, long right)
     {
-        var rest = unchecked(Milli - other.Milli);
-        return ((Milli ^ other.Milli) & (Milli ^ rest)) < 0 ? throw Overflow(other, "difference") : rest;
+        var rest = unchecked(left - right);
+        return ((left ^ right) & (left ^ rest)) < 0 ? throw Overflow("difference", name, role, left, right) : rest;
     }
 
-    private OverflowException Overflow(Resource other, string what) =>
-        new($"The {what} of {this} and {other} does not fit into 64 bits of thousandths.");
+    private static OverflowException Overflow(string what, string name, string role, long left, long right) =>
+        new($"The {what} of {Scalar(name, left, role)} and {Scalar(name, right, role)} does not fit into 64 bits of thousandths.");
 }

@@ -2,77 +2,27 @@ using System.Runtime.InteropServices;
 
 namespace MesosOrleans.Values;
 
-// Operands are canonical, so each operation is one merge of two sorted lists. An entry that does not change is shared, not copied.
-public sealed partial class Resources
+public readonly partial record struct Resources
 {
     /// <summary>Matching entries are added, others appended. Ranges and sets are united.</summary>
     /// <exception cref="OverflowException">A sum exceeds 64 bits of thousandths.</exception>
-    public static Resources operator +(Resources left, Resources right)
-    {
-        ArgumentNullException.ThrowIfNull(left);
-        ArgumentNullException.ThrowIfNull(right);
-        if (right.IsEmpty)
-            return left;
-        if (left.IsEmpty)
-            return right;
-
-        Resource[] a = left._entries, b = right._entries;
-        var sum = new EntryBuffer(Math.Max(a.Length, b.Length));
-        int i = 0, j = 0;
-        while (i < a.Length || j < b.Length)
-        {
-            var order = i == a.Length ? 1 : j == b.Length ? -1 : a[i].CompareIdentity(b[j]);
-            sum.Add(order < 0 ? a[i++] : order > 0 ? b[j++] : a[i++].Plus(b[j++]));
-        }
-        return sum.ToResources();
-    }
+    public static Resources operator +(Resources left, Resources right) => new(
+        Plus("cpus", left._cpus, right._cpus), Plus("disk", left._disk, right._disk), Plus("mem", left._mem, right._mem), ResourceEntries.Plus(left.Rest, right.Rest));
 
     /// <summary>
     /// Matching entries are subtracted and dropped if nothing is left; entries of <paramref name="right"/> without a match are ignored.
     /// Scalars may become negative: check <see cref="Contains"/> before where that matters.
     /// </summary>
     /// <exception cref="OverflowException">A difference exceeds 64 bits of thousandths.</exception>
-    public static Resources operator -(Resources left, Resources right)
-    {
-        ArgumentNullException.ThrowIfNull(left);
-        ArgumentNullException.ThrowIfNull(right);
-        if (left.IsEmpty || right.IsEmpty)
-            return left;
-
-        Resource[] a = left._entries, b = right._entries;
-        var rest = new EntryBuffer(a.Length);
-        var j = 0;
-        foreach (var entry in a)
-        {
-            var order = -1;
-            while (j < b.Length && (order = entry.CompareIdentity(b[j])) > 0)
-                j++;
-            rest.Add(j < b.Length && order == 0 ? entry.Minus(b[j++]) : entry);
-        }
-        return rest.ToResources();
-    }
+    public static Resources operator -(Resources left, Resources right) => new(
+        Minus("cpus", left._cpus, right._cpus), Minus("disk", left._disk, right._disk), Minus("mem", left._mem, right._mem), ResourceEntries.Minus(left.Rest, right.Rest));
 
     /// <summary>
     /// True if <paramref name="other"/> &lt;= this: each of its entries has an entry of the same name, type and role here that is at least
     /// as large. Roles do not stand in for each other; see <see cref="Find"/> for that.
     /// </summary>
-    public bool Contains(Resources other)
-    {
-        ArgumentNullException.ThrowIfNull(other);
-        if (ReferenceEquals(this, other))
-            return true;
-
-        var i = 0;
-        foreach (var wanted in other._entries)
-        {
-            var order = 1;
-            while (i < _entries.Length && (order = wanted.CompareIdentity(_entries[i])) > 0)
-                i++;
-            if (i == _entries.Length || order != 0 || !_entries[i].Covers(wanted))
-                return false;
-        }
-        return true;
-    }
+    public bool Contains(Resources other) =>
+        Covers(_cpus, other._cpus) && Covers(_disk, other._disk) && Covers(_mem, other._mem) && ResourceEntries.Contain(Rest, other.Rest);
 
     /// <summary>
     /// Picks <paramref name="wanted"/>, whatever its roles, out of these: first from <paramref name="role"/>, then from <c>*</c>, then from
@@ -82,17 +32,19 @@ public sealed partial class Resources
     /// <returns>The parts, or null if these do not hold as much.</returns>
     public Resources? Find(Resources wanted, string role)
     {
-        ArgumentNullException.ThrowIfNull(wanted);
         ArgumentNullException.ThrowIfNull(role);
-        var found = new List<Resource>();
-        foreach (var entry in wanted.Flatten()._entries)
+        if (role == Resource.AnyRole && wanted == wanted.Unreserved.Allocatable && Contains(wanted))
+            return wanted;
+
+        var (held, found) = (ToEntries(), new List<Resource>());
+        foreach (var entry in wanted.Flatten().Entries)
         {
             if (!entry.IsAllocatable)
                 continue;
 
             var missing = entry;
             for (var rank = 0; rank < 3 && !missing.IsNothing; rank++)
-                missing = Take(missing, rank, role, found);
+                missing = Take(held, missing, rank, role, found);
             if (!missing.IsNothing)
                 return null;
         }
@@ -100,9 +52,9 @@ public sealed partial class Resources
     }
 
     /// <summary>Moves what entries of one rank have of <paramref name="missing"/> to <paramref name="found"/>; returns the rest.</summary>
-    private Resource Take(Resource missing, int rank, string role, List<Resource> found)
+    private static Resource Take(Resource[] held, Resource missing, int rank, string role, List<Resource> found)
     {
-        foreach (var entry in _entries)
+        foreach (var entry in held)
         {
             if (entry.Name != missing.Name || entry.Type != missing.Type || Rank(entry.Role, role) != rank)
                 continue;
@@ -118,4 +70,10 @@ public sealed partial class Resources
     }
 
     private static int Rank(string role, string preferred) => role == preferred ? 0 : role == Resource.AnyRole ? 1 : 2;
+
+    private static long Plus(string name, long left, long right) => Resource.Sum(name, Resource.AnyRole, left, right);
+
+    private static long Minus(string name, long left, long right) => left == 0 ? 0 : Resource.Difference(name, Resource.AnyRole, left, right);
+
+    private static bool Covers(long held, long wanted) => wanted == 0 || (held != 0 && wanted <= held);
 }

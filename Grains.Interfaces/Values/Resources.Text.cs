@@ -1,6 +1,6 @@
 namespace MesosOrleans.Values;
 
-public sealed partial class Resources
+public readonly partial record struct Resources
 {
     /// <summary>
     /// Reads <c>cpus:4;mem:1024;ports:[31000-32000];disks:{sda1}</c>, with roles <c>cpus(ads):2</c>. Repeated names are added up. Scalars
@@ -36,5 +36,5 @@ public sealed partial class Resources
     }
 
     /// <summary><c>name(role):value</c> joined with <c>; </c>; empty if there is nothing. <see cref="Parse"/> reads it.</summary>
-    public override string ToString() => string.Join<Resource>("; ", _entries);
+    public override string ToString() => string.Join<Resource>("; ", ToEntries());
 }

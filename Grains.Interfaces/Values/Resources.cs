@@ -1,32 +1,39 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 
 namespace MesosOrleans.Values;
 
 /// <summary>
-/// What a slave has, an offer holds or a task uses: entries sorted by name, role and type, one per identity, none that is zero or empty. So
-/// equal quantities are equal values. Immutable; each operation is linear in the entries. Scalars are thousandths and overflow is an error.
+/// What a slave has, an offer holds or a task uses: a small struct whose default is nothing. CPUs, disk and memory of role <c>*</c> are numbers in it, so reckoning with them allocates nothing; whatever else there
+/// is, is a list beside them that is shared while it does not change. Equal quantities are equal values. Scalars are thousandths and overflow is an error.
 /// Source of the rules: Mesos 0.19 <c>src/common/resources.cpp</c>.
 /// </summary>
-[GenerateSerializer, Immutable]
-public sealed partial class Resources : IEquatable<Resources>
+[Immutable]
+public readonly partial record struct Resources
 {
-    [Id(0)]
-    private readonly Resource[] _entries;
+    private readonly long _cpus;
+    private readonly long _disk;
+    private readonly long _mem;
+    private readonly Resource[]? _others;
 
-    private Resources(Resource[] canonical) => _entries = canonical;
+    private Resources(long cpus, long disk, long mem, Resource[] others) => (_cpus, _disk, _mem, _others) = (cpus, disk, mem, others.Length == 0 ? null : others);
 
     /// <summary>Nothing.</summary>
-    public static Resources Empty { get; } = new([]);
+    public static Resources Empty => default;
 
     /// <summary>True if there are no entries. A negative scalar is an entry.</summary>
-    public bool IsEmpty => _entries.Length == 0;
+    public bool IsEmpty => (_cpus | _disk | _mem) == 0 && _others is null;
 
-    /// <summary>The entries in canonical order.</summary>
-    public ReadOnlySpan<Resource> Entries => _entries;
+    /// <summary>All of it, sorted by name, role and type. Made anew each time: what runs for each task reads <see cref="Common"/> and <see cref="Others"/>.</summary>
+    public ReadOnlySpan<Resource> Entries => ToEntries();
 
     /// <summary>As <see cref="Entries"/>, for code that cannot hold a span.</summary>
-    public IReadOnlyList<Resource> List => ImmutableCollectionsMarshal.AsImmutableArray(_entries);
+    public IReadOnlyList<Resource> List => ImmutableCollectionsMarshal.AsImmutableArray(ToEntries());
+
+    /// <summary>The three scalars of role <c>*</c> that nearly everything has, in thousandths; 0 is none.</summary>
+    public (long Cpus, long Disk, long Mem) Common => (_cpus, _disk, _mem);
+
+    /// <summary>The entries that are not <see cref="Common"/>: ports, what is reserved, and what operators have named.</summary>
+    public ReadOnlySpan<Resource> Others => _others;
 
     /// <summary>CPUs, summed over roles.</summary>
     public double Cpus => Milli("cpus") / 1000.0;
@@ -41,31 +48,26 @@ public sealed partial class Resources : IEquatable<Resources>
     public Resources Unreserved => ForRole(Resource.AnyRole);
 
     /// <summary>The entries that can be given to a task (<see cref="Resource.IsAllocatable"/>): no negative scalars.</summary>
-    public Resources Allocatable => Where(static (entry, _) => entry.IsAllocatable);
+    public Resources Allocatable => new(Math.Max(0, _cpus), Math.Max(0, _disk), Math.Max(0, _mem), ResourceEntries.Where(Rest, static (entry, _) => entry.IsAllocatable));
+
+    /// <summary>
+    /// True for whatever is made here, and what all arithmetic relies on. What comes over the wire may be anything: entries that are there twice would pass for half of what they are, so who gets resources from outside
+    /// looks at this first.
+    /// </summary>
+    public bool IsCanonical => ResourceEntries.AreCanonical(Rest);
+
+    private Resource[] Rest => _others ?? [];
 
     /// <summary>The sum of <paramref name="entries"/>, in any order; equal identities are added up, zero and empty ones dropped.</summary>
     /// <exception cref="OverflowException">A sum exceeds 64 bits of thousandths.</exception>
-    public static Resources Of(params ReadOnlySpan<Resource> entries)
-    {
-        var sorted = entries.ToArray();
-        Array.Sort(sorted, static (a, b) => a.CompareIdentity(b));
-        var merged = new EntryBuffer(sorted.Length);
-        for (var i = 0; i < sorted.Length;)
-        {
-            var sum = sorted[i++];
-            while (i < sorted.Length && sum.CompareIdentity(sorted[i]) == 0)
-                sum = sum.Plus(sorted[i++]);
-            merged.Add(sum);
-        }
-        return merged.ToResources();
-    }
+    public static Resources Of(params ReadOnlySpan<Resource> entries) => AsListed(ResourceEntries.Of(entries));
 
     /// <summary>Thousandths of the scalar <paramref name="name"/>, summed over roles; 0 if there is none.</summary>
     /// <exception cref="OverflowException">The sum exceeds 64 bits.</exception>
     public long Milli(string name)
     {
-        var sum = 0L;
-        foreach (var entry in _entries)
+        var sum = name switch { "cpus" => _cpus, "disk" => _disk, "mem" => _mem, _ => 0 };
+        foreach (var entry in Others)
         {
             if (entry.Type == ValueType.Scalar && entry.Name == name)
                 sum = checked(sum + entry.Milli);
@@ -77,7 +79,7 @@ public sealed partial class Resources : IEquatable<Resources>
     public Ranges? RangesOf(string name)
     {
         Ranges? sum = null;
-        foreach (var entry in _entries)
+        foreach (var entry in Others)
         {
             if (entry.Type == ValueType.Ranges && entry.Name == name)
                 sum = sum is null ? entry.Ranges : sum + entry.Ranges;
@@ -86,99 +88,55 @@ public sealed partial class Resources : IEquatable<Resources>
     }
 
     /// <summary>The entries of exactly <paramref name="role"/>.</summary>
-    public Resources ForRole(string role) => Where(static (entry, wanted) => entry.Role == wanted, role);
+    public Resources ForRole(string role)
+    {
+        var others = ResourceEntries.Where(Rest, static (entry, wanted) => entry.Role == wanted, role);
+        return role == Resource.AnyRole ? new(_cpus, _disk, _mem, others) : new(0, 0, 0, others);
+    }
 
     /// <summary>Everything under one role: quantities of the same name and type are added up.</summary>
     /// <exception cref="OverflowException">A sum exceeds 64 bits of thousandths.</exception>
     public Resources Flatten(string role = Resource.AnyRole)
     {
-        var changed = false;
-        foreach (var entry in _entries)
-            changed |= entry.Role != role;
-        if (!changed)
+        if (ForRole(role) == this)
             return this;
 
-        var flat = new Resource[_entries.Length];
+        var flat = Entries.ToArray();
         for (var i = 0; i < flat.Length; i++)
-            flat[i] = _entries[i].WithRole(role);
+            flat[i] = flat[i].WithRole(role);
         return Of(flat);
     }
 
-    /// <summary>Scalars of role <c>*</c>, in thousandths.</summary>
-    internal static Resources OfScalars(long cpus, long disk, long mem)
-    {
-        var entries = new EntryBuffer((cpus == 0 ? 0 : 1) + (disk == 0 ? 0 : 1) + (mem == 0 ? 0 : 1));
-        if (cpus != 0)
-            entries.Add(Resource.Scalar("cpus", cpus));
-        if (disk != 0)
-            entries.Add(Resource.Scalar("disk", disk));
-        if (mem != 0)
-            entries.Add(Resource.Scalar("mem", mem));
-        return entries.ToResources();
-    }
-
-    internal Resources Where(Func<Resource, string, bool> holds, string role = Resource.AnyRole)
-    {
-        var kept = new EntryBuffer(_entries.Length);
-        foreach (var entry in _entries)
-        {
-            if (holds(entry, role))
-                kept.Add(entry);
-        }
-        return kept.Count == _entries.Length ? this : kept.ToResources();
-    }
-
     /// <inheritdoc/>
-    public bool Equals([NotNullWhen(true)] Resources? other) =>
-        ReferenceEquals(this, other) || (other is not null && _entries.AsSpan().SequenceEqual(other._entries));
-
-    /// <inheritdoc/>
-    public override bool Equals(object? obj) => Equals(obj as Resources);
+    public bool Equals(Resources other) => Common == other.Common && (_others == other._others || Others.SequenceEqual(other.Others));
 
     /// <inheritdoc/>
     public override int GetHashCode()
     {
         var hash = new HashCode();
-        foreach (var entry in _entries)
+        hash.Add(Common);
+        foreach (var entry in Others)
             hash.Add(entry);
         return hash.ToHashCode();
     }
 
-    /// <summary>
-    /// True for whatever is made here, and what all arithmetic relies on. What comes over the wire may be anything: entries that are there twice would pass for half of what they are, so who gets resources from outside
-    /// looks at this first.
-    /// </summary>
-    public bool IsCanonical
+    /// <summary>Of a list that is not written to any more. One that is not canonical stays as it is, to be refused by who asks <see cref="IsCanonical"/>.</summary>
+    internal static Resources AsListed(Resource[] entries)
     {
-        get
-        {
-            for (var i = 0; i < _entries?.Length; i++)
-            {
-                if (_entries[i] is not { IsCanonical: true } || (i > 0 && _entries[i - 1].CompareIdentity(_entries[i]) >= 0))
-                    return false;
-            }
+        if (!ResourceEntries.AreCanonical(entries))
+            return new Resources(0, 0, 0, entries);
 
-            return _entries is not null;
+        var (cpus, disk, mem) = (0L, 0L, 0L);
+        foreach (var entry in entries)
+        {
+            if (IsCommon(entry))
+                (entry.Name == "cpus" ? ref cpus : ref entry.Name == "disk" ? ref disk : ref mem) = entry.Milli;
         }
+        return new Resources(cpus, disk, mem, ResourceEntries.Where(entries, static (entry, _) => !IsCommon(entry)));
     }
 
-    /// <summary>Collects entries that arrive in canonical order; drops those that hold nothing. Grows only past the guess.</summary>
-    private struct EntryBuffer(int guess)
-    {
-        private Resource[] _items = guess == 0 ? [] : new Resource[guess];
+    /// <summary>Not to be written to.</summary>
+    internal Resource[] ToEntries() => ResourceEntries.Plus(ResourceEntries.Of(_cpus, _disk, _mem), Rest);
 
-        internal int Count { get; private set; }
-
-        internal void Add(Resource entry)
-        {
-            if (entry.IsNothing)
-                return;
-            if (Count == _items.Length)
-                Array.Resize(ref _items, Math.Max(4, Count * 2));
-            _items[Count++] = entry;
-        }
-
-        internal readonly Resources ToResources() =>
-            Count == 0 ? Empty : new Resources(Count == _items.Length ? _items : _items.AsSpan(0, Count).ToArray());
-    }
+    private static bool IsCommon(Resource entry) => entry is { Type: ValueType.Scalar, Role: Resource.AnyRole, Name: "cpus" or "disk" or "mem" };
 }

@@ -35,8 +35,9 @@ internal sealed record ResourceMessage
 
     public static ImmutableArray<ResourceMessage> Of(Resources resources)
     {
-        var messages = ImmutableArray.CreateBuilder<ResourceMessage>(resources.Entries.Length);
-        foreach (var entry in resources.Entries)
+        var entries = resources.Entries;
+        var messages = ImmutableArray.CreateBuilder<ResourceMessage>(entries.Length);
+        foreach (var entry in entries)
         {
             messages.Add(new ResourceMessage
             {

@@ -56,13 +56,13 @@ internal sealed class AllocationSlave(SlaveId id)
         Available = available.Allocatable;
         _isOfUse = IsOfUse(Available);
         _unreserved = Available.Unreserved;
-        _reserves = !ReferenceEquals(_unreserved, Available);
+        _reserves = _unreserved != Available;
     }
 
-    /// <summary>What is proposed is not available any more; mostly that is everything.</summary>
+    /// <summary>What is proposed is not available any more.</summary>
     public void Propose(AllocationFramework framework, Resources candidate)
     {
-        SetAvailable(ReferenceEquals(candidate, Available) ? Resources.Empty : Available - candidate);
+        SetAvailable(Available - candidate);
         Proposed.Add((framework, candidate));
     }
 

@@ -19,7 +19,12 @@ public sealed partial class AllocatorGrain
         if (objection is null)
         {
             await Order(isActive ? orders.Forget(slave) : orders.Deactivate(slave));
-            if (isActive && orders.Drains.ContainsKey(slave))
+            if (!isActive)
+            {
+                // A grant may be on its way: a slave that is asked meanwhile says what became of it.
+                _ = AskAgain(slave, TimeSpan.Zero);
+            }
+            else if (orders.Drains.ContainsKey(slave))
             {
                 _ = Tell(slave, grain => grain.Drain(null));
             }

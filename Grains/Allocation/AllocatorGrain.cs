@@ -15,15 +15,6 @@ namespace MesosOrleans.Allocation;
 [GrainType("allocator")]
 public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
 {
-    /// <summary>
-    /// So many proposals are made at once, and more when the first of them is answered. What 50,000 offers set off, all at once, keeps the silos busy for so long that calls are given up and made again; an answer takes
-    /// as long as there is other work to do, and so sets the pace.
-    /// </summary>
-    private const int WaveSize = 100;
-
-    /// <summary>So long an answer is waited for: all of a wave may be for slaves on a silo that was just lost.</summary>
-    private static readonly TimeSpan WavePatience = TimeSpan.FromMilliseconds(100);
-
     /// <summary>In this time the silos have agreed on who serves a slave, mostly.</summary>
     private static readonly TimeSpan DoubtPause = TimeSpan.FromSeconds(5);
 
@@ -38,7 +29,6 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
     private readonly LatencyInstruments _latency;
     private long? _since;
     private Whitelist _whitelist = Whitelist.Everybody;
-    private IGrainTimer? _alarm;
     private bool _ready;
     private bool _gathering;
 
@@ -73,10 +63,19 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         return Task.CompletedTask;
     }
 
-    public async Task ReportLedger(LedgerReport report)
+    public async Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report)
     {
         await Order(_orders.State.Orders.After(report));
+        var mayGrant = _ready && _intake.MayGrant(report);
         Take(report);
+        var grants = mayGrant ? Grant(report.SlaveId) : [];
+        if (_allocator.HasMore)
+        {
+            Ask();
+        }
+
+        SetAlarm();
+        return grants;
     }
 
     public async Task RemoveSlave(SlaveId slave)
@@ -179,94 +178,6 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         }
 
         Follow(report);
-
-        Ask();
-    }
-
-    private async Task Allocate()
-    {
-        if (!_ready)
-        {
-            return;
-        }
-
-        var (since, began) = (_since ?? _time.GetTimestamp(), _time.GetTimestamp());
-        _since = null;
-        var proposals = _allocator.Allocate(_time.GetUtcNow(), WaveSize);
-        _latency.Allocation.Record(_time.GetElapsedTime(began).TotalSeconds);
-        var answered = new TaskCompletionSource();
-        Send(proposals, since, answered);
-        if (_allocator.HasMore)
-        {
-            await Task.WhenAny(answered.Task, Task.Delay(WavePatience, _time));
-            _since = since;
-            Ask();
-        }
-        else
-        {
-            SetAlarm();
-        }
-    }
-
-    /// <summary>One call a slave. None waits for another: a slow slave holds up nothing but itself.</summary>
-    private void Send(IReadOnlyList<OfferProposal> proposals, long since, TaskCompletionSource answered)
-    {
-        var requests = ImmutableArray.CreateBuilder<OfferRequest>();
-        for (var i = 0; i < proposals.Count; i++)
-        {
-            requests.Add(new OfferRequest(proposals[i].Holder, proposals[i].Resources));
-            if (i + 1 == proposals.Count || proposals[i + 1].SlaveId != proposals[i].SlaveId)
-            {
-                _ = Propose(proposals[i].SlaveId, requests.ToImmutable(), since, answered);
-                requests.Clear();
-            }
-        }
-    }
-
-    private async Task Propose(SlaveId slave, ImmutableArray<OfferRequest> requests, long since, TaskCompletionSource? answered = null)
-    {
-        try
-        {
-            Take(await GrainFactory.Slave(slave).Offer(requests));
-            answered?.TrySetResult();
-            if (requests.Length > 0)
-            {
-                _latency.Offer.Record(_time.GetElapsedTime(since).TotalSeconds);
-            }
-        }
-        catch (Exception e)
-        {
-            // The outcome is unknown: only the ledger itself can say what became of the proposal.
-            LogFailed(_log, "a proposal", e);
-            _ = AskAgain(slave, _settings.AllocationInterval);
-        }
-    }
-
-    private async Task AskAgain(SlaveId slave, TimeSpan pause)
-    {
-        await Task.Delay(pause, _time);
-        if (_intake.Knows(slave))
-        {
-            await Propose(slave, [], _time.GetTimestamp());
-        }
-    }
-
-    /// <summary>A filter that runs out is a reason to allocate.</summary>
-    private void SetAlarm()
-    {
-        _alarm?.Dispose();
-        _alarm = null;
-        if (_allocator.NextWake is { } wake)
-        {
-            var due = wake - _time.GetUtcNow();
-            _alarm = this.RegisterGrainTimer(
-                _ =>
-                {
-                    Ask();
-                    return Task.CompletedTask;
-                },
-                new GrainTimerCreationOptions(due > TimeSpan.Zero ? due : TimeSpan.Zero, Timeout.InfiniteTimeSpan) { KeepAlive = true });
-        }
     }
 
     [LoggerMessage(401, LogLevel.Information, "The allocator knows {Slaves} slaves and {Frameworks} frameworks and begins to offer")]

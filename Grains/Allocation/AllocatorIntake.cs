@@ -24,12 +24,12 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
     public bool Take(LedgerReport report, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var isKnown = _versions.TryGetValue(report.SlaveId, out var seen);
-        if (isKnown && seen.Activation == report.Activation && seen.Version >= report.Version)
+        if (IsStale(report))
         {
             return false;
         }
 
+        var isKnown = _versions.TryGetValue(report.SlaveId, out var seen);
         _versions[report.SlaveId] = (report.Activation, report.Version);
         allocator.SetSlave(new SlaveLedgerView(report.SlaveId, report.Active, report.Checkpoint, report.Total, report.Shares, report.Hostname));
         foreach (var refusal in report.Refusals)
@@ -42,6 +42,9 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
 
         return isKnown && seen.Activation != report.Activation;
     }
+
+    /// <summary>Whether a report that was not taken yet may be answered with grants. Nobody may wait for the answer to a stale one any more, and no later one would put that right.</summary>
+    public bool MayGrant(LedgerReport report) => report.TakesGrants && !IsStale(report);
 
     /// <summary>A framework. False: a role of it is not there, since it was taken out of <c>--roles</c> while the framework was away; it is refused when it subscribes.</summary>
     public bool Take(FrameworkReport report)
@@ -95,6 +98,9 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
         _epochs.Remove(framework);
         allocator.RemoveFramework(framework);
     }
+
+    private bool IsStale(LedgerReport report) =>
+        _versions.TryGetValue(report.SlaveId, out var seen) && seen.Activation == report.Activation && seen.Version >= report.Version;
 
     private long Revived(FrameworkRole holder) => _revives.GetValueOrDefault(holder.FrameworkId)?.GetValueOrDefault(holder.Role) ?? 0;
 }

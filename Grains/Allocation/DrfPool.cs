@@ -9,7 +9,7 @@ namespace MesosOrleans.Allocation;
 /// </summary>
 public sealed class DrfPool
 {
-    private readonly List<string> _names = [];
+    private readonly List<string> _names = ["cpus", "disk", "mem"];
     private Int128[] _totals = [];
 
     /// <summary>Rises with each change; shares of another version are stale.</summary>
@@ -22,16 +22,17 @@ public sealed class DrfPool
     /// <summary>Adds <paramref name="resources"/>, <paramref name="sign"/> times, to sums that are ordered as this pool's.</summary>
     internal void Sum(ref Int128[] sums, Resources resources, int sign)
     {
-        foreach (var entry in resources.Entries)
+        Array.Resize(ref sums, _names.Count);
+        var (cpus, disk, mem) = resources.Common;
+        sums[0] += (Int128)cpus * sign;
+        sums[1] += (Int128)disk * sign;
+        sums[2] += (Int128)mem * sign;
+        foreach (var entry in resources.Others)
         {
             if (entry.Type == ValueType.Scalar && entry.Role == Resource.AnyRole)
             {
                 var index = IndexOf(entry.Name);
-                if (index >= sums.Length)
-                {
-                    Array.Resize(ref sums, _names.Count);
-                }
-
+                Array.Resize(ref sums, _names.Count);
                 sums[index] += (Int128)entry.Milli * sign;
             }
         }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Allocation;
@@ -75,11 +76,7 @@ public sealed partial class HierarchicalAllocator
     /// <param name="proposalsMax">With so many it stops: the next allocation goes on from there.</param>
     public IReadOnlyList<OfferProposal> Allocate(DateTimeOffset now, int proposalsMax = int.MaxValue)
     {
-        while (_filters.TryExpire(now, out var freed))
-        {
-            Mark(freed);
-        }
-
+        Expire(now);
         if (_dirty.Count == 0)
         {
             return [];
@@ -99,6 +96,36 @@ public sealed partial class HierarchicalAllocator
         }
 
         return proposals;
+    }
+
+    /// <summary>
+    /// What <see cref="Allocate"/> would propose, if this slave is the next to be looked at; else nothing, and it keeps its place. It counts as offered at once: the ledger speaks only if that is not so.
+    /// </summary>
+    public ImmutableArray<OfferRequest> Grant(SlaveId id, DateTimeOffset now)
+    {
+        Expire(now);
+        ImmutableArray<OfferRequest> grants = [];
+        if (_dirty.TryPeek(out var slave) && slave.Id == id && slave.IsOpen)
+        {
+            _dirty.Dequeue().Dirty = false;
+            while (Choose(slave) is { } proposal)
+            {
+                grants = grants.Add(new OfferRequest(proposal.Holder, proposal.Resources));
+            }
+
+            slave.Held.AddRange(slave.Proposed);
+            slave.Proposed.Clear();
+        }
+
+        return grants;
+    }
+
+    private void Expire(DateTimeOffset now)
+    {
+        while (_filters.TryExpire(now, out var freed))
+        {
+            Mark(freed);
+        }
     }
 
     /// <summary>

@@ -54,7 +54,8 @@ internal sealed class GatewayMessages(TimeProvider time)
     {
         var (hasPreamble, isPartial) = (false, true);
         byte[]? client = null;
-        var pace = new MessagePace(time);
+        // Each message that is too many pays with its own short wait: a busy client's batches grow meanwhile, and none of its tasks stands still.
+        var pace = new TokenBucket(burst: 5_000, perSecond: 5_000, time);
         while (true)
         {
             var read = await from.ReadAsync(isPartial ? patience.Token : CancellationToken.None);
@@ -85,7 +86,8 @@ internal sealed class GatewayMessages(TimeProvider time)
 
             from.AdvanceTo(waiting.Start, read.Buffer.End);
             var flushed = await to.FlushAsync();
-            await Task.Delay(pace.Spend(messages), time);
+            pace.Spend(messages);
+            await Task.Delay(pace.Wait, time);
             if (read.IsCompleted || read.IsCanceled || flushed.IsCompleted)
             {
                 return;

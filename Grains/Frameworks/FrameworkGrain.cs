@@ -28,7 +28,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly Pump _allocator;
     private readonly FrameworkGauges _gauges;
     private readonly LaunchTimes _launches;
-    private readonly CallAllowance _allowance;
+    private readonly TokenBucket _allowance;
     private FrameworkMachine _machine = null!;
     private SchedulerLine? _scheduler;
     private bool _subscribedHere;
@@ -51,7 +51,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _slaves = new(MakeOutbox);
         _gauges = new FrameworkGauges(instruments);
         _launches = new LaunchTimes(instruments.Latency.Launch, time);
-        _allowance = new CallAllowance(time);
+        // Calls and their answers, beside the starts of tasks and the news of them.
+        _allowance = new TokenBucket(burst: 100_000, perSecond: 20_000, time);
         _lookup = new SlaveLookup(slaves => GrainFactory.Registrar().FindUnknown(slaves));
         _allocator = new Pump(TellAllocator, time, e => LogFailed(log, Id.Value, "report to the allocator", e));
     }
@@ -83,7 +84,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     public async Task<SubscribeAnswer> Subscribe(SchedulerSubscription subscription, ISchedulerObserver scheduler)
     {
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
-        var registry = await GrainFactory.Registrar().Read();
+        // Then this activation knows nothing yet, and the scheduler perhaps not all: every slave tells what it has.
+        var takesOver = _state.State.Info is not null && !_subscribedHere;
+        var registry = await GrainFactory.Registrar().Read(brief: !takesOver && subscription.Unfinished.IsEmpty);
         if ((FrameworkTenure.Refusal(_state.State, subscription, registry.Frameworks.Contains(Id), _settings) ?? Forbids(subscription.Info, PrincipalOf(subscription))) is { } refusal)
         {
             LogRefused(_log, Id.Value, PrincipalOf(subscription) ?? subscription.Info.Principal ?? "(nobody)", refusal);
@@ -95,7 +98,6 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
             return new SubscribeAnswer { Error = refusal };
         }
 
-        var isNew = _state.State.Info is null;
         await Persist(state => FrameworkTenure.Subscribe(state, subscription, PrincipalOf(subscription), _time.GetUtcNow()));
         if (_scheduler is { } former)
         {
@@ -109,15 +111,13 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _epochNumber = _state.State.Epoch;
         var epoch = new Epoch(Guid.NewGuid(), _epochNumber);
         _scheduler = new SchedulerLine(epoch, subscription.Scheduler, scheduler, SchedulerOutbox(epoch, scheduler), subscription.Http is not null);
-        // A new framework asks for none of them, and there may be 50,000.
-        var admitted = new Lazy<HashSet<SlaveId>>(() => [.. registry.Slaves.Select(slave => slave.Id!.Value)]);
-        if (!isNew && !_subscribedHere)
+        var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
+        if (takesOver)
         {
-            // This activation knows nothing yet, and the scheduler perhaps not all: every slave tells what it has.
-            _machine.AskAll(admitted.Value, _effects);
+            _machine.AskAll(admitted, _effects);
         }
 
-        _machine.Subscribe(_epochNumber, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Value.Contains(slave), Now, _effects);
+        _machine.Subscribe(_epochNumber, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Contains(slave), Now, _effects);
         _subscribedHere = true;
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
         CarryOut();

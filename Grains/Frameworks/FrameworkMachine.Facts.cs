@@ -103,7 +103,7 @@ public sealed partial class FrameworkMachine
 
     /// <summary>
     /// Whether a list counts. One that has nothing to be compared with may be as old as its silo has stood still: then it counts only if the slave had heard of this machine, and answers. Every slave that
-    /// registers lists to every framework, mostly nothing: that is not worth the question.
+    /// registers again lists to every framework, mostly nothing: that is not worth the question.
     /// </summary>
     /// <param name="slave">Which.</param>
     /// <param name="listed">What it says.</param>

@@ -45,7 +45,7 @@ public static class FrameworkPages
     public static ImmutableArray<FrameworkShare> HeldBy(FrameworkView view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var held = new Dictionary<string, ResourceSum>(StringComparer.Ordinal);
+        var held = new Dictionary<string, Resources>(StringComparer.Ordinal);
         foreach (var task in view.Tasks)
         {
             if (!task.State.IsTerminal())
@@ -59,23 +59,23 @@ public static class FrameworkPages
             SumOf(held, offer.Role) += offer.Resources;
         }
 
-        return [.. held.Select(role => new FrameworkShare(new FrameworkRole(view.Info.Id ?? default, role.Key), role.Value.ToResources()))];
+        return [.. held.Select(role => new FrameworkShare(new FrameworkRole(view.Info.Id ?? default, role.Key), role.Value))];
     }
 
     /// <summary>All of them together.</summary>
     public static Resources Sum(IEnumerable<FrameworkShare> held)
     {
         ArgumentNullException.ThrowIfNull(held);
-        ResourceSum sum = default;
+        Resources sum = default;
         foreach (var share in held)
         {
             sum += share.Resources;
         }
 
-        return sum.ToResources();
+        return sum;
     }
 
-    private static ref ResourceSum SumOf(Dictionary<string, ResourceSum> held, string role) => ref CollectionsMarshal.GetValueRefOrAddDefault(held, role, out _);
+    private static ref Resources SumOf(Dictionary<string, Resources> held, string role) => ref CollectionsMarshal.GetValueRefOrAddDefault(held, role, out _);
 
     private static ImmutableArray<T> Slice<T>(ImmutableArray<T> all, int from) => all.Slice(from, Math.Min(PageSize, all.Length - from));
 }

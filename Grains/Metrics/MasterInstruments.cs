@@ -230,10 +230,10 @@ public sealed class MasterInstruments
             }
         }
 
-        StatusUpdates.Add(updates);
-        ValidUpdates.Add(known);
-        InvalidUpdates.Add(updates - known);
-        ExitedExecutor.Add(exits);
+        StatusUpdates.AddAny(updates);
+        ValidUpdates.AddAny(known);
+        InvalidUpdates.AddAny(updates - known);
+        ExitedExecutor.AddAny(exits);
     }
 
     /// <summary>A framework grain's task went from one state to another; null: it was not there, or is no more.</summary>

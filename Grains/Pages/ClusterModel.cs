@@ -59,7 +59,7 @@ public sealed class ClusterModel
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(roles);
-        ResourceSum total = default, used = default, offered = default;
+        Resources total = default, used = default, offered = default;
         foreach (var slave in view.Slaves)
         {
             if (slave.RegisteredAt is not null)
@@ -70,12 +70,11 @@ public sealed class ClusterModel
             }
         }
 
-        var all = total.ToResources();
         var tasks = TaskRows.Of(view, out var states, out var bySlave);
         ImmutableArray<FrameworkRow> frameworks =
         [
-            .. view.Frameworks.OrderByDescending(one => one.RegisteredAt).Select(one => Row(one, one.Active ? FrameworkStanding.Active : FrameworkStanding.Disconnected, all)),
-            .. view.Registry.Completed.Reverse().Select(one => Row(one, FrameworkStanding.Completed, all)),
+            .. view.Frameworks.OrderByDescending(one => one.RegisteredAt).Select(one => Row(one, one.Active ? FrameworkStanding.Active : FrameworkStanding.Disconnected, total)),
+            .. view.Registry.Completed.Reverse().Select(one => Row(one, FrameworkStanding.Completed, total)),
         ];
         return new ClusterModel
         {
@@ -83,7 +82,7 @@ public sealed class ClusterModel
             View = view,
             Leader = view.Registry.Master,
             RemovedSlaves = view.Registry.RemovedSlaves,
-            Bars = ResourceBar.Of(all, used.ToResources(), offered.ToResources()),
+            Bars = ResourceBar.Of(total, used, offered),
             Slaves = [.. view.Slaves
                 .Select(slave => new SlaveRow(slave, bySlave.GetValueOrDefault(slave.Info.Id?.Value ?? ""), ResourceBar.Of(slave.Info.Resources, slave.Used, slave.Offered)))
                 .OrderBy(row => row.View.Info.Hostname, Comparer<string>.Create(NaturalOrder.Compare)).ThenBy(row => row.Id, StringComparer.Ordinal)],
@@ -91,7 +90,7 @@ public sealed class ClusterModel
             Tasks = tasks,
             States = states,
             Offers = [.. view.Frameworks.SelectMany(framework => framework.Offers.Select(offer => new OfferRow(offer, framework.Info.Name)))],
-            Roles = RolesOf(frameworks, roles, all),
+            Roles = RolesOf(frameworks, roles, total),
         };
     }
 
@@ -123,16 +122,16 @@ public sealed class ClusterModel
     /// <summary>The slave of that ID; null if it is not part of the cluster.</summary>
     public SlaveRow? Slave(string id) => Slaves.FirstOrDefault(row => row.Id == id);
 
-    private static FrameworkRow Row(FrameworkView view, FrameworkStanding state, Resources all)
+    private static FrameworkRow Row(FrameworkView view, FrameworkStanding state, Resources total)
     {
         var shares = state == FrameworkStanding.Completed ? [] : FrameworkPages.HeldBy(view);
         var held = FrameworkPages.Sum(shares);
         return new FrameworkRow(
             view.Info, state, view.RegisteredAt, view.UnregisteredAt, state == FrameworkStanding.Completed ? 0 : view.Tasks.Length, view.CompletedTasks.Length,
-            view.Offers.Length, held, shares, Shares.Dominant(held, all));
+            view.Offers.Length, held, shares, Shares.Dominant(held, total));
     }
 
-    private static ImmutableArray<RoleRow> RolesOf(ImmutableArray<FrameworkRow> frameworks, IReadOnlyDictionary<string, double> roles, Resources all)
+    private static ImmutableArray<RoleRow> RolesOf(ImmutableArray<FrameworkRow> frameworks, IReadOnlyDictionary<string, double> roles, Resources total)
     {
         var live = frameworks.Where(row => row.State != FrameworkStanding.Completed).ToArray();
         var members = live.SelectMany(row => row.Info.AllRoles().Select(role => (Role: role, Row: row))).ToLookup(member => member.Role, member => member.Row);
@@ -140,7 +139,7 @@ public sealed class ClusterModel
         return [.. roles.Keys.Union(members.Select(role => role.Key)).Union(held.Select(role => role.Key)).Order(StringComparer.Ordinal).Select(role =>
         {
             var sum = FrameworkPages.Sum(held[role]);
-            return new RoleRow(role, roles.GetValueOrDefault(role, 1), [.. members[role]], sum, Shares.Dominant(sum, all));
+            return new RoleRow(role, roles.GetValueOrDefault(role, 1), [.. members[role]], sum, Shares.Dominant(sum, total));
         })];
     }
 }

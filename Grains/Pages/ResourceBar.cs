@@ -21,9 +21,6 @@ public readonly record struct ResourceBar(string Name, long Total, long Used, lo
     /// <summary>The scalars of some slaves: the well-known ones first, which are there even if nobody has them, then others by name.</summary>
     public static IReadOnlyList<ResourceBar> Of(Resources total, Resources used, Resources offered)
     {
-        ArgumentNullException.ThrowIfNull(total);
-        ArgumentNullException.ThrowIfNull(used);
-        ArgumentNullException.ThrowIfNull(offered);
         var others = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var entry in total.Entries)
         {

@@ -27,7 +27,6 @@ public static class ResourceText
     /// <summary>The amounts that a task or slave has, on one line: <c>0.5 CPUs · 64 MB memory</c>.</summary>
     public static string Line(Resources resources)
     {
-        ArgumentNullException.ThrowIfNull(resources);
         var parts = new List<string>();
         foreach (var name in resources.List.Where(entry => entry.Type == Values.ValueType.Scalar).Select(entry => entry.Name).Distinct())
         {

@@ -8,8 +8,6 @@ public static class Shares
     /// <summary>0 to 1; 0 of an empty cluster.</summary>
     public static double Dominant(Resources held, Resources total)
     {
-        ArgumentNullException.ThrowIfNull(held);
-        ArgumentNullException.ThrowIfNull(total);
         var most = 0.0;
         foreach (var entry in held.Entries)
         {

@@ -166,10 +166,10 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         return slaves.RemoveAll(known.ContainsKey);
     }
 
-    public async Task<RegistryView> Read()
+    public async Task<RegistryView> Read(bool brief)
     {
         var registry = await ReadStore();
-        if (_view.Of != registry)
+        if (!brief && _view.Of != registry)
         {
             _view = (registry, [.. registry.Slaves.Values.Select(slave => slave.Info)]);
         }
@@ -177,10 +177,10 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         return new RegistryView
         {
             Master = _master,
-            Slaves = _view.Slaves,
+            Slaves = brief ? [] : _view.Slaves,
             RemovedSlaves = registry.Removed.Count,
             Frameworks = _frameworks,
-            Completed = [.. _completed],
+            Completed = brief ? [] : [.. _completed],
         };
     }
 

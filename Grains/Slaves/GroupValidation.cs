@@ -15,7 +15,7 @@ public static class GroupValidation
     /// <param name="left">Of the offers of the call.</param>
     /// <param name="slave">Where.</param>
     /// <param name="running">The executor, if it is on the slave already.</param>
-    public static string? Judge(FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, ResourceSum left, SlaveInfo slave, ExecutorInfo? running)
+    public static string? Judge(FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, Resources left, SlaveInfo slave, ExecutorInfo? running)
     {
         var executor = tasks[0].Executor!;
         foreach (var task in tasks)

@@ -80,23 +80,10 @@ public static class LaunchValidation
     private static string? HasNoLimits(in LaunchRequest launch) =>
         launch.Task.Limits.IsEmpty ? null : $"Task has 'limits', which slave {launch.Slave.Id} cannot hold it to: ask in 'resources' for as much as it may use";
 
-    private static string? Unsound(Resources resources)
-    {
-        if (!resources.IsCanonical)
-        {
-            return "entries that are out of order, or there twice";
-        }
-
-        foreach (var entry in resources.Entries)
-        {
-            if (!entry.IsAllocatable)
-            {
-                return entry.ToString();
-            }
-        }
-
-        return null;
-    }
+    private static string? Unsound(Resources resources) =>
+        !resources.IsCanonical ? "entries that are out of order, or there twice"
+        : resources == resources.Allocatable ? null
+        : (resources - resources.Allocatable).Entries[0].ToString();
 }
 
 /// <summary>A task that shall be launched, and what it is judged by.</summary>
@@ -105,4 +92,4 @@ public static class LaunchValidation
 /// <param name="Left">Of the offers of the call, after the tasks before it.</param>
 /// <param name="Slave">Where.</param>
 /// <param name="Running">The executor with the same ID that is on the slave already; null if there is none.</param>
-public readonly record struct LaunchRequest(FrameworkInfo Framework, TaskInfo Task, ResourceSum Left, SlaveInfo Slave, ExecutorInfo? Running);
+public readonly record struct LaunchRequest(FrameworkInfo Framework, TaskInfo Task, Resources Left, SlaveInfo Slave, ExecutorInfo? Running);

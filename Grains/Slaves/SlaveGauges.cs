@@ -12,19 +12,17 @@ public sealed class SlaveGauges(MasterInstruments instruments)
     private int _active;
     private int _inactive;
     private int _offers;
-    private Resources _total = Resources.Empty;
-    private ResourceSum _totalSum;
-    private ResourceSum _used;
+    private Resources _total;
+    private Resources _used;
 
-    public void Show(bool registered, bool connected, int offers, Resources total, ResourceSum used)
+    public void Show(bool registered, bool connected, int offers, Resources total, Resources used)
     {
         Move(instruments.SlavesActive, ref _active, registered && connected ? 1 : 0);
         Move(instruments.SlavesInactive, ref _inactive, registered && !connected ? 1 : 0);
         Move(instruments.OutstandingOffers, ref _offers, offers);
-        if (!ReferenceEquals(total, _total))
+        if (total != _total)
         {
-            Move(instruments.CpusTotal, instruments.MemTotal, instruments.DiskTotal, instruments.OthersTotal, ref _totalSum, total);
-            _total = total;
+            Move(instruments.CpusTotal, instruments.MemTotal, instruments.DiskTotal, instruments.OthersTotal, ref _total, total);
         }
 
         if (used != _used)
@@ -47,7 +45,7 @@ public sealed class SlaveGauges(MasterInstruments instruments)
 
     private static void AddOthers(UpDownCounter<double> gauge, Resources resources, int sign)
     {
-        foreach (var entry in resources.Entries)
+        foreach (var entry in resources.Others)
         {
             if (entry.Type == Values.ValueType.Scalar && !MetricNames.Scalars.Contains(entry.Name))
             {
@@ -57,15 +55,15 @@ public sealed class SlaveGauges(MasterInstruments instruments)
     }
 
     private static void Move(
-        UpDownCounter<double> cpus, UpDownCounter<double> mem, UpDownCounter<double> disk, UpDownCounter<double> others, ref ResourceSum before, ResourceSum now)
+        UpDownCounter<double> cpus, UpDownCounter<double> mem, UpDownCounter<double> disk, UpDownCounter<double> others, ref Resources before, Resources now)
     {
         cpus.Add(now.Cpus - before.Cpus);
         mem.Add((now.Mem - before.Mem) * BytesOfMegabyte);
         disk.Add((now.Disk - before.Disk) * BytesOfMegabyte);
-        if (!now.Others.Equals(before.Others))
+        if (!now.Others.SequenceEqual(before.Others))
         {
-            AddOthers(others, before.Others, -1);
-            AddOthers(others, now.Others, 1);
+            AddOthers(others, before, -1);
+            AddOthers(others, now, 1);
         }
 
         before = now;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Tracing;
@@ -93,10 +94,10 @@ public sealed partial class SlaveGrain
             _agent?.Commands.Add(command);
         }
 
-        _instruments.ValidMessages.Add(messages);
-        _instruments.InvalidMessages.Add(lost);
-        _instruments.Dropped.Add(lost);
-        (_agent is null ? _instruments.InvalidAcknowledgements : _instruments.ValidAcknowledgements).Add(acknowledgements);
+        _instruments.ValidMessages.AddAny(messages);
+        _instruments.InvalidMessages.AddAny(lost);
+        _instruments.Dropped.AddAny(lost);
+        (_agent is null ? _instruments.InvalidAcknowledgements : _instruments.ValidAcknowledgements).AddAny(acknowledgements);
     }
 
     /// <summary>There is no agent any more that these could reach.</summary>
@@ -127,10 +128,29 @@ public sealed partial class SlaveGrain
 
     private async Task ReportToAllocator()
     {
-        if (_machine is not null && _removed is null)
+        if (_machine is null || _removed is not null)
         {
-            await GrainFactory.Allocator().ReportLedger(await ReportLedger());
+            return;
         }
+
+        var report = _machine.ReportLedger();
+        var grants = await GrainFactory.Allocator().ReportLedger(report);
+        if (!grants.IsDefaultOrEmpty && !_allocatorPump.IsStopped)
+        {
+            _machine.Offer(report, grants.AsSpan(), _effects);
+            WatchNewOffers();
+            CarryOut();
+        }
+    }
+
+    private void WatchNewOffers()
+    {
+        foreach (var (_, fact) in _effects.Facts)
+        {
+            _deadlines.Made(((SlaveFact.Offered)fact).Offer.Id, _time.GetUtcNow());
+        }
+
+        WatchOffers();
     }
 
     /// <summary>One timer for the offer that is due next; those that are answered by then cost one tick.</summary>

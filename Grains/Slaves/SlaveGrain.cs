@@ -233,12 +233,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     public Task<LedgerReport> Offer(ImmutableArray<OfferRequest> requests)
     {
         _machine?.Offer(requests.AsSpan(), _effects);
-        foreach (var (_, fact) in _effects.Facts)
-        {
-            _deadlines.Made(((SlaveFact.Offered)fact).Offer.Id, _time.GetUtcNow());
-        }
-
-        WatchOffers();
+        WatchNewOffers();
         // Before the rest is carried out: the allocator needs no call for what this answer tells.
         var report = ReportLedger();
         CarryOut();

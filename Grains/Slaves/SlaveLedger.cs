@@ -13,19 +13,19 @@ namespace MesosOrleans.Slaves;
 public sealed class SlaveLedger
 {
     private readonly Dictionary<OfferId, OfferEntry> _offers = [];
-    private readonly Dictionary<FrameworkRole, ResourceSum> _held = [];
+    private readonly Dictionary<FrameworkRole, Resources> _held = [];
     private readonly List<Refusal> _refusals = [];
     private ImmutableArray<FrameworkShare> _told = [];
-    private ResourceSum _total;
+    private long _toldVersion;
     private bool _hasNews = true;
 
-    public Resources Total { get; private set; } = Resources.Empty;
+    public Resources Total { get; private set; }
 
-    public ResourceSum Used { get; private set; }
+    public Resources Used { get; private set; }
 
-    public ResourceSum Offered { get; private set; }
+    public Resources Offered { get; private set; }
 
-    public ResourceSum Available => _total - Used - Offered;
+    public Resources Available => Total - Used - Offered;
 
     /// <summary>Rises with each change and each report.</summary>
     public long Version { get; private set; }
@@ -55,15 +55,14 @@ public sealed class SlaveLedger
         _offers.Clear();
         _held.Clear();
         _refusals.Clear();
-        _total = Total = total;
+        Total = total;
         Used = Offered = default;
         Touch();
     }
 
     /// <summary>Reserves an offer. False if that is not available.</summary>
-    public bool TryOffer(OfferId id, FrameworkRole holder, Resources resources)
+    public bool TryOffer(OfferId id, FrameworkRole holder, Resources offered)
     {
-        ResourceSum offered = resources;
         if (offered.IsEmpty || !Available.Contains(offered))
         {
             return false;
@@ -79,7 +78,7 @@ public sealed class SlaveLedger
     public FrameworkRole? HolderOf(OfferId id) => _offers.TryGetValue(id, out var offer) ? offer.Holder : null;
 
     /// <summary>Ends an offer and answers what it held; nothing if there is none of this name.</summary>
-    public ResourceSum Take(OfferId id)
+    public Resources Take(OfferId id)
     {
         if (!_offers.Remove(id, out var offer))
         {
@@ -107,25 +106,25 @@ public sealed class SlaveLedger
     }
 
     /// <summary>A task uses resources that were just taken from an offer, or that its agent showed at its registration.</summary>
-    public void Use(FrameworkRole holder, ResourceSum resources)
+    public void Use(FrameworkRole holder, Resources resources)
     {
         Used += resources;
         Hold(holder, resources);
     }
 
     /// <summary>A task has ended.</summary>
-    public void Release(FrameworkRole holder, ResourceSum resources)
+    public void Release(FrameworkRole holder, Resources resources)
     {
         Used -= resources;
         LetGo(holder, resources);
     }
 
     /// <summary>A framework does not want these for a while; told to the allocator with the next report.</summary>
-    public void Refuse(FrameworkRole holder, ResourceSum resources, double seconds, long revives)
+    public void Refuse(FrameworkRole holder, Resources resources, double seconds, long revives)
     {
         if (!resources.IsEmpty)
         {
-            _refusals.Add(new Refusal(holder, resources.ToResources(), seconds, revives));
+            _refusals.Add(new Refusal(holder, resources, seconds, revives));
             Touch();
         }
     }
@@ -143,7 +142,7 @@ public sealed class SlaveLedger
         var shares = ImmutableArray.CreateBuilder<FrameworkShare>(_held.Count);
         foreach (var (holder, resources) in _held)
         {
-            shares.Add(new FrameworkShare(holder, resources.ToResources()));
+            shares.Add(new FrameworkShare(holder, resources));
         }
 
         (_told, _hasNews) = (shares.MoveToImmutable(), false);
@@ -151,7 +150,7 @@ public sealed class SlaveLedger
         {
             SlaveId = slave,
             Activation = activation,
-            Version = ++Version,
+            Version = _toldVersion = ++Version,
             Active = active,
             Checkpoint = checkpoint,
             Total = Total,
@@ -162,13 +161,30 @@ public sealed class SlaveLedger
         return report;
     }
 
-    private void Hold(FrameworkRole holder, ResourceSum resources)
+    /// <summary>The allocator has answered the report of this version with a grant, and counts it as held: <see cref="IsTold"/> says whether it is right.</summary>
+    public void Granted(long version, OfferRequest grant)
+    {
+        // It may have taken a later report before the grant or after it.
+        _hasNews |= version != _toldVersion;
+        for (var i = 0; i < _told.Length; i++)
+        {
+            if (_told[i].Holder == grant.Holder)
+            {
+                _told = _told.SetItem(i, new FrameworkShare(grant.Holder, _told[i].Resources + grant.Resources));
+                return;
+            }
+        }
+
+        _told = _told.Add(new FrameworkShare(grant.Holder, grant.Resources));
+    }
+
+    private void Hold(FrameworkRole holder, Resources resources)
     {
         CollectionsMarshal.GetValueRefOrAddDefault(_held, holder, out _) += resources;
         Version++;
     }
 
-    private void LetGo(FrameworkRole holder, ResourceSum resources)
+    private void LetGo(FrameworkRole holder, Resources resources)
     {
         var left = _held.GetValueOrDefault(holder) - resources;
         if (left.IsEmpty)
@@ -183,5 +199,5 @@ public sealed class SlaveLedger
         Version++;
     }
 
-    private readonly record struct OfferEntry(FrameworkRole Holder, ResourceSum Resources);
+    private readonly record struct OfferEntry(FrameworkRole Holder, Resources Resources);
 }

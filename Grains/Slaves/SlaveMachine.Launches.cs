@@ -12,7 +12,7 @@ public sealed partial class SlaveMachine
     {
         var id = framework.Id!.Value;
         var error = OffersError(id, accept);
-        ResourceSum left = default;
+        Resources left = default;
         FrameworkRole? holder = null;
         foreach (var offer in accept.OfferIds)
         {
@@ -45,7 +45,7 @@ public sealed partial class SlaveMachine
 
     /// <summary>Launches one task, or a group: all of it or nothing.</summary>
     private void Launch(
-        FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, FrameworkCall.Accept accept, string? error, ref ResourceSum left, double now, SlaveEffects effects)
+        FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, FrameworkCall.Accept accept, string? error, ref Resources left, double now, SlaveEffects effects)
     {
         var id = framework.Id!.Value;
         var twin = TwinOf(id, tasks);

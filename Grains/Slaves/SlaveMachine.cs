@@ -44,9 +44,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public Resources Total => _ledger.Total;
 
-    public ResourceSum Used => _ledger.Used;
+    public Resources Used => _ledger.Used;
 
-    public ResourceSum Offered => _ledger.Offered;
+    public Resources Offered => _ledger.Offered;
 
     /// <summary>
     /// The agent shows what it holds. Frameworks are told once it is heard in this session (<see cref="Hear"/>): a registration that was long under way, to a silo that stood still, is not its last, and
@@ -54,7 +54,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// </summary>
     /// <param name="registration">The whole truth.</param>
     /// <param name="epoch">Of the new session.</param>
-    /// <param name="frameworks">All that the cluster knows: also those without a task here learn so.</param>
+    /// <param name="frameworks">All that the cluster knows: also those without a task here learn so, unless the slave is new and they cannot believe otherwise.</param>
     /// <param name="effects">Filled.</param>
     public void Register(AgentRegistration registration, Epoch epoch, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
     {
@@ -93,7 +93,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         }
 
         EndTasks(effects);
-        _untold = [.. frameworks, .. _tasks.Frameworks(), .. _executors.Frameworks];
+        _untold = [.. registration.IsFirst ? [] : frameworks, .. _tasks.Frameworks(), .. _executors.Frameworks];
         _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(OfThisSlave)];
     }
 
@@ -177,6 +177,17 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         }
     }
 
+    /// <summary>The same, of what the allocator has answered to a report.</summary>
+    public void Offer(LedgerReport answered, ReadOnlySpan<OfferRequest> grants, SlaveEffects effects)
+    {
+        foreach (var grant in grants)
+        {
+            _ledger.Granted(answered.Version, grant);
+        }
+
+        Offer(grants, effects);
+    }
+
     /// <summary>Whether a task is known here.</summary>
     public bool Has(FrameworkId framework, TaskId task) => _tasks.TryGet(framework, task, out _);
 
@@ -231,7 +242,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         effects.Ended.Add(framework);
     }
 
-    public LedgerReport ReportLedger() => _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with { Hostname = Info.Hostname, Drain = _drain, IsEmpty = _tasks.IsEmpty };
+    public LedgerReport ReportLedger() => _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with { Hostname = Info.Hostname, Drain = _drain, IsEmpty = _tasks.IsEmpty, TakesGrants = true };
 
     public SlaveView Describe(DateTimeOffset? registeredAt, DateTimeOffset? reregisteredAt) => Summarize(registeredAt, reregisteredAt) with
     {
@@ -245,8 +256,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Connected = Connected,
         RegisteredAt = registeredAt,
         ReregisteredAt = reregisteredAt,
-        Used = _ledger.Used.ToResources(),
-        Offered = _ledger.Offered.ToResources(),
+        Used = _ledger.Used,
+        Offered = _ledger.Offered,
     };
 
     /// <summary>Takes back all offers that were not answered.</summary>

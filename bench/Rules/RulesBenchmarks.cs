@@ -8,6 +8,7 @@ using MesosOrleans.Values;
 using MesosOrleans.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
+using Orleans.Serialization.Configuration;
 
 namespace MesosOrleans.Bench.Rules;
 
@@ -41,6 +42,19 @@ public class RulesBenchmarks
 
     private static readonly RegistryEntry Admission = new RegistryEntry.Operations(
         [new RegistryOperation.Admit(Guid.Empty, Guid.Empty, new SlaveInfo { Hostname = "host", Resources = Total, Id = new SlaveId("S-1") })]);
+
+    private static readonly AgentFact[] Updates = [.. Enumerable.Range(0, 40).Select(i => new AgentFact.Updated(new StatusUpdate
+    {
+        FrameworkId = Holder.FrameworkId,
+        SlaveId = new SlaveId("S-1"),
+        Uuid = Guid.Empty,
+        Status = new TaskStatus { TaskId = new TaskId($"task-{i}"), State = TaskState.Running, SlaveId = new SlaveId("S-1"), Source = TaskStatusSource.Slave },
+    }))];
+
+    private readonly Serializer _sparse = new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>();
+    private readonly Serializer _plain = new ServiceCollection().AddSerializer()
+        .PostConfigure<TypeManifestOptions>(options => options.FieldCodecs.RemoveWhere(codec => codec.Assembly == typeof(AgentFact).Assembly))
+        .BuildServiceProvider().GetRequiredService<Serializer>();
 
     private readonly SlaveLedger _ledger = new();
     private readonly AllocatorBench _allocator = new(Slaves, frameworks: 20, roles: 4);
@@ -92,6 +106,14 @@ public class RulesBenchmarks
     /// <summary>The same back.</summary>
     [Benchmark]
     public object ReadProtobuf() => SchedulerEventMessageCodec.Instance.FromProtobuf(UpdateProtobuf, Dialect.V1);
+
+    /// <summary>Forty updates from one program to another: written and read.</summary>
+    [Benchmark]
+    public object? PassUpdates() => _sparse.Deserialize<AgentFact[]>(_sparse.SerializeToArray(Updates));
+
+    /// <summary>Its baseline: the same with all their unset fields, as the codecs of Orleans write them.</summary>
+    [Benchmark]
+    public object? PassWholeUpdates() => _plain.Deserialize<AgentFact[]>(_plain.SerializeToArray(Updates));
 
     /// <summary>An admission as an entry of the registry's log.</summary>
     [Benchmark]

@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Protocol;
+using MesosOrleans.Scheduling;
 
 namespace MesosOrleans.Bench.Scale;
 
@@ -11,6 +14,7 @@ internal static class SlavesBench
         var (count, replicas) = (flags.Get(BenchFlags.AgentCount), flags.Get(BenchFlags.Replicas));
         await using var silos = await BenchSilos.Start(replicas: replicas);
         // What is connected to the silo ends with this process: the farewell of so many would take longer than the bench.
+        await Subscribe(silos.Masters, flags.Get(BenchFlags.WaitingFrameworks), cancel);
         var before = await HeapFilter.Ask(silos.First, cancel);
         var (cpu, first) = (silos.CpuSeconds, await SiloMetrics.Messages(silos.First, cancel));
         var begin = TimeProvider.System.GetTimestamp();
@@ -23,6 +27,7 @@ internal static class SlavesBench
             ["bench"] = "slaves",
             ["count"] = count,
             ["replicas"] = replicas,
+            ["frameworks"] = flags.Get(BenchFlags.WaitingFrameworks),
             ["registered_s"] = Math.Round(seconds, 3),
             ["silo_us"] = Math.Round(1e6 * spent / count, 1),
             ["grain_calls"] = Math.Round((last.Calls - first.Calls) / count, 2),
@@ -30,5 +35,17 @@ internal static class SlavesBench
             ["kb_per_slave"] = Math.Round((after.InUse - before.InUse) / 1024.0 / count, 2),
             ["allocated_kb_per_slave"] = Math.Round((after.Allocated - before.Allocated) / 1024.0 / count, 2),
         };
+    }
+
+    private static async Task Subscribe(string masters, int count, CancellationToken cancel)
+    {
+        MasterConnection? connection = null;
+        for (var i = 0; i < count; i++)
+        {
+            connection ??= await MasterConnection.Connect(masters, cancel: cancel);
+            _ = Listen(await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "waiting" }));
+        }
+
+        async Task Listen(MesosScheduler scheduler) => await scheduler.Events(cancel).CountAsync(cancel);
     }
 }

@@ -42,7 +42,7 @@ public sealed class Spread
             return null;
 
         var slave = _offers[best].Offer.SlaveId;
-        var taken = _left[best].Find(need, _role)!;
+        var taken = _left[best].Find(need, _role)!.Value;
         _offers[best].Tasks.Add(make(slave, taken));
         _left[best] -= taken;
         _load[slave] = LoadOf(best) + 1;

@@ -11,8 +11,8 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
     private static readonly string[] Lists = ["completed_tasks", "offers", "tasks"];
 
     private FrameworkView? _framework;
-    private ResourceSum _used;
-    private ResourceSum _offered;
+    private Resources _used;
+    private Resources _offered;
     private int _list = -1;
 
     /// <inheritdoc/>
@@ -61,9 +61,9 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
         json.WriteEndArray();
         json.WriteStartArray("unreachable_tasks");
         json.WriteEndArray();
-        json.WriteResources("used_resources", _used.ToResources());
-        json.WriteResources("offered_resources", _offered.ToResources());
-        json.WriteResources("resources", (_used + _offered).ToResources());
+        json.WriteResources("used_resources", _used);
+        json.WriteResources("offered_resources", _offered);
+        json.WriteResources("resources", _used + _offered);
         json.WriteEndObject();
         _framework = null;
     }

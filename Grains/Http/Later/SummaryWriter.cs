@@ -20,8 +20,8 @@ public sealed class SummaryWriter(Utf8JsonWriter json) : IFrameworkWriter
     private readonly Dictionary<SlaveId, Count> _slaves = [];
     private FrameworkView? _framework;
     private Count _count = new();
-    private ResourceSum _used;
-    private ResourceSum _offered;
+    private Resources _used;
+    private Resources _offered;
 
     /// <inheritdoc/>
     public void Write(FrameworkPage page)
@@ -58,8 +58,8 @@ public sealed class SummaryWriter(Utf8JsonWriter json) : IFrameworkWriter
         }
 
         json.BeginFramework(_framework);
-        json.WriteResources("used_resources", _used.ToResources());
-        json.WriteResources("offered_resources", _offered.ToResources());
+        json.WriteResources("used_resources", _used);
+        json.WriteResources("offered_resources", _offered);
         End(_count, "slave_ids");
         _framework = null;
     }

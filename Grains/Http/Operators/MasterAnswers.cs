@@ -45,7 +45,7 @@ internal static class MasterAnswers
 
     public static FrameworkPart Framework(FrameworkView framework)
     {
-        ResourceSum allocated = default, offered = default;
+        Resources allocated = default, offered = default;
         foreach (var task in framework.Tasks)
         {
             if (!task.State.IsTerminal())
@@ -65,8 +65,8 @@ internal static class MasterAnswers
             ReregisteredTime = framework.ReregisteredAt == framework.RegisteredAt ? null : Since1970(framework.ReregisteredAt),
             UnregisteredTime = Since1970(framework.UnregisteredAt),
             Offers = framework.Offers,
-            AllocatedResources = allocated.ToResources(),
-            OfferedResources = offered.ToResources(),
+            AllocatedResources = allocated,
+            OfferedResources = offered,
         };
     }
 

@@ -71,7 +71,7 @@ internal sealed class AgentProcess
         _opening = true;
         if (_info.Id is not null)
         {
-            Open();
+            Open(isFirst: false);
             return;
         }
 
@@ -86,7 +86,7 @@ internal sealed class AgentProcess
                 if (answer.SlaveId is { } id)
                 {
                     _info = _info with { Id = id };
-                    Open();
+                    Open(isFirst: _number == 0);
                 }
                 else
                 {
@@ -133,14 +133,14 @@ internal sealed class AgentProcess
             _session?.Facts.Add(new AgentFact.ExecutorExited(framework, executor, 0));
     }
 
-    private void Open()
+    private void Open(bool isFirst)
     {
         _session?.Facts.Close();
         var session = new Session();
         session.Facts = new SimulatedLine<AgentFact>(_cluster.World, Process, (batch, receipt) => Report(session, batch, receipt), _ => Broken(session));
         (_session, _openedAt) = (session, _cluster.World.Now);
         _number = Math.Max(_number + 1, _cluster.World.GetUtcNow().ToUnixTimeMilliseconds());
-        var registration = _ledger.Snapshot(_info) with { Number = _number };
+        var registration = _ledger.Snapshot(_info) with { Number = _number, IsFirst = isFirst };
         _cluster.Network.Call<RegisterAnswer>(
             Process,
             () => _cluster.Silos.Slave(_info.Id!.Value).HearsLong((SlaveActivation grain, Action<RegisterAnswer> reply, Action done) =>

@@ -23,12 +23,18 @@ internal sealed class AllocatorActivation : SimulatedActivation
         _intake = new AllocatorIntake(_allocator);
     }
 
-    public bool Take(LedgerReport report)
+    public ImmutableArray<OfferRequest> ReportLedger(LedgerReport report)
+    {
+        var mayGrant = _ready && _intake.MayGrant(report);
+        Take(report);
+        return mayGrant ? _allocator.Grant(report.SlaveId, World.GetUtcNow()) : [];
+    }
+
+    private void Take(LedgerReport report)
     {
         if (_intake.Take(report, World.GetUtcNow()))
             AskAgain(report.SlaveId, TimeSpan.FromSeconds(5));
         Raise();
-        return true;
     }
 
     public bool Take(FrameworkReport report)
@@ -144,7 +150,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     private void Propose(SlaveId slave, ImmutableArray<OfferRequest> requests) => Ask(
         () => Cluster.Silos.Slave(slave).Hears((SlaveActivation grain, Action<LedgerReport> reply) => reply(grain.Offer(requests))),
-        report => Take(report),
+        Take,
         () => AskAgain(slave, Cluster.Settings.AllocationInterval));
 
     private void AskAgain(SlaveId slave, TimeSpan pause) => After(pause, () =>

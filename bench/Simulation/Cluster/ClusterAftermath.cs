@@ -82,7 +82,7 @@ internal static class ClusterAftermath
             if (slave.Machine is not { Connected: true, Removing: false } machine)
                 continue;
             outstanding += machine.OfferCount;
-            if (AllocationSlave.IsOfUse(machine.Total - machine.Offered.ToResources()) && users.Any(user => !user.IsOver && (!user.Info.Checkpoint || machine.Info.Checkpoint)))
+            if (AllocationSlave.IsOfUse(machine.Total - machine.Offered) && users.Any(user => !user.IsOver && (!user.Info.Checkpoint || machine.Info.Checkpoint)))
                 return $"invariant 7: of {slave.Id} only {machine.Offered} of {machine.Total} is offered";
         }
 

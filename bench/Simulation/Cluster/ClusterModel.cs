@@ -58,7 +58,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
     /// <summary>A slave grain has made a step (invariants 3 and 4).</summary>
     public void Stepped(SlaveMachine machine, SlaveEffects effects, string where)
     {
-        if (!ResourceSum.Of(machine.Total).Contains(machine.Used + machine.Offered))
+        if (!machine.Total.Contains(machine.Used + machine.Offered))
             Violate(4, $"{machine.Id} in {where}: {machine.Used} used and {machine.Offered} offered of {machine.Total}");
         foreach (var command in effects.Commands)
         {

@@ -108,9 +108,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     public LedgerReport Offer(ImmutableArray<OfferRequest> requests)
     {
         Machine?.Offer(requests.AsSpan(), _effects);
-        foreach (var (_, fact) in _effects.Facts)
-            _deadlines.Made(((SlaveFact.Offered)fact).Offer.Id, World.GetUtcNow());
-        CarryOut();
+        SendOffers();
         return ReportLedger();
     }
 
@@ -245,6 +243,13 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             Raise();
     }
 
+    private void SendOffers()
+    {
+        foreach (var (_, fact) in _effects.Facts)
+            _deadlines.Made(((SlaveFact.Offered)fact).Offer.Id, World.GetUtcNow());
+        CarryOut();
+    }
+
     private void Raise()
     {
         _changed = true;
@@ -261,9 +266,11 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         _changed = false;
         var report = ReportLedger();
         Ask(
-            () => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<bool> reply) => reply(allocator.Take(report))),
-            _ =>
+            () => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<ImmutableArray<OfferRequest>> reply) => reply(allocator.ReportLedger(report))),
+            grants =>
             {
+                Machine?.Offer(report, grants.AsSpan(), _effects);
+                SendOffers();
                 _reporting = _changed;
                 if (_reporting)
                     Tell();

@@ -66,7 +66,7 @@ public sealed class SlaveLedgerTests
                     Assert.True(ledger.Version > version);
                 }
 
-                Assert.True(ResourceSum.Of(Total).Contains(ledger.Used + ledger.Offered), $"{ledger.Used} used and {ledger.Offered} offered of {Total}");
+                Assert.True(Total.Contains(ledger.Used + ledger.Offered), $"{ledger.Used} used and {ledger.Offered} offered of {Total}");
                 Assert.Equal(Total, ledger.Used + ledger.Offered + ledger.Available);
                 Assert.Equal(tasks.Aggregate(Resources.Empty, (sum, task) => sum + task.Resources), ledger.Used);
                 Assert.Equal(offers.Count, ledger.OfferCount);

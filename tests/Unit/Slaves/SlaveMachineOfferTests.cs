@@ -78,7 +78,7 @@ public sealed class SlaveMachineOfferTests
         Assert.Equal(task, Assert.IsType<AgentCommand.Launch>(Assert.Single(_slave.Effects.Commands)).Task);
         Assert.Empty(_slave.Facts);
         Assert.Equal(TaskState.Staging, Assert.Single(_slave.View().Tasks).State);
-        Assert.Equal((task.Resources, Resources.Empty), (_slave.Machine.Used.ToResources(), _slave.View().Offered));
+        Assert.Equal((task.Resources, Resources.Empty), (_slave.Machine.Used, _slave.View().Offered));
         Assert.Equal(new Refusal(new FrameworkRole(Ann, "*"), Resources.Parse("cpus:2;mem:32"), 7, 3), Assert.Single(_slave.Machine.ReportLedger().Refusals));
     }
 

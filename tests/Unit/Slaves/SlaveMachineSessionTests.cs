@@ -42,6 +42,10 @@ public sealed class SlaveMachineSessionTests
     }
 
     [Fact]
+    public void A_new_slave_lists_nothing_to_anybody() =>
+        Assert.Empty(new ASlave().Register(new AgentRegistration { Info = ASlave.Info(), IsFirst = true }, Ann, Bob).Facts);
+
+    [Fact]
     [Trait("Invariant", "5 no lost word")]
     public void Frameworks_are_told_what_a_registration_shows_only_when_the_agent_is_heard_in_its_session()
     {

@@ -30,11 +30,11 @@ internal static class Arbitrary
         Gen.OneOf("a", "b", "c", "sda1", "sda2", "sdb1").Array[0, 5].Select(items => new HashSet<string>(items));
 
     internal static readonly Gen<Resource> Resource = Gen.OneOf(
-        Gen.Select(Gen.OneOf("cpus", "mem", "x"), Gen.Long[0, 5000], Role)
+        Gen.Select(Gen.OneOf("cpus", "disk", "mem", "x"), Gen.Long[0, 5000], Role)
             .Select((name, milli, role) => Entry.Scalar(name, milli, role)),
         Gen.Select(Gen.OneOf("ports", "x"), Numbers, Role)
             .Select((name, numbers, role) => Entry.OfRanges(name, RangesOf(numbers), role)),
-        Gen.Select(Gen.OneOf("disks", "x"), Items, Role)
+        Gen.Select(Gen.OneOf("disk", "x"), Items, Role)
             .Select((name, items, role) => Entry.OfSet(name, SetOf(items), role)));
 
     internal static readonly Gen<Resources> Resources = Resource.Array[0, 7].Select(entries => Sum.Of(entries));

@@ -82,8 +82,8 @@ public sealed class ResourcesLawTests
         Assert.Equal(total.Flatten().Contains(wanted.Flatten()), found is not null);
         if (found is not null)
         {
-            Assert.True(total.Contains(found));
-            Assert.Equal(wanted.Flatten(), found.Flatten());
+            Assert.True(total.Contains(found.Value));
+            Assert.Equal(wanted.Flatten(), found.Value.Flatten());
         }
     });
 }

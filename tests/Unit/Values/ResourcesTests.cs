@@ -25,7 +25,7 @@ public sealed class ResourcesTests
 
         Assert.Equal("cpus(*):1.5", resources.ToString());
         Assert.True(Resources.Of().IsEmpty);
-        Assert.Same(Resources.Empty, Resources.Of(Resource.Scalar("mem", 0)));
+        Assert.Equal(Resources.Empty, Resources.Of(Resource.Scalar("mem", 0)));
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class ResourcesTests
 
         Assert.Equal("cpus(role1):1; mem(role1):5", resources.ForRole("role1").ToString());
         Assert.Equal("cpus(*):4", resources.Unreserved.ToString());
-        Assert.Same(Resources.Empty, resources.ForRole("nobody"));
+        Assert.Equal(Resources.Empty, resources.ForRole("nobody"));
         Assert.Equal("cpus(*):7; mem(*):5", resources.Flatten().ToString());
         Assert.Equal("cpus(ads):7; mem(ads):5", resources.Flatten("ads").ToString());
     }
@@ -132,7 +132,7 @@ public sealed class ResourcesTests
         var result = total.Find(Resources.Parse(wanted), "role1");
 
         Assert.Equal(found is null ? null : Resources.Parse(found), result);
-        Assert.True(result is null || total.Contains(result));
+        Assert.True(result is null || total.Contains(result.Value));
     }
 
     [Fact]

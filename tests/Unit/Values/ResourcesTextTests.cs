@@ -66,7 +66,7 @@ public sealed class ResourcesTextTests
         Assert.EndsWith($"(the whole text: '{text}').", error, StringComparison.Ordinal);
         Assert.Contains("expected", error, StringComparison.Ordinal);
         Assert.False(Resources.TryParse(text, "*", out var value, out var reason));
-        Assert.Same(Resources.Empty, value);
+        Assert.Equal(Resources.Empty, value);
         Assert.Equal(error, reason);
     }
 

@@ -23,6 +23,24 @@ public sealed class ValueSerializationTests : IDisposable
     });
 
     [Fact]
+    public void Many_resources_in_one_message_are_not_taken_for_each_other() => Arbitrary.Resources.Array[0, 300].Sample(some =>
+    {
+        Resources[] twice = [.. some, .. some];
+
+        Assert.Equal(twice, RoundTrip(twice));
+        Assert.Equal(twice.Cast<object>(), RoundTrip(twice.Cast<object>().ToArray()));
+    });
+
+    [Fact]
+    public void Equal_resources_are_written_once_however_they_were_made()
+    {
+        int Bytes(int count) =>
+            _services.GetRequiredService<Serializer>().SerializeToArray(Enumerable.Range(0, count).Select(_ => Resources.Parse("cpus:1;mem:32;ports:[1-2]")).ToArray()).Length;
+
+        Assert.InRange(Bytes(51) - Bytes(1), 50, 100);
+    }
+
+    [Fact]
     public void Negative_scalars_survive_the_wire()
     {
         var rest = Resources.Parse("cpus:1") - Resources.Parse("cpus:3");
@@ -43,7 +61,7 @@ public sealed class ValueSerializationTests : IDisposable
             (Resource[] entries) => Assert.False(RoundTrip(Forged(entries)).IsCanonical));
     }
 
-    private static Resources Forged(params Resource[] entries) => Forged<Resources>(entries);
+    private static Resources Forged(params Resource[] entries) => Resources.AsListed(entries);
 
     private static T Forged<T>(Array values) =>
         (T)typeof(T).GetConstructor(BindingFlags.NonPublic | BindingFlags.Instance, [values.GetType()])!.Invoke([values]);
@@ -64,9 +82,9 @@ public sealed class ValueSerializationTests : IDisposable
         var resources = Resources.Parse("cpus:1;ports:[1-2];disks:{a}");
         var attributes = Attributes.Parse("rack:a");
 
-        Assert.Same(resources, copier.Copy(resources));
+        Assert.Same(resources.Others[0], copier.Copy(resources).Others[0]);
         Assert.Same(attributes, copier.Copy(attributes));
-        Assert.Same(resources.List[0], copier.Copy(resources.List[0]));
+        Assert.Same(resources.Others[0], copier.Copy(resources.Others[0]));
     }
 
     public void Dispose() => _services.Dispose();

@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Allocation;
+
+/// <summary>How proposals reach the slaves: in the answer to the report that gave rise to them, or else by calls, in waves.</summary>
+public sealed partial class AllocatorGrain
+{
+    /// <summary>
+    /// So many proposals are made at once, and more when the first of them is answered. What 50,000 offers set off, all at once, keeps the silos busy for so long that calls are given up and made again; an answer takes
+    /// as long as there is other work to do, and so sets the pace.
+    /// </summary>
+    private const int WaveSize = 100;
+
+    /// <summary>So long an answer is waited for: all of a wave may be for slaves on a silo that was just lost.</summary>
+    private static readonly TimeSpan WavePatience = TimeSpan.FromMilliseconds(100);
+
+    private IGrainTimer? _alarm;
+    private DateTimeOffset? _alarmAt;
+
+    private ImmutableArray<OfferRequest> Grant(SlaveId slave)
+    {
+        var began = _time.GetTimestamp();
+        var grants = _allocator.Grant(slave, _time.GetUtcNow());
+        if (!grants.IsEmpty)
+        {
+            var seconds = _time.GetElapsedTime(began).TotalSeconds;
+            _latency.Allocation.Record(seconds);
+            _latency.Offer.Record(seconds);
+        }
+
+        return grants;
+    }
+
+    private async Task Allocate()
+    {
+        if (!_ready)
+        {
+            return;
+        }
+
+        var (since, began) = (_since ?? _time.GetTimestamp(), _time.GetTimestamp());
+        _since = null;
+        var proposals = _allocator.Allocate(_time.GetUtcNow(), WaveSize);
+        _latency.Allocation.Record(_time.GetElapsedTime(began).TotalSeconds);
+        var answered = new TaskCompletionSource();
+        Send(proposals, since, answered);
+        if (_allocator.HasMore)
+        {
+            await Task.WhenAny(answered.Task, Task.Delay(WavePatience, _time));
+            _since = since;
+            Ask();
+        }
+        else
+        {
+            SetAlarm();
+        }
+    }
+
+    /// <summary>One call a slave. None waits for another: a slow slave holds up nothing but itself.</summary>
+    private void Send(IReadOnlyList<OfferProposal> proposals, long since, TaskCompletionSource answered)
+    {
+        var requests = ImmutableArray.CreateBuilder<OfferRequest>();
+        for (var i = 0; i < proposals.Count; i++)
+        {
+            requests.Add(new OfferRequest(proposals[i].Holder, proposals[i].Resources));
+            if (i + 1 == proposals.Count || proposals[i + 1].SlaveId != proposals[i].SlaveId)
+            {
+                _ = Propose(proposals[i].SlaveId, requests.ToImmutable(), since, answered);
+                requests.Clear();
+            }
+        }
+    }
+
+    private async Task Propose(SlaveId slave, ImmutableArray<OfferRequest> requests, long since, TaskCompletionSource? answered = null)
+    {
+        try
+        {
+            Take(await GrainFactory.Slave(slave).Offer(requests));
+            Ask();
+            answered?.TrySetResult();
+            if (requests.Length > 0)
+            {
+                _latency.Offer.Record(_time.GetElapsedTime(since).TotalSeconds);
+            }
+        }
+        catch (Exception e)
+        {
+            // The outcome is unknown: only the ledger itself can say what became of the proposal.
+            LogFailed(_log, "a proposal", e);
+            _ = AskAgain(slave, _settings.AllocationInterval);
+        }
+    }
+
+    private async Task AskAgain(SlaveId slave, TimeSpan pause)
+    {
+        await Task.Delay(pause, _time);
+        if (_intake.Knows(slave))
+        {
+            await Propose(slave, [], _time.GetTimestamp());
+        }
+    }
+
+    /// <summary>A filter that runs out is a reason to allocate. An alarm that comes too early stays: it sets the next one.</summary>
+    private void SetAlarm()
+    {
+        if (_allocator.NextWake is not { } wake || _alarmAt <= wake)
+        {
+            return;
+        }
+
+        // Timers count whole milliseconds, and one that is early would ring again and again.
+        var due = TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling((wake - _time.GetUtcNow()).TotalMilliseconds), 0, int.MaxValue));
+        _alarmAt = wake;
+        _alarm?.Dispose();
+        _alarm = this.RegisterGrainTimer(Ring, new GrainTimerCreationOptions(due, Timeout.InfiniteTimeSpan) { KeepAlive = true });
+    }
+
+    private Task Ring(CancellationToken cancel)
+    {
+        _alarmAt = null;
+        Ask();
+        return Task.CompletedTask;
+    }
+}
