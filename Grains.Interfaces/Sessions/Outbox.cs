@@ -34,6 +34,7 @@ public sealed partial class Outbox<T>
     private TaskCompletionSource? _repeat;
     private long _first;
     private long _due;
+    private bool _gathering;
     private bool _holding;
     private bool _pumping;
     private bool _halted;
@@ -140,6 +141,33 @@ public sealed partial class Outbox<T>
         }
     }
 
+    /// <summary>
+    /// What <paramref name="step"/> adds travels together, as what a grain adds in one turn does: elsewhere another thread would leave with the first item. One step at a time.
+    /// </summary>
+    internal void Gather(Action step)
+    {
+        lock (_gate)
+        {
+            _gathering = true;
+        }
+
+        try
+        {
+            step();
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _gathering = false;
+                if (_due > _first)
+                {
+                    SendAll();
+                }
+            }
+        }
+    }
+
     /// <summary>Before the first item: it goes on where a former outbox ended, and itself ends, saying where, when all is answered (<see cref="Outboxes{TKey, T}"/>).</summary>
     internal void Continue(StreamPosition from, Action<StreamPosition> drained) => (_stream, _first, _due, _drained) = (from.Stream, from.Next, from.Next, drained);
 
@@ -167,7 +195,7 @@ public sealed partial class Outbox<T>
     private void SendAll()
     {
         _due = _first + _waiting.Count;
-        if (!_pumping && !_halted && _waiting.Count > 0)
+        if (!_pumping && !_gathering && !_halted && _waiting.Count > 0)
         {
             _pumping = true;
             _ = Pump();

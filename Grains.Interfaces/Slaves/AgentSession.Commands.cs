@@ -24,10 +24,13 @@ public sealed partial class AgentSession
                 return Receipt.UnknownSession;
             }
 
-            foreach (var command in session.Incoming.Take(commands))
+            session.Outgoing.Gather(() =>
             {
-                Carry(command);
-            }
+                foreach (var command in session.Incoming.Take(commands))
+                {
+                    Carry(command);
+                }
+            });
         }
 
         return Receipt.Taken;

@@ -73,6 +73,20 @@ public sealed class OutboxesTests
         Assert.Equal([7], Assert.Single(_sent).Items);
     }
 
+    [Fact]
+    public void What_is_gathered_travels_together_though_the_first_could_have_left()
+    {
+        var outbox = new Outbox<int>(Send, _ => { }, _time);
+
+        _grain.Run(() => outbox.Gather(() =>
+        {
+            _grain.Run(() => outbox.Add(7));
+            outbox.Add(8);
+        }));
+
+        Assert.Equal([7, 8], Assert.Single(_sent).Items);
+    }
+
     private Task<Receipt> Send(Batch<int> batch)
     {
         _sent.Add(batch);
