@@ -113,7 +113,15 @@ public sealed class LimitTests : IAsyncLifetime
         var answers = new List<Task<string>>();
         for (var i = 0; i <= Most; i++)
         {
-            answers.Add(Answer(await Connect(to)));
+            try
+            {
+                answers.Add(Answer(await Connect(to)));
+            }
+            catch (SocketException e) when (i == Most && e.SocketErrorCode is SocketError.Shutdown or SocketError.ConnectionReset)
+            {
+                // It was closed without a word before this side had seen that it stood.
+                return "";
+            }
         }
 
         return await await Task.WhenAny(answers);
