@@ -77,7 +77,7 @@ public sealed class WatchedCluster : IAsyncLifetime
             ViewportSize = new() { Width = width, Height = height },
             HasTouch = width < 600,
             JavaScriptEnabled = runsScripts,
-        });
+        }).WaitAsync(Window.Patience);
         return await Window.Of(context, Screenshots);
     }
 

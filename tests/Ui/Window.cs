@@ -8,6 +8,9 @@ public sealed class Window : IAsyncDisposable
 {
     private const float Limit = 20_000;
 
+    /// <summary>For opening and closing, which Playwright waits for without end: a test that hangs there would not say where.</summary>
+    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
     private readonly IBrowserContext _context;
     private readonly string _screenshots;
     private readonly List<string> _problems = [];
@@ -30,7 +33,7 @@ public sealed class Window : IAsyncDisposable
     /// <summary>What the page complained of.</summary>
     public IReadOnlyList<string> Problems => [.. _problems];
 
-    public static async Task<Window> Of(IBrowserContext context, string screenshots) => new(context, await context.NewPageAsync(), screenshots);
+    public static async Task<Window> Of(IBrowserContext context, string screenshots) => new(context, await context.NewPageAsync().WaitAsync(Patience), screenshots);
 
     /// <summary>Goes to a page and waits until it answers to what is done in it, not only looks like it.</summary>
     public async Task Go(string path)
@@ -69,5 +72,5 @@ public sealed class Window : IAsyncDisposable
         Assert.True(widths[0] <= widths[1], $"{Page.Url} is {widths[0]} wide in a window of {widths[1]}");
     }
 
-    public ValueTask DisposeAsync() => _context.DisposeAsync();
+    public ValueTask DisposeAsync() => new(_context.CloseAsync().WaitAsync(Patience));
 }
