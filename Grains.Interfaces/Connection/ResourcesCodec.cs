@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using MesosOrleans.Values;
 using Orleans.Serialization.Buffers;
 using Orleans.Serialization.Codecs;
@@ -9,24 +10,25 @@ namespace MesosOrleans.Connection;
 
 /// <summary>
 /// <see cref="Resources"/> for the serializer of Orleans: an object whose field 0 lists the entries, as registries and checkpoints hold it. The tasks of a batch mostly ask for the same; that is written once and
-/// then referred to, which a generated codec does not do for a struct.
+/// then referred to, which a generated codec does not do for a struct. A gateway reads and passes on before anybody has asked who calls, so neither costs more than the message is long.
 /// </summary>
 [RegisterSerializer]
 internal sealed class ResourcesCodec : IFieldCodec<Resources>
 {
-    private const int RecentBits = 8;
+    private const int RecentMax = 256;
 
     private readonly IFieldCodec<Resource[]> _entries;
 
-    // The serializer tells objects apart, not values: this gives equal values one object. Threads may push out each other's, and then a value is written twice.
-    private readonly Listed?[] _recent = new Listed?[1 << RecentBits];
+    // The serializer tells objects apart, not values: these give a value an object, by its numbers or by the list that it has beside them. Threads may push out each other's, and then a value is written twice.
+    private readonly Listed?[] _recent = new Listed?[RecentMax];
+    private readonly ConditionalWeakTable<Resource[], Listed> _byOthers = [];
 
     public ResourcesCodec(IFieldCodec<Resource[]> entries) => _entries = OrleansGeneratedCodeHelper.UnwrapService(this, entries);
 
     public void WriteField<TBufferWriter>(ref Writer<TBufferWriter> writer, uint fieldIdDelta, Type? expectedType, Resources value)
         where TBufferWriter : IBufferWriter<byte>
     {
-        var listed = List(value);
+        var listed = value.Others.IsEmpty ? ByNumbers(value) : ByOthers(value);
         if (ReferenceCodec.TryWriteReferenceField(ref writer, fieldIdDelta, expectedType!, typeof(Resources), listed))
             return;
         writer.WriteStartObject(fieldIdDelta, expectedType!, typeof(Resources));
@@ -46,7 +48,7 @@ internal sealed class ResourcesCodec : IFieldCodec<Resources>
         {
             id += header.FieldIdDelta;
             if (id == 0)
-                value = Resources.AsListed(_entries.ReadValue(ref reader, header) ?? []);
+                value = Of(_entries.ReadValue(ref reader, header) ?? [], header);
             else
                 reader.ConsumeUnknownField(header);
         }
@@ -55,13 +57,19 @@ internal sealed class ResourcesCodec : IFieldCodec<Resources>
         return value;
     }
 
-    private Listed List(Resources value)
+    /// <summary>Values share a whole list only if they have nothing beside it.</summary>
+    private static Resources Of(Resource[] entries, Field header) => header.IsReference ? Resources.AsOthers(entries) : Resources.AsListed(entries);
+
+    private Listed ByOthers(Resources value)
     {
-        // Fibonacci hashing. Unlike GetHashCode it is the same in each process, and looks into no entry, which may be anything if it is only passed on.
-        const ulong golden = 0x9E3779B97F4A7C15;
-        var (cpus, disk, mem) = value.Common;
-        var hash = unchecked((((((((ulong)cpus * golden) + (ulong)disk) * golden) + (ulong)mem) * golden) + (ulong)value.Others.Length) * golden);
-        ref var slot = ref _recent[hash >> (64 - RecentBits)];
+        if (!_byOthers.TryGetValue(value.Rest, out var listed) || listed.Value != value)
+            _byOthers.AddOrUpdate(value.Rest, listed = new Listed(value, value.ToEntries()));
+        return listed;
+    }
+
+    private Listed ByNumbers(Resources value)
+    {
+        ref var slot = ref _recent[(uint)value.GetHashCode() % RecentMax];
         return slot is { } known && known.Value == value ? known : slot = new Listed(value, value.ToEntries());
     }
 

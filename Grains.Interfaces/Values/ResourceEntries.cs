@@ -35,7 +35,18 @@ internal static class ResourceEntries
         return entries.ToArray();
     }
 
-    /// <summary>The one question that may be asked of any list.</summary>
+    /// <summary>Lists that share no identity, as one. Looks at no quantity, so a stranger's entries can be passed on.</summary>
+    public static Resource[] Interleave(Resource[] a, Resource[] b)
+    {
+        if (a.Length == 0 || b.Length == 0)
+            return b.Length == 0 ? a : b;
+
+        var all = new Resource[a.Length + b.Length];
+        for (int i = 0, j = 0; i + j < all.Length;)
+            all[i + j] = j == b.Length || (i < a.Length && a[i].CompareIdentity(b[j]) < 0) ? a[i++] : b[j++];
+        return all;
+    }
+
     public static bool AreCanonical(Resource[] entries)
     {
         for (var i = 0; i < entries.Length; i++)
@@ -103,13 +114,13 @@ internal static class ResourceEntries
         if (count == entries.Length)
             return entries;
 
-        var kept = new Buffer(count);
+        var (kept, next) = (count == 0 ? [] : new Resource[count], 0);
         foreach (var entry in entries)
         {
             if (holds(entry, role))
-                kept.Add(entry);
+                kept[next++] = entry;
         }
-        return kept.ToArray();
+        return kept;
     }
 
     /// <summary>Collects entries that arrive in canonical order; drops those that hold nothing. Grows only past the guess.</summary>

@@ -54,9 +54,10 @@ public readonly partial record struct Resources
     /// True for whatever is made here, and what all arithmetic relies on. What comes over the wire may be anything: entries that are there twice would pass for half of what they are, so who gets resources from outside
     /// looks at this first.
     /// </summary>
-    public bool IsCanonical => ResourceEntries.AreCanonical(Rest);
+    public bool IsCanonical => ResourceEntries.AreCanonical(Rest) && !Array.Exists(Rest, IsCommon);
 
-    private Resource[] Rest => _others ?? [];
+    /// <summary><see cref="Others"/> as the object that values share.</summary>
+    internal Resource[] Rest => _others ?? [];
 
     /// <summary>The sum of <paramref name="entries"/>, in any order; equal identities are added up, zero and empty ones dropped.</summary>
     /// <exception cref="OverflowException">A sum exceeds 64 bits of thousandths.</exception>
@@ -120,23 +121,30 @@ public readonly partial record struct Resources
         return hash.ToHashCode();
     }
 
-    /// <summary>Of a list that is not written to any more. One that is not canonical stays as it is, to be refused by who asks <see cref="IsCanonical"/>.</summary>
+    /// <summary>
+    /// Of a list that is not written to any more, and may be a stranger's: it costs one glance at each entry, however large. What is wrong with it stays, for who asks <see cref="IsCanonical"/>.
+    /// </summary>
     internal static Resources AsListed(Resource[] entries)
     {
-        if (!ResourceEntries.AreCanonical(entries))
-            return new Resources(0, 0, 0, entries);
-
-        var (cpus, disk, mem) = (0L, 0L, 0L);
+        var (cpus, disk, mem, last) = (0L, 0L, 0L, "");
         foreach (var entry in entries)
         {
-            if (IsCommon(entry))
-                (entry.Name == "cpus" ? ref cpus : ref entry.Name == "disk" ? ref disk : ref mem) = entry.Milli;
+            if (entry is not null && !IsCommon(entry))
+                continue;
+            if (entry is null || entry.Milli == 0 || string.CompareOrdinal(last, entry.Name) >= 0)
+                return AsOthers(entries);
+
+            last = entry.Name;
+            (last == "cpus" ? ref cpus : ref last == "disk" ? ref disk : ref mem) = entry.Milli;
         }
         return new Resources(cpus, disk, mem, ResourceEntries.Where(entries, static (entry, _) => !IsCommon(entry)));
     }
 
+    /// <summary>The same without any glance, of a list that is said to have nothing of <see cref="Common"/>.</summary>
+    internal static Resources AsOthers(Resource[] entries) => new(0, 0, 0, entries);
+
     /// <summary>Not to be written to.</summary>
-    internal Resource[] ToEntries() => ResourceEntries.Plus(ResourceEntries.Of(_cpus, _disk, _mem), Rest);
+    internal Resource[] ToEntries() => ResourceEntries.Interleave(ResourceEntries.Of(_cpus, _disk, _mem), Rest);
 
     private static bool IsCommon(Resource entry) => entry is { Type: ValueType.Scalar, Role: Resource.AnyRole, Name: "cpus" or "disk" or "mem" };
 }

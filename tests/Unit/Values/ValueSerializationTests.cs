@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using CsCheck;
 using MesosOrleans.Values;
 using Microsoft.Extensions.DependencyInjection;
@@ -31,13 +32,32 @@ public sealed class ValueSerializationTests : IDisposable
         Assert.Equal(twice.Cast<object>(), RoundTrip(twice.Cast<object>().ToArray()));
     });
 
-    [Fact]
-    public void Equal_resources_are_written_once_however_they_were_made()
+    [Theory, InlineData("cpus:1;mem:32"), InlineData("cpus:1;ports:[1-2]"), InlineData("cpus(web):1")]
+    public void What_many_tasks_ask_for_is_written_once(string text)
     {
-        int Bytes(int count) =>
-            _services.GetRequiredService<Serializer>().SerializeToArray(Enumerable.Range(0, count).Select(_ => Resources.Parse("cpus:1;mem:32;ports:[1-2]")).ToArray()).Length;
+        int Bytes(int count) => _services.GetRequiredService<Serializer>().SerializeToArray(Enumerable.Repeat(Resources.Parse(text), count).ToArray()).Length;
 
         Assert.InRange(Bytes(51) - Bytes(1), 50, 100);
+    }
+
+    [Fact]
+    public void Values_that_share_their_ports_keep_their_own_numbers()
+    {
+        var (ports, cpus) = (Resources.Parse("ports:[1-2]"), Resources.Parse("cpus:1"));
+        Resources[] sent = [ports, ports + cpus, ports, ports + cpus + cpus];
+
+        Assert.Equal(sent, RoundTrip(sent));
+    }
+
+    /// <summary>Else a few bytes would make a gateway copy a long list again and again.</summary>
+    [Fact]
+    public void A_list_that_a_stranger_refers_to_again_is_not_taken_apart_again()
+    {
+        var list = Resources.AsOthers([Resource.Scalar("cpus", 1), Resource.Scalar("gpus", 1)]);
+
+        var arrived = RoundTrip<Resources[]>([list, list + Resources.Parse("mem:1"), list]);
+
+        Assert.Equal((true, false), (arrived[0].IsCanonical, arrived[2].IsCanonical));
     }
 
     [Fact]
@@ -57,7 +77,7 @@ public sealed class ValueSerializationTests : IDisposable
         Assert.True(RoundTrip(Forged(cpus, mem)).IsCanonical);
 
         Assert.All(
-            [[cpus, cpus], [mem, cpus], [Resource.Scalar("cpus", 0)], [Resource.OfRanges("ports", Forged<Ranges>(new ValueRange[] { new(1, 5), new(3, 4) }))], [Resource.OfSet("disks", Forged<SetValue>(unsorted))]],
+            [[cpus, null!], [cpus, Resource.OfRanges("ports", (Ranges)RuntimeHelpers.GetUninitializedObject(typeof(Ranges)))], [cpus, cpus], [mem, cpus], [Resource.Scalar("cpus", 0)], [Resource.OfRanges("ports", Forged<Ranges>(new ValueRange[] { new(1, 5), new(3, 4) }))], [Resource.OfSet("disks", Forged<SetValue>(unsorted))]],
             (Resource[] entries) => Assert.False(RoundTrip(Forged(entries)).IsCanonical));
     }
 
