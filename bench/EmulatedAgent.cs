@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
+using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 
@@ -18,7 +19,7 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
 
     public EmulatedAgent(MasterConnection connection, int number, Resources resources)
     {
-        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this);
+        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this, SlottedTime.Shared);
         _running = _session.Run(_stop.Token);
     }
 
