@@ -24,6 +24,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private readonly HashSet<FrameworkId> _offeredTo = [];
     private HashSet<FrameworkId>? _untold;
     private ImmutableArray<TaskSummary> _history = [];
+    private bool _isNew;
 
     public SlaveInfo Info { get; private set; } = info;
 
@@ -37,8 +38,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public SlaveId Id => Info.Id!.Value;
 
-    /// <summary>The allocator need not be told anything since the last report.</summary>
-    public bool IsLedgerTold => _ledger.IsTold;
+    /// <summary>The allocator need not be told anything since the last report; nor of a new slave, until it can be offered.</summary>
+    public bool IsLedgerTold => _isNew || _ledger.IsTold;
 
     public int OfferCount => _ledger.OfferCount;
 
@@ -62,7 +63,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         var killed = KillsAsked();
         Info = registration.Info;
         Epoch = epoch;
-        Connected = false;
+        (Connected, _isNew) = (false, registration.IsFirst);
         _witness.Clear();
         _tasks.Clear();
         _ledger.Reset(Info.Resources);
@@ -108,7 +109,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The agent is heard in its session, for the first time or again: it may be offered. The first time every framework is told of its tasks here.</summary>
     public void Hear(SlaveEffects effects)
     {
-        Connected = true;
+        (Connected, _isNew) = (true, false);
         _ledger.Touch();
         foreach (var framework in _untold ?? [])
         {

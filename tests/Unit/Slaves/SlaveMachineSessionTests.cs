@@ -45,6 +45,19 @@ public sealed class SlaveMachineSessionTests
     public void A_new_slave_lists_nothing_to_anybody() =>
         Assert.Empty(new ASlave().Register(new AgentRegistration { Info = ASlave.Info(), IsFirst = true }, Ann, Bob).Facts);
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_allocator_is_told_of_a_new_slave_when_it_is_heard_and_of_one_that_is_back_at_once(bool isNew)
+    {
+        var slave = new ASlave();
+        slave.Step(effects => slave.Machine.Register(new AgentRegistration { Info = ASlave.Info(), IsFirst = isNew }, slave.NextEpoch(), [], effects));
+        Assert.Equal(isNew, slave.Machine.IsLedgerTold);
+
+        slave.Step(slave.Machine.Hear);
+        Assert.False(slave.Machine.IsLedgerTold);
+    }
+
     [Fact]
     [Trait("Invariant", "5 no lost word")]
     public void Frameworks_are_told_what_a_registration_shows_only_when_the_agent_is_heard_in_its_session()
