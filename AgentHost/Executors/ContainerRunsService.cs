@@ -36,6 +36,9 @@ internal sealed partial class ContainerRunsService(
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
 
+    /// <summary>So many starts take about as long as an update is held.</summary>
+    private const int BehindFrom = 32;
+
     // What waits has taken resources of the machine, so there are never many.
     private readonly Channel<Run> _starts = Channel.CreateUnbounded<Run>();
     private readonly ConcurrentDictionary<ContainerId, Run> _runs = new();
@@ -43,6 +46,9 @@ internal sealed partial class ContainerRunsService(
     private IContainerEvents _events = null!;
     private Task _workers = Task.CompletedTask;
     private int _releasing;
+
+    /// <summary>Many containers wait for their turn to be started.</summary>
+    public bool IsBehind => _starts.Reader.Count >= BehindFrom;
 
     /// <summary>Something is still kept of containers that have ended.</summary>
     public bool IsReleasing => Volatile.Read(ref _releasing) > 0;

@@ -94,6 +94,8 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     bool IExecutorCalls.IsReadyToReconnect => Read(_ => _slave is not null);
 
+    bool IAgentWork.IsBehind => _containers.IsBehind;
+
     void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others) =>
         Step((machine, now, effects) => machine.Launch(framework, [task, .. others], now, effects));
 

@@ -6,6 +6,9 @@ namespace MesosOrleans.Slaves;
 /// <summary>What an agent does when its slave grain says so. Calls come one at a time and must not block; what becomes of a task is told by <see cref="AgentSession.Update(StatusUpdate)"/>.</summary>
 public interface IAgentWork
 {
+    /// <summary>Many tasks wait for their start: updates are then held for up to 0.1 s and travel together, which leaves more of the machine for starting.</summary>
+    bool IsBehind => false;
+
     /// <summary>Start the task; it fits.</summary>
     /// <param name="framework">Whose.</param>
     /// <param name="task">Which.</param>

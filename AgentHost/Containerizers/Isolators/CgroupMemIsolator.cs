@@ -79,7 +79,13 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
             return base.CleanUp();
         }
 
-        protected override void Begin(Resources resources) => Update(resources);
+        /// <summary>It is empty, so that any limit is safe.</summary>
+        protected override void Begin(Resources resources)
+        {
+            _wanted = CgroupMemory.Limit(resources.Milli("mem"));
+            CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, _wanted));
+            CgroupStore.Write(Cgroup, Text(_memory.HardLimitFile, _wanted));
+        }
 
         /// <summary>At an event; one that comes meanwhile makes the looks that go on last longer.</summary>
         private async Task Look(Action<Limitation> tell)
