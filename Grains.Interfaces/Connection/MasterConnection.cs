@@ -99,7 +99,15 @@ public sealed class MasterConnection : IAsyncDisposable
                 })
                 .AddClusterConnectionLostHandler((_, _) => connection?.Changed?.Invoke())
                 .AddGatewayCountChangedHandler((_, _) => connection?.Changed?.Invoke())
-                .Services.AddSingleton<IGatewayListProvider>(directory).AddSingleton<IOutgoingGrainCallFilter>(authentication))
+                .Services.AddSingleton<IGatewayListProvider>(directory))
+            .ConfigureServices(services =>
+            {
+                // With any filter Orleans takes a longer way for each call.
+                if (credential is not null)
+                {
+                    services.AddSingleton<IOutgoingGrainCallFilter>(authentication);
+                }
+            })
             .Build();
         try
         {

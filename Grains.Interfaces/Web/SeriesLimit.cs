@@ -11,6 +11,9 @@ internal static class SeriesLimit
     /// <summary>OpenTelemetry takes the room for all of them at the start: for its own limit of 2,000 that was 50 MB of a silo, which has 300 instruments.</summary>
     /// <param name="metrics">What is told.</param>
     /// <param name="unlimited">The meter whose instruments keep OpenTelemetry's own limit.</param>
-    public static MeterProviderBuilder LimitSeries(this MeterProviderBuilder metrics, string? unlimited = null) =>
-        metrics.AddView(instrument => instrument.Meter.Name == unlimited ? null : new MetricStreamConfiguration { CardinalityLimit = SeriesMax });
+    /// <param name="dropped">Instruments whose names begin with one of these have no series at all, and cost nothing.</param>
+    public static MeterProviderBuilder LimitSeries(this MeterProviderBuilder metrics, string? unlimited = null, params string[] dropped) => metrics.AddView(instrument =>
+        dropped.Any(beginning => instrument.Name.StartsWith(beginning, StringComparison.Ordinal)) ? MetricStreamConfiguration.Drop
+        : instrument.Meter.Name == unlimited ? null
+        : new MetricStreamConfiguration { CardinalityLimit = SeriesMax });
 }

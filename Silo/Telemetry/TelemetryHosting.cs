@@ -14,6 +14,9 @@ internal static class TelemetryHosting
     /// <summary>Its series are one for each endpoint, method and answer.</summary>
     private const string Requests = "Microsoft.AspNetCore.Hosting";
 
+    /// <summary>Orleans's counters that count each message once more, at a price.</summary>
+    private static readonly string[] Repetitions = ["orleans-directory-lookups-local-", "orleans-directory-lookups-cache-", "orleans-messaging-rerouted"];
+
     public static IServiceCollection AddMesosTelemetry(this IServiceCollection services)
     {
         services.AddMetrics();
@@ -23,7 +26,7 @@ internal static class TelemetryHosting
         services.AddHostedService<InstrumentPrimer>();
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
             .AddMeter(MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName, "System.Runtime", "Microsoft.Orleans", Requests)
-            .LimitSeries(unlimited: Requests)
+            .LimitSeries(unlimited: Requests, Repetitions)
             .AddPrometheusExporter());
         return services;
     }
