@@ -6,6 +6,7 @@ using MesosOrleans.Hosting;
 using MesosOrleans.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Registrar;
+using MesosOrleans.Sessions;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Membership;
@@ -27,7 +28,7 @@ internal static class SiloHosting
     public static void AddGrainsOfMesos(
         this IServiceCollection services, FlagValues flags, SiloAddresses addresses, WorkDirectory work, ClusterDatabase? database, DateTimeOffset started)
     {
-        services.AddSingleton(TimeProvider.System);
+        services.AddSingleton(SlottedTime.Shared);
         services.AddSingleton(Settings(flags));
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();
@@ -98,9 +99,7 @@ internal static class SiloHosting
             }
 
             GatewayGuard.Stand(silo);
-            // All silos choose the same place for a new grain. When several call one at the same time and choose by themselves, all but one remember a wrong place, and what a client answers to the grain
-            // over the gateway of such a silo is lost: Orleans passes on a request that came to the wrong silo, and drops an answer.
-            silo.Services.AddSingleton<PlacementStrategy, HashBasedPlacement>();
+            GatewayPlacement.Use(silo);
 
             if (database is null)
             {

@@ -109,7 +109,15 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
             }
 
             TaskTrace.Note("agent.update", update.FrameworkId, update.Status.TaskId, update.Status.State);
-            _session?.Outgoing.Add(new AgentFact.Updated(update));
+            if (_work.IsBehind)
+            {
+                _session?.Outgoing.Hold(new AgentFact.Updated(update));
+            }
+            else
+            {
+                _session?.Outgoing.Add(new AgentFact.Updated(update));
+            }
+
             RetryLater();
             return true;
         }
@@ -207,7 +215,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
 
         try
         {
-            var answer = await slave.Register(registration, _self);
+            var answer = await FirstCall.Marked(registration.IsFirst, slave, () => slave.Register(registration, _self));
             if (answer.Shutdown is not null)
             {
                 throw new SessionEndedException(answer.Shutdown);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using MesosOrleans.Sessions;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Authentication;
@@ -23,7 +24,8 @@ public sealed partial class GrainDoorService(AuthenticationSettings settings, Au
         }
 
         var principal = authentication.PrincipalOf(RequestContext.Get(SessionHeader.Name) as string);
-        // It is not for those whom the grain calls.
+        // They are not for those whom the grain calls.
+        RequestContext.Remove(FirstCall.Header);
         RequestContext.Remove(SessionHeader.Name);
         Caller.Principal = principal;
         var rule = context.InterfaceMethod is { } method ? _rules.GetOrAdd(method, RuleOf) : null;

@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
-using MesosOrleans.Slaves;
 using MesosOrleans.Tests.Support;
-using MesosOrleans.Values;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -19,12 +16,9 @@ public sealed class UpdateRetryTests
     public async Task An_update_that_nobody_acknowledges_is_sent_again_and_again()
     {
         await using var cluster = await TestCluster.Start(agents: 0);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        await using var connection = await MasterConnection.Connect(cluster.Master, cancel: stop.Token);
-        var work = new RunsAtOnce();
-        await using var session = work.Session = new AgentSession(connection, new SlaveInfo { Hostname = "a", Resources = Resources.Parse("cpus:1;mem:64") }, work, _time);
-        var running = session.Run(stop.Token);
-        await AsTimeGoes("the agent is registered", () => Task.FromResult(session.Registered.IsCompleted));
+        await using var connection = await MasterConnection.Connect(cluster.Master, cancel: TestContext.Current.CancellationToken);
+        await using var agent = new PlayedAgent(connection, _time);
+        await AsTimeGoes("the agent is registered", () => Task.FromResult(agent.Session.Registered.IsCompleted));
         await using var framework = await TestFramework.Subscribe(cluster.Master, options: new SchedulerOptions { AutoAcknowledge = false });
 
         await framework.Launch(TestFramework.Command("only", "true"));
@@ -32,8 +26,28 @@ public sealed class UpdateRetryTests
         await AsTimeGoes("the masters have had the update three times", async () => await cluster.Metric("master/messages_status_update") >= 3);
 
         Assert.Single(framework.StatusesOf("only"));
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    [Fact]
+    public async Task An_agent_that_is_behind_with_its_starts_holds_its_updates_for_a_moment()
+    {
+        await using var cluster = await TestCluster.Start(agents: 0);
+        await using var connection = await MasterConnection.Connect(cluster.Master, cancel: TestContext.Current.CancellationToken);
+        await using var agent = new PlayedAgent(connection, _time) { IsBehind = true };
+        await AsTimeGoes("the agent is registered", () => Task.FromResult(agent.Session.Registered.IsCompleted));
+        await using var framework = await TestFramework.Subscribe(cluster.Master);
+
+        // Each launch goes the whole way, as an update before it would have.
+        for (var i = 1; i <= 3; i++)
+        {
+            await framework.Launch(TestFramework.Command($"{i}", "true"));
+            await Eventually.Holds("it runs", () => agent.Session.Snapshot().Pending.Length >= i);
+        }
+
+        Assert.Empty(framework.StatusesOf("1"));
+        _time.Advance(TimeSpan.FromMilliseconds(100));
+        await framework.Reaches("3", TaskState.Running);
+        Assert.Single(framework.StatusesOf("1"));
     }
 
     private Task AsTimeGoes(string expected, Func<Task<bool>> condition) => Eventually.Holds(expected, () =>
@@ -41,19 +55,4 @@ public sealed class UpdateRetryTests
         _time.Advance(TimeSpan.FromSeconds(5));
         return condition();
     });
-
-    private sealed class RunsAtOnce : IAgentWork
-    {
-        public AgentSession Session { get; set; } = null!;
-
-        public void Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others) => Session.Update(framework.Id!.Value, task.TaskId, TaskState.Running);
-
-        public void Kill(FrameworkId framework, TaskId task, KillPolicy? policy)
-        {
-        }
-
-        public void Forget(FrameworkId framework, TaskId task)
-        {
-        }
-    }
 }

@@ -1,0 +1,22 @@
+namespace MesosOrleans.Sessions;
+
+/// <summary>
+/// Marks the call with which an agent or a scheduler opens its first session. A client speaks to a grain over one gateway; if the grain is made in that silo, nothing has to be read
+/// there only to be passed on.
+/// </summary>
+internal static class FirstCall
+{
+    /// <summary>In the call's request context. Its value is the grain's key, since a silo of an earlier release hands it on to whom that grain calls.</summary>
+    public const string Header = "mesos.first";
+
+    /// <summary>Makes a call to a grain, marked if it is the first. The mark ends with this method, as all that an async method sets in its context.</summary>
+    public static async Task<T> Marked<T>(bool isFirst, IAddressable grain, Func<Task<T>> call)
+    {
+        if (isFirst)
+        {
+            RequestContext.Set(Header, grain.GetPrimaryKeyString());
+        }
+
+        return await call();
+    }
+}

@@ -1,0 +1,25 @@
+using MesosOrleans.Sessions;
+using Orleans.Runtime.Placement;
+
+namespace MesosOrleans.Silo.Gateway;
+
+/// <summary>
+/// Where grains are made: for a <see cref="FirstCall"/> in the silo whose gateway took it, else by the hash of their key. Silos that choose at the same time must not each choose a third
+/// one: all but one would remember a wrong place, and Orleans drops what a client answers to the grain over the gateway of such a silo.
+/// </summary>
+internal sealed class GatewayPlacement : PlacementStrategy
+{
+    public static void Use(ISiloBuilder silo) =>
+        silo.AddPlacementDirector<GatewayPlacement, Director>().Services.AddSingleton<PlacementStrategy, GatewayPlacement>();
+
+    private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
+    {
+        public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context) =>
+            IsFirstCall(target) && context.LocalSiloStatus == SiloStatus.Active
+                ? Task.FromResult(context.LocalSilo)
+                : byHash.OnAddActivation(strategy, target, context);
+
+        private static bool IsFirstCall(PlacementTarget target) =>
+            target.RequestContextData?.GetValueOrDefault(FirstCall.Header) is string key && key == target.GrainIdentity.Key.ToString();
+    }
+}
