@@ -22,7 +22,7 @@ property() { sed -n "s/.*\"$1\": \"\(.*\)\".*/\1/p" <<< "$said"; }
 
 assemblies=()
 for program in "${programs[@]}"; do
-    assemblies+=("$program"/{MesosOrleans.,Orleans.,MudBlazor,Npgsql,Spectre.,OpenTelemetry,Polly,SQLitePCLRaw.,Microsoft.Data.,System.IO.}*.dll)
+    assemblies+=("$program"/{MesosOrleans.,Orleans.,MudBlazor,Npgsql,Spectre.,OpenTelemetry,Polly,SQLitePCLRaw.,Microsoft.Data.,Microsoft.Extensions.,System.IO.}*.dll)
 done
 
 fresh=() failed=false
