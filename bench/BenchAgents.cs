@@ -18,17 +18,17 @@ internal sealed class BenchAgents : IAsyncDisposable
     private readonly BenchCgroups _cgroups = new();
     private readonly List<IAsyncDisposable> _parts = [];
 
+    /// <summary>How long this process took to connect, before the first emulated agent said anything.</summary>
+    public TimeSpan Connecting { get; private init; }
+
     /// <summary>Agents of this process that answer RUNNING and FINISHED at once. Ends when all are registered.</summary>
     public static async Task<BenchAgents> Emulated(string master, int count, Resources each, CancellationToken cancel, BenchSecurity? security = null)
     {
-        var agents = new BenchAgents();
-        var connections = new List<MasterConnection>();
-        for (var i = 0; i < Math.Max(Math.Min(count, Connections), count / AgentsPerConnection); i++)
-        {
-            connections.Add(await MasterConnection.Connect(master, new MasterConnectionOptions { Credential = security?.Credential, Tls = security?.Tls }, cancel));
-        }
-
-        var emulated = Enumerable.Range(0, count).Select(i => new EmulatedAgent(connections[i % connections.Count], i, each)).ToArray();
+        var (begin, options) = (TimeProvider.System.GetTimestamp(), new MasterConnectionOptions { Credential = security?.Credential, Tls = security?.Tls });
+        var connections = await Task.WhenAll(
+            Enumerable.Range(0, Math.Max(Math.Min(count, Connections), count / AgentsPerConnection)).Select(_ => MasterConnection.Connect(master, options, cancel)));
+        var agents = new BenchAgents { Connecting = TimeProvider.System.GetElapsedTime(begin) };
+        var emulated = Enumerable.Range(0, count).Select(i => new EmulatedAgent(connections[i % connections.Length], i, each)).ToArray();
         agents._parts.AddRange(emulated);
         agents._parts.AddRange(connections);
         await Task.WhenAll(emulated.Select(agent => agent.Registered)).WaitAsync(cancel);

@@ -18,7 +18,7 @@ internal static class SlavesBench
         var before = await HeapFilter.Ask(silos.First, cancel);
         var (cpu, first) = (silos.CpuSeconds, await SiloMetrics.Messages(silos.First, cancel));
         var begin = TimeProvider.System.GetTimestamp();
-        _ = await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel);
+        var agents = await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel);
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
         var (spent, last, megabytes) = (silos.CpuSeconds - cpu, await SiloMetrics.Messages(silos.First, cancel), silos.ResidentMegabytes);
         var after = await HeapFilter.Ask(silos.First, cancel);
@@ -29,6 +29,7 @@ internal static class SlavesBench
             ["replicas"] = replicas,
             ["frameworks"] = flags.Get(BenchFlags.WaitingFrameworks),
             ["registered_s"] = Math.Round(seconds, 3),
+            ["connect_s"] = Math.Round(agents.Connecting.TotalSeconds, 3),
             ["silo_us"] = Math.Round(1e6 * spent / count, 1),
             ["grain_calls"] = Math.Round((last.Calls - first.Calls) / count, 2),
             ["silo_rss_mb"] = megabytes,
