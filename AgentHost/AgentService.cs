@@ -36,6 +36,9 @@ internal sealed partial class AgentService(
     // The longest grace period that an executor has, and some time to kill what does not heed it.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
+    /// <summary>So long an agent that ends waits for the masters to take its last updates: they may be away.</summary>
+    private static readonly TimeSpan LastWords = TimeSpan.FromMilliseconds(250);
+
     /// <summary>With the slave's ID as soon as it is admitted.</summary>
     public AgentIdentity Identity => identity with { Info = Info };
 
@@ -138,6 +141,7 @@ internal sealed partial class AgentService(
         finally
         {
             await executors.EndAll(all, Patience);
+            await session.Flush().WaitAsync(LastWords, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -67,6 +67,18 @@ public sealed partial class Outbox<T>
         }
     }
 
+    /// <summary>Some of them are on their way, and not just held.</summary>
+    internal bool IsSending
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _due > _first;
+            }
+        }
+    }
+
     /// <summary>Queues an item; nothing happens once the outbox is closed.</summary>
     public void Add(T item)
     {

@@ -23,7 +23,7 @@ public sealed partial class AgentSession
         lock (_gate)
         {
             // Nothing if something is on its way: the masters are slow, or not there.
-            if (_session is { Outgoing.Count: 0 } session)
+            if (_session is { Outgoing.IsSending: false } session)
             {
                 foreach (var update in _ledger.Retries(_time.GetUtcNow()))
                 {

@@ -159,6 +159,9 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         }
     }
 
+    /// <summary>Sends what is held. Ends when the masters have all that was told so far, or the session has ended.</summary>
+    public Task Flush() => _session?.Outgoing.Flush() ?? Task.CompletedTask;
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {

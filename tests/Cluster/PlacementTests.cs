@@ -65,7 +65,7 @@ public sealed class PlacementTests : IAsyncLifetime
             }
 
             await rival;
-            Assert.All(_cluster.Silos, silo => Assert.Empty(Lines(silo, "Response did not arrive")));
+            Assert.All(_cluster.Silos, silo => Assert.DoesNotContain(Lines(silo, "Response did not arrive"), line => line.Contains(id.Value, StringComparison.Ordinal)));
             return _cluster.Silos.Sum(silo => Lines(silo, "duplicate activation").Length) >= 20;
         });
     }

@@ -28,8 +28,10 @@ public sealed class UpdateRetryTests
         Assert.Single(framework.StatusesOf("only"));
     }
 
-    [Fact]
-    public async Task An_agent_that_is_behind_with_its_starts_holds_its_updates_for_a_moment()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_agent_that_is_behind_with_its_starts_holds_its_updates_for_a_moment_or_until_a_flush(bool flushes)
     {
         await using var cluster = await TestCluster.Start(agents: 0);
         await using var connection = await MasterConnection.Connect(cluster.Master, cancel: TestContext.Current.CancellationToken);
@@ -41,11 +43,19 @@ public sealed class UpdateRetryTests
         for (var i = 1; i <= 3; i++)
         {
             await framework.Launch(TestFramework.Command($"{i}", "true"));
-            await Eventually.Holds("it runs", () => agent.Session.Snapshot().Pending.Length >= i);
+            await Eventually.Holds("it runs", () => agent.Session.Snapshot().Tasks.Length == i);
         }
 
         Assert.Empty(framework.StatusesOf("1"));
-        _time.Advance(TimeSpan.FromMilliseconds(100));
+        if (flushes)
+        {
+            await agent.Session.Flush();
+        }
+        else
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(100));
+        }
+
         await framework.Reaches("3", TaskState.Running);
         Assert.Single(framework.StatusesOf("1"));
     }

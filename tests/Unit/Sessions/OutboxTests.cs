@@ -38,7 +38,9 @@ public sealed class OutboxTests
     {
         _outbox.Hold(0);
         _outbox.Hold(1);
+        Assert.False(_outbox.IsSending);
         _outbox.Add(2);
+        Assert.True(_outbox.IsSending);
         var (batch, answer) = await Sent();
         Assert.Equal([0, 1, 2], batch.Items);
 
