@@ -1,4 +1,5 @@
 using MesosOrleans.Connection;
+using MesosOrleans.Sessions;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench;
@@ -28,7 +29,7 @@ internal sealed class BenchAgents : IAsyncDisposable
         var connections = await Task.WhenAll(
             Enumerable.Range(0, Math.Max(Math.Min(count, Connections), count / AgentsPerConnection)).Select(_ => MasterConnection.Connect(master, options, cancel)));
         var agents = new BenchAgents { Connecting = TimeProvider.System.GetElapsedTime(begin) };
-        var emulated = Enumerable.Range(0, count).Select(i => new EmulatedAgent(connections[i % connections.Length], i, each)).ToArray();
+        var emulated = Enumerable.Range(0, count).Select(i => new EmulatedAgent(connections[i % connections.Length], i, each, SlottedTime.Shared)).ToArray();
         agents._parts.AddRange(emulated);
         agents._parts.AddRange(connections);
         await Task.WhenAll(emulated.Select(agent => agent.Registered)).WaitAsync(cancel);

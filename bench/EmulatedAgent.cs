@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
-using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 
@@ -17,9 +16,9 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
     private readonly AgentSession _session;
     private readonly Task _running;
 
-    public EmulatedAgent(MasterConnection connection, int number, Resources resources)
+    public EmulatedAgent(MasterConnection connection, int number, Resources resources, TimeProvider? time = null)
     {
-        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this, SlottedTime.Shared);
+        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this, time);
         _running = _session.Run(_stop.Token);
     }
 
