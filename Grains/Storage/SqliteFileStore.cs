@@ -84,6 +84,7 @@ internal sealed class SqliteFileStore : IAsyncDisposable
         // The exclusive lock is taken by the first transaction and kept until the file is closed.
         connection.Execute("PRAGMA journal_mode = WAL");
         connection.Execute("PRAGMA synchronous = FULL");
+        connection.Execute($"PRAGMA wal_autocheckpoint = {_schema.JournalPages}");
         connection.Execute("BEGIN EXCLUSIVE; COMMIT");
 
         if (connection.Scalar<string>("PRAGMA quick_check(1)") is var check && check != "ok")

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Data.Sqlite;
 using Orleans.Serialization;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
@@ -16,11 +17,16 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
         """
         CREATE TABLE grain_state (
             name TEXT NOT NULL, grain TEXT NOT NULL, etag INTEGER NOT NULL, payload BLOB, PRIMARY KEY (name, grain)) STRICT;
-        """]);
+        """])
+    {
+        // A write is a page or two, and a subscription waits for two writes.
+        JournalPages = 64,
+    };
 
     private readonly SqliteFileStore _file;
     private readonly Serializer _serializer;
     private readonly IActivatorProvider _activators;
+    private readonly Dictionary<string, SqliteCommand> _prepared = [];
 
     private SqliteGrainStorage(SqliteFileStore file, Serializer serializer, IActivatorProvider activators)
     {
@@ -37,7 +43,7 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
     {
         var (etag, payload) = await _file.Run<(string?, byte[]?)>(connection =>
         {
-            using var command = connection.Statement("SELECT etag, payload FROM grain_state WHERE name = $name AND grain = $grain",
+            var command = Prepared(connection, "SELECT etag, payload FROM grain_state WHERE name = $name AND grain = $grain",
                 ("$name", stateName), ("$grain", grainId.ToString()));
             using var reader = command.ExecuteReader();
             if (!reader.Read())
@@ -67,16 +73,25 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
 
     private T Empty<T>() => _activators.GetActivator<T>().Create();
 
+    /// <summary>Reading a statement costs SQLite more than carrying it out, so each is kept; it ends with the connection. Only within work of the file.</summary>
+    private SqliteCommand Prepared(SqliteConnection connection, string sql, params ReadOnlySpan<(string Name, object? Value)> parameters)
+    {
+        if (!_prepared.TryGetValue(sql, out var command))
+            _prepared.Add(sql, command = connection.Statement(sql));
+        return command.With(parameters);
+    }
+
     private async Task Put<T>(string stateName, GrainId grainId, IGrainState<T> grainState, byte[]? payload)
     {
         var expected = grainState.ETag;
-        var stored = await _file.Run(connection => connection.Scalar<long?>(expected is null
-            ? "INSERT INTO grain_state VALUES ($name, $grain, 1, $payload) ON CONFLICT DO NOTHING RETURNING etag"
-            : "UPDATE grain_state SET etag = etag + 1, payload = $payload WHERE name = $name AND grain = $grain AND etag = $etag RETURNING etag",
-            ("$name", stateName), ("$grain", grainId.ToString()), ("$payload", payload),
-            ("$etag", expected is null ? null : long.Parse(expected, CultureInfo.InvariantCulture))),
+        var etag = expected is null ? 1 : long.Parse(expected, CultureInfo.InvariantCulture) + 1;
+        // Without RETURNING: SQLite empties its journal only after a statement that has run to its end, and one whose row is just read has not.
+        var changed = await _file.Run(connection => Prepared(connection, expected is null
+            ? "INSERT INTO grain_state VALUES ($name, $grain, $etag, $payload) ON CONFLICT DO NOTHING"
+            : "UPDATE grain_state SET etag = $etag, payload = $payload WHERE name = $name AND grain = $grain AND etag = $etag - 1",
+            ("$name", stateName), ("$grain", grainId.ToString()), ("$payload", payload), ("$etag", etag)).ExecuteNonQuery(),
             CancellationToken.None);
-        if (stored is not { } etag)
+        if (changed == 0)
         {
             throw new InconsistentStateException(
                 $"The state {stateName} of {grainId} was written by another activation since ETag {expected ?? "(none)"} was read. Read it again.",

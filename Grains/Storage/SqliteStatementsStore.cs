@@ -9,6 +9,13 @@ internal static class SqliteStatementsStore
     {
         var command = connection.CreateCommand();
         command.CommandText = sql;
+        return command.With(parameters);
+    }
+
+    /// <summary>The same statement, with these parameters in place of those that it had.</summary>
+    public static SqliteCommand With(this SqliteCommand command, params ReadOnlySpan<(string Name, object? Value)> parameters)
+    {
+        command.Parameters.Clear();
         foreach (var (name, value) in parameters)
             command.Parameters.AddWithValue(name, value ?? DBNull.Value);
         return command;

@@ -41,6 +41,21 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_journal_soon_stops_growing()
+    {
+        var state = await Read();
+        var lengths = new HashSet<long>();
+        for (var i = 0; i < 200; i++)
+        {
+            await Write(state, i);
+            if (i >= 100)
+                lengths.Add(new FileInfo(_file.Path + "-wal").Length);
+        }
+
+        Assert.Single(lengths);
+    }
+
+    [Fact]
     public async Task States_are_kept_apart_by_name_and_grain()
     {
         await Write(await Read(), 4);
