@@ -9,6 +9,7 @@ public sealed partial class AuthorizationService
 {
     private readonly Func<Acls> _current;
     private readonly ILogger _log;
+    private volatile Verdict? _last;
 
     /// <param name="acls">ACLs as JSON, or the path of a file that holds them and is read again when it changes; null: nothing is forbidden.</param>
     /// <param name="time">Times how often the file is looked at.</param>
@@ -47,9 +48,20 @@ public sealed partial class AuthorizationService
     /// <summary>The same where nothing is done yet, so that a refusal is not worth a line.</summary>
     public bool WouldAllow(AclAction action, string? principal, string? target)
     {
-        // Asked for each task that is launched: nothing is made if there is nothing to look at.
+        // Asked for each task that is launched: nothing is made if there is nothing to look at, or if it is the question of just now, as for the tasks of a batch.
         var acls = _current();
-        return acls.Rules.ContainsKey(action) ? Authorizer.Allows(acls, AuthorizationRequest.Of(action, principal, target)) : acls.AllowsByDefault(action);
+        if (!acls.Rules.ContainsKey(action))
+        {
+            return acls.AllowsByDefault(action);
+        }
+
+        var verdict = _last;
+        if (verdict is null || !ReferenceEquals(verdict.By, acls) || verdict.Question != (action, principal, target))
+        {
+            _last = verdict = new Verdict(acls, (action, principal, target), Authorizer.Allows(acls, AuthorizationRequest.Of(action, principal, target)));
+        }
+
+        return verdict.Allows;
     }
 
     /// <summary>Whose sandboxes a principal (null: one that nobody knows) may read. The agents keep to it, and write down refusals.</summary>
@@ -68,6 +80,8 @@ public sealed partial class AuthorizationService
 
     [LoggerMessage(612, LogLevel.Warning, "--acls has rules for {Action}, which nothing asks yet: they protect nothing")]
     private static partial void LogNotAsked(ILogger log, string action);
+
+    private sealed record Verdict(Acls By, (AclAction, string?, string?) Question, bool Allows);
 }
 
 /// <summary>The ACLs cannot be used; the message is for the operator.</summary>
