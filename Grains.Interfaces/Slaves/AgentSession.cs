@@ -233,7 +233,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
                 }
             }
 
-            if (await slave.Confirm(answer.Epoch) != Receipt.Taken)
+            if (!answer.IsHeard && await slave.Confirm(answer.Epoch) != Receipt.Taken)
             {
                 throw new TimeoutException("the session ended before it was confirmed");
             }

@@ -138,6 +138,10 @@ public sealed record RegisterAnswer
     /// <summary>How often the agent will be pinged; a silence of several of these means that the session may be gone.</summary>
     [Id(2)]
     public TimeSpan PingInterval { get; init; }
+
+    /// <summary>True: the slave is offered already, as a new one is. False: only when the agent has confirmed the session (<see cref="ISlaveGrain.Confirm"/>).</summary>
+    [Id(3)]
+    public bool IsHeard { get; init; }
 }
 
 /// <summary>What people see of a slave.</summary>

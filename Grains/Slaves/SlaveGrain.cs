@@ -131,7 +131,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         machine.Register(registration, epoch, frameworks, _effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
-        return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout };
+        return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout, IsHeard = machine.Connected };
     }
 
     public Task<Receipt> Report(Epoch epoch, Batch<AgentFact> facts)

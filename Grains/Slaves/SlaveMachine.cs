@@ -24,7 +24,6 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private readonly HashSet<FrameworkId> _offeredTo = [];
     private HashSet<FrameworkId>? _untold;
     private ImmutableArray<TaskSummary> _history = [];
-    private bool _isNew;
 
     public SlaveInfo Info { get; private set; } = info;
 
@@ -38,8 +37,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public SlaveId Id => Info.Id!.Value;
 
-    /// <summary>The allocator need not be told anything since the last report; nor of a new slave, until it can be offered.</summary>
-    public bool IsLedgerTold => _isNew || _ledger.IsTold;
+    /// <summary>The allocator need not be told anything since the last report.</summary>
+    public bool IsLedgerTold => _ledger.IsTold;
 
     public int OfferCount => _ledger.OfferCount;
 
@@ -51,7 +50,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     /// <summary>
     /// The agent shows what it holds. Frameworks are told once it is heard in this session (<see cref="Hear"/>): a registration that was long under way, to a silo that stood still, is not its last, and
-    /// what it shows is no longer so.
+    /// what it shows is no longer so. A new slave shows nothing that anybody is told, and is heard at once.
     /// </summary>
     /// <param name="registration">The whole truth.</param>
     /// <param name="epoch">Of the new session.</param>
@@ -63,7 +62,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         var killed = KillsAsked();
         Info = registration.Info;
         Epoch = epoch;
-        (Connected, _isNew) = (false, registration.IsFirst);
+        Connected = false;
         _witness.Clear();
         _tasks.Clear();
         _ledger.Reset(Info.Resources);
@@ -96,6 +95,10 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         EndTasks(effects);
         _untold = [.. registration.IsFirst ? [] : frameworks, .. _tasks.Frameworks(), .. _executors.Frameworks];
         _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(OfThisSlave)];
+        if (registration.IsFirst)
+        {
+            Hear(effects);
+        }
     }
 
     /// <summary>The agent does not answer: nothing more is offered.</summary>
@@ -109,7 +112,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The agent is heard in its session, for the first time or again: it may be offered. The first time every framework is told of its tasks here.</summary>
     public void Hear(SlaveEffects effects)
     {
-        (Connected, _isNew) = (true, false);
+        Connected = true;
         _ledger.Touch();
         foreach (var framework in _untold ?? [])
         {

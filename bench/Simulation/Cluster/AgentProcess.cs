@@ -158,6 +158,12 @@ internal sealed class AgentProcess
         }
 
         session.Epoch = answer.Epoch;
+        if (answer.IsHeard)
+        {
+            Confirmed(session, Receipt.Taken);
+            return;
+        }
+
         _cluster.Network.Call(
             Process,
             () => _cluster.Silos.Slave(_info.Id!.Value).Hears((SlaveActivation grain, Action<Receipt> reply) => reply(grain.Confirm(answer.Epoch))),

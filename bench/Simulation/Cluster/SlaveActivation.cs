@@ -163,7 +163,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         machine.Register(Cluster.Machinery.Hear(registration), epoch, frameworks, _effects);
         Cluster.Trace?.Invoke($"{Id} registers in {Silo.Name} with {registration.Tasks.Length} tasks, epoch {epoch.Number}");
         CarryOut();
-        answer(new RegisterAnswer { Epoch = epoch });
+        answer(new RegisterAnswer { Epoch = epoch, IsHeard = machine.Connected });
     }
 
     private void Deliver(AgentProcess agent, Epoch epoch, Batch<AgentCommand> batch, Action<Receipt> receipt) =>

@@ -48,14 +48,13 @@ public sealed class SlaveMachineSessionTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void The_allocator_is_told_of_a_new_slave_when_it_is_heard_and_of_one_that_is_back_at_once(bool isNew)
+    public void A_new_slave_may_be_offered_from_its_registration_on_and_one_that_is_back_may_not(bool isNew)
     {
         var slave = new ASlave();
         slave.Step(effects => slave.Machine.Register(new AgentRegistration { Info = ASlave.Info(), IsFirst = isNew }, slave.NextEpoch(), [], effects));
-        Assert.Equal(isNew, slave.Machine.IsLedgerTold);
 
-        slave.Step(slave.Machine.Hear);
         Assert.False(slave.Machine.IsLedgerTold);
+        Assert.Equal(isNew, slave.Machine.ReportLedger().Active);
     }
 
     [Fact]
