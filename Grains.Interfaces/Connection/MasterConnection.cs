@@ -3,8 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orleans.Configuration;
-using Orleans.Messaging;
 
 namespace MesosOrleans.Connection;
 
@@ -33,8 +31,6 @@ public sealed record MasterConnectionOptions
 /// <summary>A connection to the cluster, found by the HTTP address of its silos. It heals by itself when silos come and go.</summary>
 public sealed class MasterConnection : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
-
     private readonly IHost _host;
     private readonly GatewayDirectory _directory;
     private readonly ClientAuthentication _authentication;
@@ -65,68 +61,35 @@ public sealed class MasterConnection : IAsyncDisposable
         options ??= new MasterConnectionOptions();
         var masters = MasterAddress.Parse(master, options.Tls is not null);
         var directory = new GatewayDirectory(masters, options.Tls);
-        var document = await FirstAnswer(directory, options, cancel);
-
         var credential = options.CurrentCredential ?? (options.Credential is { } only ? () => only : null);
         var authentication = new ClientAuthentication(credential, TimeProvider.System, options.Logging.CreateLogger<ClientAuthentication>());
         MasterConnection? connection = null;
-        var host = new HostBuilder()
-            .ConfigureServices(services => services.AddSingleton(options.Logging).AddSingleton<IHostLifetime, CallersLifetime>())
-            .UseOrleansClient(client => client
-                .Configure<ClusterOptions>(cluster =>
-                {
-                    cluster.ClusterId = document.ClusterId;
-                    cluster.ServiceId = document.ServiceId;
-                })
-                .Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(1))
-                .Configure<ClientMessagingOptions>(messaging =>
-                {
-                    messaging.ResponseTimeout = options.ResponseTimeout;
-                    messaging.DropExpiredMessages = true;
-                })
-                .Configure<ConnectionOptions>(connections => connections.OpenConnectionTimeout = TimeSpan.FromSeconds(2))
-                .Configure<ClientConnectionOptions>(connections =>
-                {
-                    if (options.Tls is { } tls)
-                    {
-                        connections.ConfigureConnection(connection => connection.UseTls(tls.AsClient));
-                    }
-                })
-                .UseConnectionRetryFilter(async (_, stop) =>
-                {
-                    await Task.Delay(RetryPause, stop);
-                    return options.Wait;
-                })
-                .AddClusterConnectionLostHandler((_, _) => connection?.Changed?.Invoke())
-                .AddGatewayCountChangedHandler((_, _) => connection?.Changed?.Invoke())
-                .Services.AddSingleton<IGatewayListProvider>(directory))
-            .ConfigureServices(services =>
-            {
-                // With any filter Orleans takes a longer way for each call.
-                if (credential is not null)
-                {
-                    services.AddSingleton<IOutgoingGrainCallFilter>(authentication);
-                }
-            })
-            .Build();
+        GatewayDocument? document = null;
+        // In a new process both take long, and neither needs the other.
+        var preparing = Task.Run(
+            () => ClientHost.Prepare(options, directory, credential is null ? null : authentication, () => document!, () => connection?.Changed?.Invoke()), CancellationToken.None);
         try
         {
+            document = await FirstAnswer(directory, options, cancel);
+            var host = await preparing;
             await host.StartAsync(cancel);
             await authentication.Begin(host.Services.GetRequiredService<IClusterClient>(), cancel);
+            connection = new MasterConnection(host, directory, authentication);
         }
         catch (OrleansException problem)
         {
             // It answers over HTTP, and its gateway does not: it has just ended, or is too busy.
-            host.Dispose();
             throw new MasterUnreachableException(masters, problem);
         }
-        catch
+        finally
         {
-            host.Dispose();
-            throw;
+            if (connection is null)
+            {
+                directory.Dispose();
+                (await preparing).Dispose();
+            }
         }
 
-        connection = new MasterConnection(host, directory, authentication);
         directory.Watch(() => connection.Changed?.Invoke());
         return connection;
     }
@@ -143,6 +106,7 @@ public sealed class MasterConnection : IAsyncDisposable
         await _authentication.DisposeAsync();
         await _host.StopAsync(CancellationToken.None);
         _host.Dispose();
+        _directory.Dispose();
     }
 
     private static async Task<GatewayDocument> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)
@@ -155,16 +119,8 @@ public sealed class MasterConnection : IAsyncDisposable
             }
             catch (MasterUnreachableException) when (options.Wait)
             {
-                await Task.Delay(RetryPause, cancel);
+                await Task.Delay(ClientHost.RetryPause, cancel);
             }
         }
-    }
-
-    // The default lifetime would take SIGTERM and Ctrl-C away from the program, which then could not be ended by them.
-    private sealed class CallersLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -5,11 +5,12 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using MesosOrleans.Connection;
+using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.Cluster;
 
-/// <summary>What a program learns that cannot get a connection to the masters.</summary>
+/// <summary>What a program learns that cannot get a connection to the masters, and what is left of one.</summary>
 public sealed class ConnectionTests
 {
     [Fact]
@@ -70,6 +71,26 @@ public sealed class ConnectionTests
         }
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => question);
+    }
+
+    [Fact]
+    public async Task Nothing_keeps_a_connection_that_was_disposed_and_so_nothing_asks_the_masters_for_it()
+    {
+        await using var cluster = await TestCluster.Start(agents: 0);
+
+        var connection = await ConnectAndDispose(cluster.Master);
+
+        await Eventually.Holds("it is collected", () =>
+        {
+            GC.Collect();
+            return !connection.IsAlive;
+        });
+    }
+
+    private static async Task<WeakReference> ConnectAndDispose(string master)
+    {
+        await using var connection = await MasterConnection.Connect(master);
+        return new WeakReference(connection);
     }
 
     private static string GoneAddress()

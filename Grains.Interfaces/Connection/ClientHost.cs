@@ -1,0 +1,75 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Configuration;
+using Orleans.Messaging;
+using Orleans.Serialization;
+
+namespace MesosOrleans.Connection;
+
+/// <summary>The Orleans client behind a <see cref="MasterConnection"/>.</summary>
+internal static class ClientHost
+{
+    /// <summary>Between attempts to reach the masters.</summary>
+    public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Does all that can be done before the cluster is known. It is not started.</summary>
+    /// <param name="options">Of the connection.</param>
+    /// <param name="directory">Names the gateways; stays the caller's.</param>
+    /// <param name="authentication">Passed by each call; null: the program authenticates as nobody.</param>
+    /// <param name="document">Says which cluster it is; not asked before the start.</param>
+    /// <param name="changed">Called when gateways were lost or found.</param>
+    public static IHost Prepare(
+        MasterConnectionOptions options, GatewayDirectory directory, IOutgoingGrainCallFilter? authentication, Func<GatewayDocument> document, Action changed)
+    {
+        var host = new HostBuilder()
+            .ConfigureServices(services => services.AddSingleton(options.Logging).AddSingleton<IHostLifetime, CallersLifetime>())
+            .UseOrleansClient(client => client
+                .Configure<ClusterOptions>(cluster =>
+                {
+                    cluster.ClusterId = document().ClusterId;
+                    cluster.ServiceId = document().ServiceId;
+                })
+                .Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(1))
+                .Configure<ClientMessagingOptions>(messaging =>
+                {
+                    messaging.ResponseTimeout = options.ResponseTimeout;
+                    messaging.DropExpiredMessages = true;
+                })
+                .Configure<ConnectionOptions>(connections => connections.OpenConnectionTimeout = TimeSpan.FromSeconds(2))
+                .Configure<ClientConnectionOptions>(connections =>
+                {
+                    if (options.Tls is { } tls)
+                    {
+                        connections.ConfigureConnection(connection => connection.UseTls(tls.AsClient));
+                    }
+                })
+                .UseConnectionRetryFilter(async (_, stop) =>
+                {
+                    await Task.Delay(RetryPause, stop);
+                    return options.Wait;
+                })
+                .AddClusterConnectionLostHandler((_, _) => changed())
+                .AddGatewayCountChangedHandler((_, _) => changed())
+                .Services.AddSingleton<IGatewayListProvider>(directory))
+            .ConfigureServices(services =>
+            {
+                // With any filter Orleans takes a longer way for each call.
+                if (authentication is not null)
+                {
+                    services.AddSingleton(authentication);
+                }
+            })
+            .Build();
+        // It loads every type that can travel: half of what connecting takes.
+        _ = host.Services.GetRequiredService<Serializer>();
+        return host;
+    }
+
+    // The default lifetime would take SIGTERM and Ctrl-C away from the program, which then could not be ended by them.
+    private sealed class CallersLifetime : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
