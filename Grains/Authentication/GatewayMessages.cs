@@ -62,7 +62,7 @@ internal sealed class GatewayMessages(TimeProvider time)
             var (waiting, messages) = (read.Buffer, 0);
             while (Size(waiting, hasPreamble) is { } size && waiting.Length >= size.Total)
             {
-                if (hasPreamble && FrameHead.Judge(waiting.Slice(size.Prefix, size.Head).ToArray(), ref client) is { } refusal)
+                if (hasPreamble && FrameHead.Judge(InOnePiece(waiting.Slice(size.Prefix, size.Head)), ref client) is { } refusal)
                 {
                     throw new RefusedFrameException(refusal);
                 }
@@ -94,6 +94,8 @@ internal sealed class GatewayMessages(TimeProvider time)
             }
         }
     }
+
+    private static ReadOnlySpan<byte> InOnePiece(ReadOnlySequence<byte> bytes) => bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray();
 
     /// <summary>How long the next message is; null if that is not there yet. The preamble has one length before it, a message two: of its head and of its body.</summary>
     private static (int Prefix, int Head, long Total)? Size(ReadOnlySequence<byte> waiting, bool hasPreamble)
