@@ -22,6 +22,9 @@ internal sealed class BenchAgents : IAsyncDisposable
     /// <summary>How long this process took to connect, before the first emulated agent said anything.</summary>
     public TimeSpan Connecting { get; private init; }
 
+    /// <summary>The real ones.</summary>
+    public IEnumerable<BenchProgram> Programs => _parts.OfType<BenchProgram>();
+
     /// <summary>Agents of this process that answer RUNNING and FINISHED at once. Ends when all are registered.</summary>
     public static async Task<BenchAgents> Emulated(string master, int count, Resources each, CancellationToken cancel, BenchSecurity? security = null)
     {

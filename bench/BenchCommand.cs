@@ -72,7 +72,9 @@ internal static class BenchCommand
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
         try
         {
+            var before = MachineTime.Now();
             var figures = await bench.Run(flags, stop.Token);
+            figures[MachineTime.Stolen] = MachineTime.Now().StolenSince(before);
             Console.WriteLine(figures.ToJsonString(new JsonSerializerOptions { WriteIndented = false }));
             return (int?)figures[AllBenches.Failed] > 0 ? 1 : 0;
         }

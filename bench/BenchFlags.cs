@@ -33,7 +33,7 @@ internal static class BenchFlags
     public static readonly Flag<int> InFlight = Flag.Integer("in-flight", 256, "How many tasks run at once at most.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<int?> WarmUp = Flag.OptionalValue(
-        "warm-up", FlagKinds.Integer(1, 10_000_000, 1), "How many tasks run before those that are measured, so that silo and agents are compiled for what they do; left out: 50000 of kind noop, else 10000 for each agent.")
+        "warm-up", FlagKinds.Integer(2, 10_000_000, 1000), "How many tasks run before those that are measured, so that silo and agents are compiled for what they do; left out: 50000 of kind noop, else 2000 for each agent.")
         .FromCommandLineOnly();
 
     public static readonly Flag<decimal?> Rate = Flag.OptionalValue(

@@ -90,15 +90,11 @@ internal sealed class BenchProgram : IAsyncDisposable
     /// <summary>Ends when the program does next to nothing: what was begun before is not to be measured with what comes.</summary>
     /// <param name="cancel">Ends the waiting.</param>
     /// <param name="idle">So many processor seconds in half a second are next to nothing.</param>
-    public async Task Calm(CancellationToken cancel, double idle = 0.05)
-    {
-        var look = TimeSpan.FromMilliseconds(500);
-        for (double before = -1, now = CpuSeconds; now - before > idle; now = CpuSeconds)
-        {
-            before = now;
-            await Task.Delay(look, cancel);
-        }
-    }
+    public Task Calm(CancellationToken cancel, double idle = 0.05) => Calm(() => CpuSeconds, idle, TimeSpan.FromSeconds(0.5), TimeSpan.MaxValue, cancel);
+
+    /// <summary>Ends when these programs and this process together use less than a third of a processor, so that none of their compilers is at work; after a minute too, since many idle slaves may use more.</summary>
+    public static Task AtRest(BenchProgram[] programs, CancellationToken cancel) =>
+        Calm(() => programs.Sum(program => program.CpuSeconds) + Environment.CpuUsage.TotalTime.TotalSeconds, 0.33, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), cancel);
 
     public async ValueTask DisposeAsync()
     {
@@ -110,6 +106,16 @@ internal sealed class BenchProgram : IAsyncDisposable
 
         _process.Dispose();
         Directory.Delete(_workDir, recursive: true);
+    }
+
+    private static async Task Calm(Func<double> cpuSeconds, double idle, TimeSpan look, TimeSpan longest, CancellationToken cancel)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        for (double before = -1, now = cpuSeconds(); now - before > idle && Stopwatch.GetElapsedTime(begin) < longest; now = cpuSeconds())
+        {
+            before = now;
+            await Task.Delay(look, cancel);
+        }
     }
 
     private static async Task<BenchProgram> Start(string project, string[] flags, string readyPrefix, string? hook = null)

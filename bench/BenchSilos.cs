@@ -13,6 +13,8 @@ internal sealed class BenchSilos : IAsyncDisposable
     /// <summary>The first one, which a bench looks into.</summary>
     public BenchProgram First => _silos[0];
 
+    public IReadOnlyList<BenchProgram> All => _silos;
+
     /// <summary><c>HOST:PORT,HOST:PORT</c>.</summary>
     public string Masters => string.Join(',', _silos.Select(silo => silo.Master));
 

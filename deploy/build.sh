@@ -9,8 +9,9 @@ export MSBUILDDISABLENODEREUSE=1
 export DOTNET_EnableWriteXorExecute="${DOTNET_EnableWriteXorExecute:-0}"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
 
-# mesos_prefer_start: for what follows, and lives for minutes: one heap does for all processors. A bench does not call this: it measures what operators run.
-mesos_prefer_start() { export DOTNET_gcServer=0; }
+# mesos_prefer_start: for what follows, and lives for minutes: one heap does for all processors, and only what is called 8,192 times (.NET reads these numbers as
+# hexadecimal) is worth optimizing. A bench does not call this: it measures what operators run.
+mesos_prefer_start() { export DOTNET_gcServer=0 DOTNET_TC_CallCountThreshold=2000 DOTNET_TC_CallCountingDelayMs=10; }
 
 mesos_say() { printf 'mesos: %s\n' "$*" >&2; }
 

@@ -22,7 +22,7 @@ internal static class AllBenches
             if ((isQuick ? run.Quick : run.Full) is not { } arguments)
                 continue;
             var figures = await Repeat(arguments, flags.Get(BenchFlags.Runs), cancel);
-            Console.WriteLine($"mesos bench {arguments}{(figures is null ? ": failed, its message is above" : "")}");
+            Console.WriteLine($"mesos bench {arguments}{(figures is null ? ": failed, its message is above" : Disturbance(figures))}");
             failed += figures is null ? 1 : 0;
             if (figures is null)
                 continue;
@@ -56,6 +56,11 @@ internal static class AllBenches
             await File.WriteAllTextAsync(path, all.ToJsonString() + "\n", cancel);
         return all;
     }
+
+    /// <summary>Nothing if the machine had its processors nearly all the time.</summary>
+    private static string Disturbance(IReadOnlyList<JsonObject> runs) => runs.Max(run => (double)run[MachineTime.Stolen]!) is >= 0.05 and var most
+        ? string.Create(CultureInfo.InvariantCulture, $" (the machine's host took up to {most * 100:0}% of the processors)")
+        : "";
 
     private static IEnumerable<BenchRun> Chosen(string? only)
     {

@@ -9,8 +9,7 @@ internal static class TasksCommand
 {
     private const int WarmUpInFlight = 256;
 
-    /// <summary>.NET optimizes what was called 8,192 times (Directory.Build.props): after fewer tasks it would be its compiler that is measured.</summary>
-    private const int WarmUpOfAgent = 10_000;
+    private const int WarmUpOfAgent = 2_000;
 
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
@@ -38,7 +37,7 @@ internal static class TasksCommand
             Tick = TimeSpan.FromMilliseconds(flags.Get(BenchFlags.Tick)),
         };
         var warmUp = flags.Get(BenchFlags.WarmUp) ?? (isReal ? WarmUpOfAgent * agents : 50_000);
-        var warm = await Bench(warmUp, WarmUpInFlight, null).Run(cancel);
+        var warm = await WarmUp((tasks, inFlight) => Bench(tasks, inFlight, null), warmUp, flags.Get(BenchFlags.InFlight), [.. silos.All, .. cluster.Programs], cancel);
         var (cpu, messages) = (silos.CpuSeconds, await Messages(silos, security, cancel));
         var result = await Bench(count, flags.Get(BenchFlags.InFlight), (double?)flags.Get(BenchFlags.Rate)).Run(cancel);
         var (spent, sent) = (silos.CpuSeconds - cpu, await Messages(silos, security, cancel));
@@ -73,6 +72,23 @@ internal static class TasksCommand
         }
 
         return figures;
+    }
+
+    /// <summary>
+    /// In two halves, each followed by a rest in which the programs finish optimizing what it has used: three silos take a minute for that while they share two cores with their work, and it
+    /// would be their compilers that are measured. The rests are no part of the result.
+    /// </summary>
+    private static async Task<TasksResult> WarmUp(Func<int, int, TasksBench> bench, int count, int inFlight, BenchProgram[] programs, CancellationToken cancel)
+    {
+        async Task<TasksResult> Half(int tasks, int atOnce)
+        {
+            var result = await bench(tasks, atOnce).Run(cancel);
+            await BenchProgram.AtRest(programs, cancel);
+            return result;
+        }
+
+        var (first, second) = (await Half(count / 2, WarmUpInFlight), await Half(count - (count / 2), Math.Max(WarmUpInFlight, inFlight)));
+        return second with { Seconds = first.Seconds + second.Seconds, Failed = first.Failed + second.Failed };
     }
 
     private static JsonObject Figures(FlagValues flags, int warmUp, TasksResult warm, int count, TasksResult result) => new()
