@@ -103,10 +103,10 @@ public sealed class MasterConnection : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        using var directory = _directory;
         await _authentication.DisposeAsync();
         await _host.StopAsync(CancellationToken.None);
         _host.Dispose();
-        _directory.Dispose();
     }
 
     private static async Task<GatewayDocument> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)

@@ -50,7 +50,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     /// <summary>
     /// The agent shows what it holds. Frameworks are told once it is heard in this session (<see cref="Hear"/>): a registration that was long under way, to a silo that stood still, is not its last, and
-    /// what it shows is no longer so. A new slave shows nothing that anybody is told, and is heard at once.
+    /// what it shows is no longer so. A new slave has no tasks to tell of, and is heard at once: if its registration was late, its agent refuses what is launched with its offers.
     /// </summary>
     /// <param name="registration">The whole truth.</param>
     /// <param name="epoch">Of the new session.</param>
