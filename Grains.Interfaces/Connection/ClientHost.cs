@@ -60,7 +60,7 @@ internal static class ClientHost
                 }
             })
             .Build();
-        // It loads every type that can travel: half of what connecting takes.
+        // It loads every type that can travel, which the start would else wait for.
         _ = host.Services.GetRequiredService<Serializer>();
         return host;
     }

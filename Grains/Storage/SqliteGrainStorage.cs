@@ -73,7 +73,7 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
 
     private T Empty<T>() => _activators.GetActivator<T>().Create();
 
-    /// <summary>Reading a statement costs SQLite more than carrying it out, so each is kept; it ends with the connection. Only within work of the file.</summary>
+    /// <summary>Each statement is kept, so that SQLite reads it once; it ends with the connection. Only within work of the file.</summary>
     private SqliteCommand Prepared(SqliteConnection connection, string sql, params ReadOnlySpan<(string Name, object? Value)> parameters)
     {
         if (!_prepared.TryGetValue(sql, out var command))
