@@ -2,84 +2,75 @@ using System.Collections.Immutable;
 
 namespace MesosOrleans.Sessions;
 
-// One batch after the other, each until it is answered.
+// One batch after the other, each until it is answered. A pump has a number: one that was replaced (see Repeat) ends when it next looks, and what it was answered counts for nothing.
 public sealed partial class Outbox<T>
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
 
-    private async Task Pump()
+    private async Task Pump(int number, bool repeats)
     {
-        // Lets the caller's turn add what else it has, so that it travels together.
-        await Task.Yield();
-        var pause = PauseMin;
-        while (Next() is var (batch, repeat))
+        if (repeats)
         {
-            var receipt = Receipt.Busy;
+            await Task.Delay(PauseMin, _time);
+        }
+        else
+        {
+            // Lets the caller's turn add what else it has, so that it travels together.
+            await Task.Yield();
+        }
+
+        var pause = PauseMin;
+        while (Next(number) is { } batch)
+        {
+            var (receipt, failure) = (Receipt.Busy, (Exception?)null);
             try
             {
-                receipt = await Send(batch, repeat);
+                receipt = await _send(batch);
             }
             catch (Exception e)
             {
-                _failed?.Invoke(e);
+                failure = e;
+            }
+
+            if (!Settle(number, batch, receipt))
+            {
+                return;
+            }
+
+            if (failure is not null)
+            {
+                _failed?.Invoke(failure);
             }
 
             if (receipt == Receipt.Taken)
             {
-                Remove(batch);
                 pause = PauseMin;
             }
             else if (receipt == Receipt.Busy)
             {
-                pause = await Rest(pause, repeat);
+                await Task.Delay(pause, _time);
+                pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
             }
             else
             {
-                Halt(receipt);
+                _refused(receipt);
             }
         }
     }
 
-    /// <returns>The pause of the next time.</returns>
-    private async Task<TimeSpan> Rest(TimeSpan pause, Task repeat)
-    {
-        if (!repeat.IsCompleted)
-        {
-            using var over = new CancellationTokenSource();
-            await Task.WhenAny(Task.Delay(pause, _time, over.Token), repeat);
-            await over.CancelAsync();
-        }
-
-        if (repeat.IsCompleted)
-        {
-            await Task.Delay(PauseMin, _time);
-            return PauseMin;
-        }
-
-        return pause * 2 < PauseMax ? pause * 2 : PauseMax;
-    }
-
-    /// <returns>Busy if it is to be sent again.</returns>
-    private async Task<Receipt> Send(Batch<T> batch, Task repeat)
-    {
-        var sending = _send(batch);
-        if (await Task.WhenAny(sending, repeat) == sending)
-        {
-            return await sending;
-        }
-
-        _ = sending.ContinueWith(late => _ = late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        return Receipt.Busy;
-    }
-
-    private (Batch<T> Batch, Task Repeat)? Next()
+    private Batch<T>? Next(int pump)
     {
         lock (_gate)
         {
-            if (_first >= _due || _closed || _halted)
+            if (pump != _pump)
             {
-                (_pumping, _repeat) = (false, null);
+                return null;
+            }
+
+            _attempting = _pumping = _first < _due && !_closed && !_halted;
+            if (!_pumping)
+            {
                 EndIfDrained();
                 return null;
             }
@@ -95,40 +86,40 @@ public sealed partial class Outbox<T>
                 items.Add(item);
             }
 
-            _repeat = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return (new Batch<T>(_stream ??= Guid.NewGuid(), _first, items.DrainToImmutable()), _repeat.Task);
+            return new Batch<T>(_stream ??= Guid.NewGuid(), _first, items.DrainToImmutable());
         }
     }
 
-    private void Halt(Receipt receipt)
+    /// <returns>False: the answer concerns nobody any more.</returns>
+    private bool Settle(int pump, Batch<T> batch, Receipt receipt)
     {
         lock (_gate)
         {
-            if (_closed)
+            if (pump != _pump || _closed)
             {
-                return;
+                return false;
             }
 
-            _halted = true;
-        }
+            _halted = receipt is not (Receipt.Taken or Receipt.Busy);
+            if (receipt == Receipt.Taken)
+            {
+                Remove(batch.Items.Length);
+            }
 
-        _refused(receipt);
+            return true;
+        }
     }
 
-    private void Remove(Batch<T> batch)
+    private void Remove(int answered)
     {
-        lock (_gate)
+        _first += answered;
+        _backlog?.Add(-answered);
+        for (var i = 0; i < answered; i++)
         {
-            _first += batch.Items.Length;
-            var answered = Math.Min(batch.Items.Length, _waiting.Count);
-            _backlog?.Add(-answered);
-            for (var i = 0; i < answered; i++)
-            {
-                _waiting.Dequeue();
-            }
-
-            EndFlushes(_first);
+            _waiting.Dequeue();
         }
+
+        EndFlushes(_first);
     }
 
     private void EndFlushes(long end)

@@ -29,11 +29,10 @@ public sealed partial class Outbox<T>
     private Guid? _stream;
     private Action<StreamPosition>? _drained;
     private Queue<(long End, TaskCompletionSource Answered)>? _flushes;
-
-    // Of the attempt that is under way. An idle outbox keeps none: there is one for each slave, and the collector would carry along what each has kept.
-    private TaskCompletionSource? _repeat;
     private long _first;
     private long _due;
+    private int _pump;
+    private bool _attempting;
     private bool _gathering;
     private bool _holding;
     private bool _pumping;
@@ -113,6 +112,15 @@ public sealed partial class Outbox<T>
         }
     }
 
+    /// <summary>What is held goes now.</summary>
+    public void Release()
+    {
+        lock (_gate)
+        {
+            SendAll();
+        }
+    }
+
     /// <summary>Ends when everything added so far was answered, or the outbox was closed.</summary>
     public Task Flush()
     {
@@ -135,7 +143,11 @@ public sealed partial class Outbox<T>
     {
         lock (_gate)
         {
-            _repeat?.TrySetResult();
+            if (_attempting)
+            {
+                _attempting = false;
+                _ = Pump(++_pump, repeats: true);
+            }
         }
     }
 
@@ -210,7 +222,7 @@ public sealed partial class Outbox<T>
         if (!_pumping && !_gathering && !_halted && _waiting.Count > 0)
         {
             _pumping = true;
-            _ = Pump();
+            _ = Pump(_pump, repeats: false);
         }
     }
 

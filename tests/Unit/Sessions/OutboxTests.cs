@@ -141,6 +141,23 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    public async Task A_pause_is_cut_short_once_however_often_that_is_asked_and_its_own_end_sends_nothing_twice()
+    {
+        _outbox.Add(0);
+        (await Sent()).Answer.SetResult(Receipt.Busy);
+        await _time.Armed();
+        _outbox.Repeat();
+        _outbox.Repeat();
+        await _time.Pass();
+
+        var (again, answer) = await Sent();
+        _outbox.Add(1);
+        answer.SetResult(Receipt.Taken);
+        var (next, _) = await Sent();
+        Assert.Equal((0, 1), (again.First, next.First));
+    }
+
+    [Fact]
     public async Task A_busy_receiver_is_asked_again_after_growing_pauses_which_a_success_makes_short_again()
     {
         _outbox.Add(0);
