@@ -27,7 +27,8 @@ public sealed partial class SlaveGrain
         || _machine?.EarlyKillCount >= WaitingMax
         || _frameworks.Find(framework)?.Count >= WaitingMax;
 
-    private void CarryOut()
+    /// <param name="untilOffered">Facts are held until the allocator has answered, and no longer than an outbox holds anything.</param>
+    private void CarryOut(bool untilOffered = false)
     {
         if (_effects.Commands.Count > 0)
         {
@@ -37,13 +38,18 @@ public sealed partial class SlaveGrain
         foreach (var (framework, fact) in _effects.Facts)
         {
             var outbox = _frameworks.To(framework);
-            if (fact is not SlaveFact.Message || outbox.Count < MessagesWaitingMax)
+            if (fact is SlaveFact.Message && outbox.Count >= MessagesWaitingMax)
             {
-                outbox.Add(_fences.Sign(framework, fact));
+                _instruments.Dropped.Add(1);
+            }
+            else if (untilOffered)
+            {
+                outbox.Hold(_fences.Sign(framework, fact));
+                _heldFor = _heldFor.Contains(framework) ? _heldFor : _heldFor.Add(framework);
             }
             else
             {
-                _instruments.Dropped.Add(1);
+                outbox.Add(_fences.Sign(framework, fact));
             }
         }
 
@@ -141,6 +147,13 @@ public sealed partial class SlaveGrain
             WatchNewOffers();
             CarryOut();
         }
+
+        foreach (var framework in _heldFor)
+        {
+            _frameworks.Find(framework)?.Release();
+        }
+
+        _heldFor = [];
     }
 
     private void WatchNewOffers()

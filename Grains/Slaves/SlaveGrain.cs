@@ -27,6 +27,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly Pump _removal;
     private readonly OfferDeadlines _deadlines;
     private readonly Guid _removalId = Guid.NewGuid();
+    private ImmutableArray<FrameworkId> _heldFor = [];
     private SlaveId? _id;
     private SlaveMachine? _machine;
     private IGrainTimer? _offerTimer;
@@ -146,7 +147,8 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         var fresh = agent.Facts.Take(facts);
         _instruments.Count(fresh, _machine!);
         _machine!.Report(fresh, _effects);
-        CarryOut();
+        // What the ends have freed is offered in a moment, mostly to whom they are told: both travel in one call.
+        CarryOut(untilOffered: !_machine.IsLedgerTold);
         return Task.FromResult(Receipt.Taken);
     }
 

@@ -15,7 +15,7 @@ using Orleans.Storage;
 namespace MesosOrleans.Tests.Unit.Grains;
 
 /// <summary>
-/// The real grains in a silo within this process, over a log in memory. Its time stands until a test moves it; a test may hold up calls of the registrar with <see cref="Gate"/>.
+/// The real grains in a silo within this process, over a log in memory. Its time stands until a test moves it; a test may hold up calls of the registrar with <see cref="Gate"/>, or any with a filter of its own.
 /// </summary>
 public sealed class OneSilo : IAsyncDisposable
 {
@@ -38,7 +38,7 @@ public sealed class OneSilo : IAsyncDisposable
     /// <summary>Where frameworks are kept.</summary>
     public IGrainStorage FrameworkRecords => _host.Services.GetRequiredKeyedService<IGrainStorage>(GrainStorageNames.Frameworks);
 
-    public static async Task<OneSilo> Start(MasterSettings settings)
+    public static async Task<OneSilo> Start(MasterSettings settings, IIncomingGrainCallFilter? filter = null)
     {
         var (states, time, gate, end) = (new TemporaryFile("grains.db"), new FakeTimeProvider(), new RegistrarGate(), new RefusedEnd());
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -52,7 +52,7 @@ public sealed class OneSilo : IAsyncDisposable
         builder.Services.AddSingleton<ISiloEnd>(end);
         builder.Services.AddSingleton(new MasterIdentity("M"));
         builder.Services.AddSingleton(new MasterLocation("127.0.0.1", 5050, "localhost"));
-        builder.Services.AddSingleton<IIncomingGrainCallFilter>(gate);
+        builder.Services.AddSingleton(filter ?? gate);
         builder.Services.AddSecurity(new AuthenticationSettings(Frameworks: false, Slaves: false), credentials: null, acls: null);
         builder.Services.AddRegistrarLog(RegistrarLogPlace.Memory);
         builder.UseOrleans(silo => silo
