@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
 
@@ -30,7 +31,7 @@ internal static partial class CheckpointFileStore
     /// <summary>Writes a file that nobody reads yet.</summary>
     public static void Overwrite(string path, ReadOnlySpan<byte> content, bool flushes = false)
     {
-        using var handle = Open(path);
+        using var handle = Open(path, makesDirectory: true);
         RandomAccess.Write(handle, content, 0);
         if (RandomAccess.GetLength(handle) > content.Length)
         {
@@ -62,7 +63,7 @@ internal static partial class CheckpointFileStore
     /// <param name="from">Where the good part of the file ends; null: all of it is good.</param>
     public static void Append(string path, ReadOnlySpan<byte> content, long? from = null)
     {
-        using var handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read);
+        using var handle = Open(path);
         if (from is { } good)
         {
             RandomAccess.SetLength(handle, good);
@@ -100,17 +101,23 @@ internal static partial class CheckpointFileStore
     public static bool IsRemnant(string path) =>
         path.EndsWith(NewSuffix, StringComparison.Ordinal) || path.EndsWith(GoneSuffix, StringComparison.Ordinal);
 
-    private static Microsoft.Win32.SafeHandles.SafeFileHandle Open(string path)
+    /// <summary>To write; made if there is none. By the bare system call: .NET would lock, examine and unlock each, which costs more than the writing.</summary>
+    private static SafeFileHandle Open(string path, bool makesDirectory = false)
     {
-        try
+        const int WriteOrCreate = 0x41, CloseOnExec = 0x80000, AsUmaskAllows = 0x1B6, NoEntry = 2;
+        var file = OpenFile(path, WriteOrCreate | CloseOnExec, AsUmaskAllows);
+        if (file >= 0)
         {
-            return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
+            return new SafeFileHandle(file, ownsHandle: true);
         }
-        catch (DirectoryNotFoundException)
+
+        if (!makesDirectory || Marshal.GetLastPInvokeError() != NoEntry)
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
+            throw new IOException($"{path} cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
         }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        return Open(path);
     }
 
     // File.Move follows a link to a directory and refuses it.
@@ -121,6 +128,9 @@ internal static partial class CheckpointFileStore
             throw new IOException($"{from} cannot be renamed: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
+    private static partial int OpenFile(string path, int flags, int mode);
 
     [LibraryImport("libc", EntryPoint = "rename", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     private static partial int Rename2(string from, string to);

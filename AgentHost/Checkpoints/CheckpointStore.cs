@@ -149,7 +149,6 @@ internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecSt
                 _links.Add((Path.Combine(layout.Runs(slave, executor.Run), CheckpointLayout.LatestName), executor.Run.Container.Value));
                 break;
             case CheckpointChange.Task task:
-                Directory.CreateDirectory(layout.Tasks(slave, task.Run));
                 _tasks[layout.Task(slave, task.Run, task.Info.TaskId)] = (layout.Run(slave, task.Run), codec.Frame(CheckpointKind.Task, task.Info));
                 break;
             case CheckpointChange.Update update:

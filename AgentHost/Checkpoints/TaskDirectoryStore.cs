@@ -4,14 +4,11 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 
 /// <summary>
 /// The directories of tasks. That of a task which is over waits beside the others for the next one: file systems are slow with many files that are made and deleted (ext4 passes over every inode that was deleted in the last
-/// seconds). Who stops at any moment finds a task's directory whole, or none. Not safe for several threads.
+/// seconds). So a run has as many as it had tasks at one time, at most. Who stops at any moment finds a task's directory whole, or none. Not safe for several threads.
 /// </summary>
 internal sealed class TaskDirectoryStore
 {
     private const string SpareName = "spare";
-
-    /// <summary>So many wait for a run; others are deleted.</summary>
-    private const int SparesMax = 1024;
 
     private readonly Dictionary<string, Run> _runs = [];
 
@@ -32,6 +29,7 @@ internal sealed class TaskDirectoryStore
     {
         if (spare is null || Directory.Exists(directory))
         {
+            Directory.CreateDirectory(directory);
             CheckpointFileStore.Replace(Path.Combine(directory, CheckpointLayout.TaskInfoName), info);
             return;
         }
@@ -47,13 +45,19 @@ internal sealed class TaskDirectoryStore
     {
         var known = RunOf(run);
         // The run of a command ends with its only task.
-        if (known.Tasks < 2 || known.Spares.Count >= SparesMax || !Directory.Exists(directory))
+        if (known.Tasks < 2 || !Directory.Exists(directory))
         {
             CheckpointFileStore.Remove(directory);
             return;
         }
 
-        var spare = Path.Combine(Directory.CreateDirectory(Path.Combine(run, SpareName)).FullName, (known.Next++).ToString(CultureInfo.InvariantCulture));
+        var folder = Path.Combine(run, SpareName);
+        if (known.Spares.Count == 0)
+        {
+            Directory.CreateDirectory(folder);
+        }
+
+        var spare = Path.Combine(folder, (known.Next++).ToString(CultureInfo.InvariantCulture));
         CheckpointFileStore.Move(directory, spare);
         known.Spares.Enqueue(spare);
     }
