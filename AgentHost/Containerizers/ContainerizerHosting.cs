@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Containerizers;
@@ -17,7 +18,7 @@ internal static class ContainerizerHosting
         var plan = ContainerizerPlan.Of(flags);
         services.AddSingleton(plan).AddSingleton(given => new ContainerMonitorService(
             flags.Get(IsolationFlags.ResourceMonitoringInterval), TimeProvider.System, given.GetRequiredService<ILogger<ContainerMonitorService>>()));
-        if (plan.HasMesos) services.AddSingleton(IsolatorHosting.Open(flags, TimeProvider.System)).AddSingleton<MesosContainerizerClient>();
+        if (plan.HasMesos) services.AddSingleton(IsolatorHosting.Open(flags, TimeProvider.System)).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
         if (plan.HasExternal)
         {
             services

@@ -7,14 +7,14 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Containerizers;
 
-/// <summary>The containerizer <c>mesos</c>: each command under a launcher of its own, isolated as <c>--isolation</c> says (section 16 of the rules).</summary>
+/// <summary>The containerizer <c>mesos</c>: each command under a launcher, isolated as <c>--isolation</c> says (section 16 of the rules).</summary>
 /// <param name="launcher">Starts launchers.</param>
 /// <param name="isolators">In the order in which they prepare and clean up.</param>
 /// <param name="fetcher">Fetches URIs.</param>
 /// <param name="monitor">Is told of every container.</param>
 /// <param name="time">For statistics.</param>
 internal sealed class MesosContainerizerClient(
-    TaskLauncherClient launcher, IsolatorSet isolators, IFetcher fetcher, ContainerMonitorService monitor, TimeProvider time) : IContainerizer
+    SpareLaunchersService launcher, IsolatorSet isolators, IFetcher fetcher, ContainerMonitorService monitor, TimeProvider time) : IContainerizer
 {
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {

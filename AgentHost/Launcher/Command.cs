@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 namespace MesosOrleans.Launcher;
 
 /// <summary>
-/// Starts the command: own session, no input, output appended to its files, default signals, the launcher's environment and directory.
+/// Starts the command: own session, no input, output appended to its files, default signals, the launcher's directory.
 /// </summary>
 internal static unsafe class Command
 {
     /// <summary>Starts the command, or what prepares its namespaces from within and then starts it.</summary>
     /// <returns>The process ID, or 0 with the error number and what could not be done.</returns>
-    public static int Start(LauncherArguments arguments, out int errno, out string failure)
+    public static int Start(LauncherArguments arguments, byte** environment, out int errno, out string failure)
     {
         failure = "";
         var stdin = OpenFor("/dev/null", 0, ref failure);
@@ -23,7 +23,7 @@ internal static unsafe class Command
 
         var pid = arguments.HasInside
             ? Inside.Start(stdin, stdout, stderr, arguments.PidNamespace, out errno, out failure)
-            : Spawn(Strings(arguments.Command), OwnEnvironment(1), [stdin, stdout, stderr], arguments, out errno, out failure);
+            : Spawn(Strings(arguments.Command), environment, [stdin, stdout, stderr], arguments, out errno, out failure);
         Native.close(stdin);
         Native.close(stdout);
         Native.close(stderr);
@@ -65,6 +65,7 @@ internal static unsafe class Command
     /// <summary>Whom posix_spawnp looks for, it looks for in our own PATH; the command's counts.</summary>
     private static void UsePathOf(byte** environment)
     {
+        fixed (byte* name = "PATH\0"u8) _ = Native.unsetenv(name);
         for (; *environment is not null; environment++)
         {
             if (!new ReadOnlySpan<byte>(*environment, 5).SequenceEqual("PATH="u8)) continue;

@@ -6,10 +6,11 @@ namespace MesosOrleans.Launcher;
 internal sealed unsafe class ControlChannel(int fd)
 {
     private const int LongestLine = 64;
-    private const string KillCommand = "kill ", StartCommand = "start";
+    private const string KillCommand = "kill ", StartCommand = "start", OrderCommand = "order ";
 
     private readonly byte[] _line = new byte[LongestLine];
     private int _length;
+    private int _orderBytes;
 
     /// <summary>Whether the agent may still say something.</summary>
     public bool IsOpen { get; private set; } = true;
@@ -56,7 +57,33 @@ internal sealed unsafe class ControlChannel(int fd)
         }
     }
 
+    /// <summary>Waits for the line <c>order BYTES</c> and for the words that follow it, each ended by a zero. Kills that come before it are for the last command. Null: the agent has hung up.</summary>
+    public string[]? ReceiveOrder()
+    {
+        Span<byte> next = stackalloc byte[1];
+        for (_orderBytes = 0; _orderBytes <= 0; Take(next[0]))
+            if (!Fill(next)) return null;
+        var order = new byte[_orderBytes];
+        MayStart = false;
+        return Fill(order) ? Encoding.UTF8.GetString(order, 0, order.Length - 1).Split('\0') : null;
+    }
+
     public void Close() => Native.close(fd);
+
+    private bool Fill(Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+        {
+            for (nint filled = 0; filled < buffer.Length;)
+            {
+                var count = Native.recv(fd, start + filled, buffer.Length - filled, 0);
+                if (count == 0 || (count < 0 && Native.Errno != Native.Interrupted)) return false;
+                filled += Math.Max(0, count);
+            }
+        }
+
+        return true;
+    }
 
     private int Take(byte next)
     {
@@ -71,6 +98,7 @@ internal sealed unsafe class ControlChannel(int fd)
         var line = Encoding.UTF8.GetString(_line, 0, _length);
         _length = 0;
         MayStart |= line == StartCommand;
+        if (line.StartsWith(OrderCommand, StringComparison.Ordinal)) _ = int.TryParse(line.AsSpan(OrderCommand.Length), out _orderBytes);
         return line.StartsWith(KillCommand, StringComparison.Ordinal) && int.TryParse(line.AsSpan(KillCommand.Length), out var grace) ? grace : -1;
     }
 }

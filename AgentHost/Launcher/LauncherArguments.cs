@@ -7,7 +7,7 @@ internal sealed class LauncherArguments
 {
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
-        + "[--pid-namespace] [--mount=SOURCE:TARGET]... -- ARGV...\n"
+        + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
     public int ControlFd { get; private set; } = -1;
@@ -32,6 +32,9 @@ internal sealed class LauncherArguments
 
     /// <summary>SOURCE:TARGET, to be bound in a mount namespace of the command's own.</summary>
     public List<string> Mounts { get; } = [];
+
+    /// <summary>Whether the agent may have another command after this one.</summary>
+    public bool GoesOn { get; private set; }
 
     public string[] Command { get; private set; } = [];
 
@@ -75,6 +78,7 @@ internal sealed class LauncherArguments
             case "--cgroup-home": CgroupHomes.Add(value); return value.Length > 0;
             case "--mount": Mounts.Add(value); return value.IndexOf(':') > 0;
             case "--pid-namespace": PidNamespace = true; return equals < 0;
+            case "--goes-on": GoesOn = true; return equals < 0;
             default: return false;
         }
     }

@@ -23,6 +23,12 @@ internal static unsafe partial class Native
     [LibraryImport("libc")]
     public static partial int setenv(byte* name, byte* value, int overwrite);
 
+    [LibraryImport("libc")]
+    public static partial int unsetenv(byte* name);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int chdir(byte* path);
+
     [LibraryImport("libc", SetLastError = true)]
     public static partial int unshare(int flags);
 

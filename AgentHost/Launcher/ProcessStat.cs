@@ -7,13 +7,22 @@ namespace MesosOrleans.Launcher;
 /// </summary>
 internal static unsafe class ProcessStat
 {
-    private const int Parent = 1, StartTime = 19;
+    private const int Parent = 1, StartTime = 19, ArgumentsStart = 45, EnvironmentEnd = 48;
 
     /// <summary>0 if the process is gone.</summary>
     public static int ParentOf(int pid) => (int)WordOf(pid, Parent);
 
     /// <summary>In clock ticks since the boot; with the process ID it names a process for ever. 0 if the process is gone.</summary>
     public static long StartTimeOf(int pid) => WordOf(pid, StartTime);
+
+    /// <summary>Leaves the name of this program, and nothing of the arguments and variables that lie behind it: whoever looks would take them for those of a later command.</summary>
+    public static void BlankOwnCommandLine()
+    {
+        var (start, end) = (WordOf(Native.getpid(), ArgumentsStart), WordOf(Native.getpid(), EnvironmentEnd));
+        if (start <= 0 || end <= start) return;
+        var words = new Span<byte>((void*)start, (int)(end - start));
+        words[words.IndexOf((byte)0)..].Clear();
+    }
 
     private static long WordOf(int pid, int index)
     {

@@ -3,28 +3,35 @@ using System.Text;
 namespace MesosOrleans.Launcher;
 
 /// <summary>Waits, in one thread, for the command, its orphans, the agent's word and the deadlines; ends the tree when one of them says so.</summary>
-internal sealed unsafe class Supervisor(LauncherArguments arguments)
+internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChannel first, byte** environment)
 {
     private const long Never = long.MaxValue;
     private const int BetweenKills = 10;
 
     private readonly ProcessTree _tree = new();
     private readonly RunDirectory _run = new(arguments.RunDirectory);
-    private ControlChannel _control = new(arguments.ControlFd);
+    private readonly ControlChannel _first = first;
+    private ControlChannel _control = first;
     private int _signals = -1;
     private int _listener = -1;
+    private int _pidfd = -1;
     private int _command;
     private int _status = -1;
     private string _failure = "";
     private bool _childrenRemain = true;
     private bool _terminating;
+    private bool _wasTold;
     private bool _refused;
     private long _killAt = Never;
     private long _abandonedAt = Never;
 
+    /// <summary>The command has ended by itself, with the agent that started it still there, and this process is where it was before.</summary>
+    public bool IsUndisturbed { get; private set; }
+
     private static long Now => Environment.TickCount64;
 
-    public int Run()
+    /// <summary>Ends when nothing of the tree is left; answers what <see cref="Finish"/> is to say.</summary>
+    public string Run()
     {
         _signals = Native.SignalFd(Native.SigChld, Native.SigTerm);
         Native.KeepDescriptorsFromCommand(arguments.ControlFd);
@@ -32,17 +39,17 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments)
         if (failure.Length == 0 && arguments.Checkpoint) failure = AwaitStart();
         if (failure.Length == 0) failure = Cgroup.Join(arguments.Cgroups);
         var errno = _refused ? 0 : Native.Errno;
-        if (failure.Length == 0) _command = Command.Start(arguments, out errno, out failure);
+        if (failure.Length == 0) _command = Command.Start(arguments, environment, out errno, out failure);
         var home = Cgroup.Join(arguments.CgroupHomes);
-        if (_command == 0) return Finish("failed " + errno + " " + failure);
+        if (_command == 0) return "failed " + errno + " " + failure;
 
         if (home.Length > 0) _killAt = 0;
         if (arguments.Checkpoint) _run.Record("command.pid", _command);
         _control.Send("started " + _command);
-        var pidfd = Native.PidfdOpen(_command);
+        _pidfd = Native.PidfdOpen(_command);
         while (_childrenRemain)
         {
-            Wait(pidfd);
+            Wait();
             Reap();
             // Who was told to end may use its grace, even if the command was quicker; else the tree ends with its command.
             if ((_status >= 0 || _failure.Length > 0) && !_terminating) _killAt = 0;
@@ -50,9 +57,20 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments)
             else if (_abandonedAt <= Now) Terminate(arguments.Grace);
         }
 
-        if (_failure.Length > 0) return Finish(_failure);
+        if (_failure.Length > 0) return _failure;
+        IsUndisturbed = home.Length == 0 && !_wasTold && _control == _first && _control.IsOpen;
         var (user, system) = Native.TimesOfChildren();
-        return Finish("exited " + _status + " " + user + " " + system);
+        return "exited " + _status + " " + user + " " + system;
+    }
+
+    /// <param name="end">How the command has ended.</param>
+    /// <param name="more">For the agent alone, in the same breath.</param>
+    public void Finish(string end, string more)
+    {
+        if (arguments.Checkpoint) _run.WriteStatus(end);
+        foreach (var fd in (ReadOnlySpan<int>)[_listener, _pidfd, _signals])
+            if (fd >= 0) Native.close(fd);
+        _control.Send(end + more);
     }
 
     /// <summary>
@@ -74,13 +92,13 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments)
         return _refused ? "its agent ended before its start" : "";
     }
 
-    private void Wait(int pidfd)
+    private void Wait()
     {
         const int count = 5;
         var fds = stackalloc Native.PollFd[count];
         fds[0] = new() { Fd = _control.ReadFd, Events = Native.PollIn };
         fds[1] = new() { Fd = _signals, Events = Native.PollIn };
-        fds[2] = new() { Fd = _status < 0 ? pidfd : -1, Events = Native.PollIn };
+        fds[2] = new() { Fd = _status < 0 ? _pidfd : -1, Events = Native.PollIn };
         fds[3] = new() { Fd = _listener, Events = Native.PollIn };
         fds[4] = new() { Fd = _status < 0 && _failure.Length == 0 ? Inside.Reports : -1, Events = Native.PollIn };
         var next = Math.Min(_killAt, _abandonedAt);
@@ -127,6 +145,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments)
     /// <summary>Ends the tree; a later word may only bring its end forward.</summary>
     private void Terminate(int grace)
     {
+        _wasTold = true;
         _killAt = Math.Min(_killAt, Now + grace);
         _abandonedAt = Never;
         if (_terminating || grace == 0) return;
@@ -175,12 +194,5 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments)
         var found = false;
         while (Native.read(_signals, record, recordSize) == recordSize) found |= *(int*)record == Native.SigTerm;
         return found;
-    }
-
-    private int Finish(string line)
-    {
-        if (arguments.Checkpoint) _run.WriteStatus(line);
-        _control.Send(line);
-        return 0;
     }
 }

@@ -50,6 +50,12 @@ internal static partial class CgroupStore
         return found;
     }
 
+    /// <summary>It is there, and has neither processes nor cgroups below it.</summary>
+    public static bool IsEmpty(string cgroup) => Read(cgroup, Processes) == "" && !NamesIn(cgroup).Any();
+
+    /// <summary>Within the same parent, and in version 1 alone. False: the kernel refuses.</summary>
+    public static bool Rename(string cgroup, string to) => RenameDirectory(cgroup, to) == 0;
+
     /// <summary>Of a cgroup's direct children.</summary>
     public static IEnumerable<string> NamesIn(string cgroup) =>
         Directory.Exists(cgroup) ? Directory.EnumerateDirectories(cgroup).Select(path => Path.GetFileName(path)!) : [];
@@ -123,4 +129,7 @@ internal static partial class CgroupStore
 
     [LibraryImport("libc", EntryPoint = "rmdir", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RemoveDirectory(string path);
+
+    [LibraryImport("libc", EntryPoint = "rename", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int RenameDirectory(string path, string to);
 }

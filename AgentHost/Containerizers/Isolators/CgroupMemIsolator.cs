@@ -6,7 +6,7 @@ using MesosOrleans.Values;
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
 /// <summary><c>cgroups/mem</c>: a limit of memory; whoever goes beyond it ends.</summary>
-internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService watch) : IIsolator
+internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService watch, SpareCgroupsService spares) : IIsolator
 {
     public static readonly IReadOnlyList<string> Controllers = ["memory"];
 
@@ -15,16 +15,16 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
     public IIsolation Prepare(ContainerSpec spec)
     {
         if (spec.Resources.Milli("mem") <= 0) throw new IsolatorException("it has no mem, which cgroups/mem needs");
-        var isolation = new Isolation(layout, spec.Id, watch);
+        var isolation = new Isolation(layout, spec.Id, watch, spares.Take(layout.Of(Controllers[0], spec.Id)));
         isolation.Create(spec.Resources);
         return isolation;
     }
 
-    public IIsolation Recover(ContainerSpec spec) => new Isolation(layout, spec.Id, watch);
+    public IIsolation Recover(ContainerSpec spec) => new Isolation(layout, spec.Id, watch, null);
 
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
-    private sealed class Isolation(CgroupLayout layout, ContainerId container, OomWatchService watch) : CgroupIsolation(layout, container, Controllers)
+    private sealed class Isolation(CgroupLayout layout, ContainerId container, OomWatchService watch, Action? handOn) : CgroupIsolation(layout, container, Controllers)
     {
         private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(10);
 
@@ -76,6 +76,8 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         {
             _isOver = true;
             _watch?.Dispose();
+            // Only what has run is handed on: one that has refused its limits would refuse the next one's too.
+            if (_watch is not null) handOn?.Invoke();
             return base.CleanUp();
         }
 

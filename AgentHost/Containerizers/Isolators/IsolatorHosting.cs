@@ -42,7 +42,7 @@ internal static class IsolatorHosting
         "posix/disk" => new PosixDiskIsolator(
             flags.Get(IsolationFlags.ContainerDiskWatchInterval), flags.Get(IsolationFlags.EnforceContainerDiskQuota), time),
         "cgroups/cpu" => new CgroupCpuIsolator(layout!, flags.Get(IsolationFlags.CgroupsEnableCfs)),
-        "cgroups/mem" => new CgroupMemIsolator(layout!, new OomWatchService()),
+        "cgroups/mem" => new CgroupMemIsolator(layout!, new OomWatchService(), new SpareCgroupsService(layout!, time)),
         "namespaces/pid" => new PidNamespaceIsolator(),
         "filesystem/shared" => new SharedFilesystemIsolator(),
         _ => throw new IsolatorException($"there is no isolator '{name}'"),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
@@ -32,8 +33,23 @@ internal static class LaunchArguments
 
         if (spec.Isolation.PidNamespace) yield return "--pid-namespace";
         foreach (var mount in spec.Isolation.Mounts) yield return $"--mount={mount.Source}:{mount.Target}";
+        if (spec.GoesOn) yield return "--goes-on";
         yield return "--";
         foreach (var argument in spec.Argv) yield return argument;
+    }
+
+    /// <summary>All of that for a launcher that runs already: the directory, the variables, an empty word and the arguments, each ended by a zero, after a line with the number of their bytes.</summary>
+    /// <exception cref="ArgumentException">A word has a zero in it.</exception>
+    public static byte[] Order(LaunchSpec spec, int controlFd)
+    {
+        var words = new StringBuilder();
+        void Add(string word) => words.Append(NativeStrings.Checked(word)).Append('\0');
+        Add(spec.WorkingDirectory);
+        foreach (var (name, value) in spec.Environment) Add($"{name}={value}");
+        Add("");
+        foreach (var argument in Of(spec, controlFd)) Add(argument);
+        var text = words.ToString();
+        return Encoding.UTF8.GetBytes($"order {Encoding.UTF8.GetByteCount(text)}\n{text}");
     }
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
-/// <summary>A command to be run by a launcher of its own.</summary>
+/// <summary>A command to be run by a launcher.</summary>
 internal sealed record LaunchSpec
 {
     /// <summary>The program, looked up in the PATH of <see cref="Environment"/> unless it has a slash, and its arguments.</summary>
@@ -29,6 +29,9 @@ internal sealed record LaunchSpec
 
     /// <summary>Who it runs as; null for the agent's own user.</summary>
     public UserAccount? Account { get; init; }
+
+    /// <summary>Whether its launcher is to offer itself for another command afterwards.</summary>
+    public bool GoesOn { get; init; }
 
     /// <summary>What its isolators want.</summary>
     public LaunchIsolation Isolation { get; init; } = LaunchIsolation.None;

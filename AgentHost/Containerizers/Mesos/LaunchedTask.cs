@@ -5,15 +5,19 @@ internal sealed class LaunchedTask : IDisposable
 {
     private readonly LauncherControlClient _control;
     private readonly TaskCompletionSource<int> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new();
+    private bool _isHandedOn;
+    private bool _hasLeft;
 
     /// <param name="launcherPid">A child of this process; 0 if it is a former agent's.</param>
     /// <param name="control">The line to it.</param>
     /// <param name="statusFile">Where it leaves how the command ended; null if it ends with the agent.</param>
-    internal LaunchedTask(int launcherPid, LauncherControlClient control, string? statusFile)
+    /// <param name="idle">Takes the launcher over if that would go on with another command.</param>
+    internal LaunchedTask(int launcherPid, LauncherControlClient control, string? statusFile, Action<IdleLauncher>? idle = null)
     {
         LauncherPid = launcherPid;
         _control = control;
-        Exited = Follow(statusFile);
+        Exited = Follow(statusFile, idle);
     }
 
     public int LauncherPid { get; }
@@ -21,31 +25,55 @@ internal sealed class LaunchedTask : IDisposable
     /// <summary>The process ID of the command, also its session and process group; or a <see cref="LaunchFailedException"/>.</summary>
     public Task<int> Started => _started.Task;
 
-    /// <summary>Ends, without failing, when neither the command, nor anything that it started, nor the launcher is left.</summary>
+    /// <summary>Ends, without failing, when neither the command, nor anything that it started, nor the launcher is left, unless that was handed on.</summary>
     public Task<TaskExit> Exited { get; }
 
     /// <summary>SIGTERM to the whole tree, SIGKILL to what is left of it after the grace. A later call can only shorten the grace.</summary>
-    public void Kill(TimeSpan grace) => _control.Kill(grace);
+    public void Kill(TimeSpan grace)
+    {
+        lock (_gate)
+        {
+            if (!_isHandedOn) _control.Kill(grace);
+        }
+    }
 
     /// <summary>
     /// Does what the end of the agent does: a command that does not checkpoint is killed at once, another one goes on. Both still report
     /// their end.
     /// </summary>
-    public void Dispose() => _control.Leave();
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _hasLeft = true;
+            if (!_isHandedOn) _control.Leave();
+        }
+    }
 
-    private async Task<TaskExit> Follow(string? statusFile)
+    private async Task<TaskExit> Follow(string? statusFile, Action<IdleLauncher>? idle)
     {
         TaskExit? exit = null;
         await foreach (var report in _control.Reports())
         {
             if (report is LauncherReport.Ready) _control.AllowStart();
             exit = Take(report) ?? exit;
+            if (report is LauncherReport.Idle && exit is not null && idle is not null && HandOn())
+            {
+                idle(new IdleLauncher(LauncherPid, _control));
+                return exit;
+            }
         }
 
         _control.Dispose();
         var status = LauncherPid == 0 ? null : LauncherNative.WaitFor(LauncherPid);
         if (exit is null && statusFile is not null && LauncherStatusStore.Read(statusFile) is { } left) exit = Take(left);
         return exit ?? CleanUpAfterLauncher(status);
+    }
+
+    /// <summary>From now on what is said on the line concerns another command.</summary>
+    private bool HandOn()
+    {
+        lock (_gate) return _isHandedOn = !_hasLeft;
     }
 
     private TaskExit? Take(LauncherReport report)

@@ -52,6 +52,9 @@ internal sealed class LauncherControlClient(Socket socket) : IDisposable
 
     public void AllowStart() => Say("start\n");
 
+    /// <summary>Gives an idle launcher its next command. False: it is gone.</summary>
+    public bool Order(byte[] order) => Say(order);
+
     /// <summary>Looks to the launcher like the end of the agent, but its last report still arrives.</summary>
     public void Leave()
     {
@@ -68,15 +71,17 @@ internal sealed class LauncherControlClient(Socket socket) : IDisposable
     public void Dispose() => socket.Dispose();
 
     /// <summary>A launcher that has just ended needs no word any more: that it is gone is noticed by who reads.</summary>
-    private void Say(string line)
+    private void Say(string line) => Say(Encoding.UTF8.GetBytes(line));
+
+    private bool Say(byte[] bytes)
     {
         try
         {
-            socket.Send(Encoding.UTF8.GetBytes(line));
+            return socket.Send(bytes) == bytes.Length;
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            return;
+            return false;
         }
     }
 

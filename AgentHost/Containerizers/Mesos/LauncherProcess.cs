@@ -5,9 +5,6 @@ internal static unsafe class LauncherProcess
 {
     public const int ControlFd = 3;
 
-    /// <summary>Of the launcher alone, whose runtime has two threads: spares the second a heap of its own.</summary>
-    private const string OneHeap = "MALLOC_ARENA_MAX=1";
-
     /// <summary>Nothing here forks: posix_spawn does, in C, with the agent's memory shared until the program is replaced.</summary>
     /// <exception cref="LaunchFailedException">The launcher or the working directory cannot be used.</exception>
     public static int Start(IReadOnlyList<string> argv, IReadOnlyDictionary<string, string> environment, string workingDirectory, int control)

@@ -20,6 +20,9 @@ internal abstract record LauncherReport
     /// <param name="Usage">Of the whole tree; null if the launcher does not say.</param>
     internal sealed record Exited(int RawStatus, CpuTime? Usage) : LauncherReport;
 
+    /// <summary>After the end of its command: it would take another.</summary>
+    internal sealed record Idle : LauncherReport;
+
     public static LauncherReport? Parse(string line)
     {
         var words = line.Split(' ', 3);
@@ -30,6 +33,7 @@ internal abstract record LauncherReport
             "started" => new Started(number),
             "failed" => new Failed(number, words.Length > 2 ? words[2] : ""),
             "exited" => new Exited(number, words.Length > 2 ? UsageOf(words[2]) : null),
+            "idle" => new Idle(),
             _ => null,
         };
     }

@@ -12,12 +12,7 @@ internal sealed unsafe class NativeStrings : IDisposable
     {
         var pointers = (nuint)(strings.Count + 1) * (nuint)sizeof(byte*);
         var bytes = 0;
-        foreach (var text in strings)
-        {
-            if (text.Contains('\0'))
-                throw new ArgumentException($"'{text}' has a null character in it, which no process can be given", nameof(strings));
-            bytes += Encoding.UTF8.GetByteCount(text) + 1;
-        }
+        foreach (var text in strings) bytes += Encoding.UTF8.GetByteCount(Checked(text)) + 1;
 
         _block = NativeMemory.AllocZeroed(pointers + (nuint)bytes);
         var next = (byte*)_block + pointers;
@@ -29,6 +24,10 @@ internal sealed unsafe class NativeStrings : IDisposable
     }
 
     public byte** Pointers => (byte**)_block;
+
+    /// <exception cref="ArgumentException">It would end early.</exception>
+    public static string Checked(string text) =>
+        text.Contains('\0') ? throw new ArgumentException($"'{text}' has a null character in it, which no process can be given", nameof(text)) : text;
 
     public void Dispose() => NativeMemory.Free(_block);
 }

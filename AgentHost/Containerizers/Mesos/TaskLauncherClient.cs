@@ -36,16 +36,18 @@ internal sealed partial class TaskLauncherClient
     /// <summary>The command line of a launcher without its arguments.</summary>
     public IReadOnlyList<string> Program => _launcher;
 
+    /// <param name="spec">What to start.</param>
+    /// <param name="idle">Takes the launcher over afterwards, with <see cref="LaunchSpec.GoesOn"/>.</param>
     /// <exception cref="LaunchFailedException">
     /// The launcher cannot be started. That the command cannot, <see cref="LaunchedTask.Started"/> says.
     /// </exception>
-    public LaunchedTask Launch(LaunchSpec spec)
+    public LaunchedTask Launch(LaunchSpec spec, Action<IdleLauncher>? idle = null)
     {
         var (ours, theirs) = LauncherNative.SocketPair();
         try
         {
             var pid = LauncherProcess.Start([.. _launcher, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)], spec.Environment, spec.WorkingDirectory, theirs);
-            return new LaunchedTask(pid, LauncherControlClient.Of(ours), spec.RunDirectory?.Status);
+            return new LaunchedTask(pid, LauncherControlClient.Of(ours), spec.RunDirectory?.Status, idle);
         }
         catch
         {

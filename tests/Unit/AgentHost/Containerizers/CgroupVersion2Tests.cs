@@ -13,10 +13,12 @@ public sealed class CgroupVersion2Tests : IDisposable
     private readonly string _hierarchy = Directory.CreateTempSubdirectory("mesos-v2-").FullName;
     private readonly ContainerSpec _spec;
     private readonly CgroupLayout _layout;
+    private readonly SpareCgroupsService _spares;
 
     public CgroupVersion2Tests()
     {
         _layout = new CgroupLayout(CgroupVersion.V2, _hierarchy, "mesos");
+        _spares = new SpareCgroupsService(_layout, TimeProvider.System);
         _spec = new ContainerSpec
         {
             Id = new ContainerId("c1"),
@@ -34,7 +36,11 @@ public sealed class CgroupVersion2Tests : IDisposable
 
     private string Cgroup => _layout.Of("cpu", _spec.Id);
 
-    public void Dispose() => Directory.Delete(_hierarchy, recursive: true);
+    public void Dispose()
+    {
+        _spares.Dispose();
+        Directory.Delete(_hierarchy, recursive: true);
+    }
 
     [Fact]
     public void Cpus_become_a_weight_and_a_quota()
@@ -54,7 +60,7 @@ public sealed class CgroupVersion2Tests : IDisposable
     public void Mem_becomes_a_protection_and_a_limit()
     {
         using var watch = new OomWatchService();
-        var isolation = new CgroupMemIsolator(_layout, watch).Prepare(_spec);
+        var isolation = Mem(watch).Prepare(_spec);
         Assert.Equal(("67108864", "67108864"), (Get("memory.low"), Get("memory.max")));
 
         Put("memory.current", "50000000\n");
@@ -73,7 +79,7 @@ public sealed class CgroupVersion2Tests : IDisposable
     public void A_kill_of_the_kernel_is_a_limitation()
     {
         using var watch = new OomWatchService();
-        var isolation = new CgroupMemIsolator(_layout, watch).Prepare(_spec);
+        var isolation = Mem(watch).Prepare(_spec);
         Put("memory.events", "low 0\nhigh 0\nmax 12\noom 1\noom_kill 0\n");
         Assert.Null(isolation.Judge());
         Put("memory.events", "low 0\nhigh 0\nmax 12\noom 1\noom_kill 1\n");
@@ -87,9 +93,11 @@ public sealed class CgroupVersion2Tests : IDisposable
     public void All_isolators_put_the_command_into_one_cgroup()
     {
         using var watch = new OomWatchService();
-        var both = new CgroupCpuIsolator(_layout, quota: false).Prepare(_spec).Launch.With(new CgroupMemIsolator(_layout, watch).Prepare(_spec).Launch);
+        var both = new CgroupCpuIsolator(_layout, quota: false).Prepare(_spec).Launch.With(Mem(watch).Prepare(_spec).Launch);
         Assert.Equal([_layout.Membership("cpu", _spec.Id)], both.Cgroups);
     }
+
+    private CgroupMemIsolator Mem(OomWatchService watch) => new(_layout, watch, _spares);
 
     private void Put(string file, string text) => File.WriteAllText(Path.Combine(Cgroup, file), text);
 

@@ -22,12 +22,14 @@ internal sealed class ContainerScene : IAsyncDisposable
     private readonly List<IContainer> _containers = [];
     private readonly TaskLauncherClient _launcher = new(NullLogger<TaskLauncherClient>.Instance);
     private readonly FetcherService _fetcher;
+    private readonly SpareLaunchersService _spares;
 
     public ContainerScene(string isolation, params string[] flags)
     {
         Directory = System.IO.Directory.CreateTempSubdirectory("mesos-containers-").FullName;
         var values = AgentFlags.Set.Parse(["--master=h:1", $"--isolation={isolation}", $"--cgroups_root={_root}", .. flags]);
         _fetcher = new FetcherService(new FetchSettings(), _launcher, TimeProvider.System);
+        _spares = new SpareLaunchersService(_launcher, TimeProvider.System);
         Isolators = IsolatorHosting.Open(values, TimeProvider.System);
         Layout = KernelCgroups.Layout(_root);
     }
@@ -40,7 +42,7 @@ internal sealed class ContainerScene : IAsyncDisposable
 
     public ContainerMonitorService Monitor { get; } = new(TimeSpan.Zero, TimeProvider.System, NullLogger<ContainerMonitorService>.Instance);
 
-    private MesosContainerizerClient NewContainerizer() => new(_launcher, Isolators, _fetcher, Monitor, TimeProvider.System);
+    private MesosContainerizerClient NewContainerizer() => new(_spares, Isolators, _fetcher, Monitor, TimeProvider.System);
 
     public ContainerSpec Spec(string command, string resources = "cpus:1;mem:64;disk:1024")
     {
@@ -114,6 +116,7 @@ internal sealed class ContainerScene : IAsyncDisposable
     {
         foreach (var container in _containers) container.Kill(TimeSpan.Zero);
         foreach (var container in _containers) await container.Ended;
+        _spares.Dispose();
         foreach (var controller in Controllers)
             await CgroupStore.Destroy(Layout.RootOf(controller), Layout.RootOf(CgroupFreezerIsolator.Controller));
         _fetcher.Dispose();

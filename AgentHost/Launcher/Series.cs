@@ -1,0 +1,45 @@
+using System.Runtime.InteropServices;
+
+namespace MesosOrleans.Launcher;
+
+/// <summary>
+/// One command after the other: a launcher takes three times as long to start as a shell does. The first comes with the command line; after a short one the launcher says <c>idle</c>,
+/// if it may go on, and the agent orders the next or hangs up.
+/// </summary>
+internal static unsafe class Series
+{
+    /// <summary>Nothing is given back between commands, and the last may run for months: so many leave a fifth of a megabyte.</summary>
+    private const int CommandsMax = 32;
+
+    /// <summary>Milliseconds of a clock tick. The times of former commands count as those of the present one, to who asks the kernel: below a tick it shows none.</summary>
+    private const int Tick = 10;
+
+    public static int Run(LauncherArguments arguments)
+    {
+        var control = new ControlChannel(arguments.ControlFd);
+        var environment = Command.OwnEnvironment(1);
+        for (var number = 1; ; number++)
+        {
+            var supervisor = new Supervisor(arguments, control, environment);
+            var end = supervisor.Run();
+            var (user, system) = Native.TimesOfChildren();
+            var goesOn = arguments is { GoesOn: true, HasInside: false } && supervisor.IsUndisturbed && number < CommandsMax && user < Tick && system < Tick;
+            supervisor.Finish(end, goesOn ? "\nidle " + Native.getpid() : "");
+            if (!goesOn || control.ReceiveOrder() is not { } order) return 0;
+            if (number == 1) ProcessStat.BlankOwnCommandLine();
+            if (Begin(order, control, out environment) is not { } next) return 0;
+            arguments = next;
+        }
+    }
+
+    /// <summary>An order is the working directory, the variables, an empty word, and what a command line would hold. Null: the agent was told why it cannot be.</summary>
+    private static LauncherArguments? Begin(string[] order, ControlChannel control, out byte** environment)
+    {
+        var variables = Array.IndexOf(order, "", 1);
+        environment = Command.Strings(order.AsSpan(1..variables));
+        var arguments = LauncherArguments.Parse(order.AsSpan(variables + 1), out var error);
+        if (arguments is not null && Native.chdir((byte*)Marshal.StringToCoTaskMemUTF8(order[0])) == 0) return arguments;
+        control.Send(arguments is null ? "failed 0 " + error : "failed " + Native.Errno + " cannot start in " + order[0]);
+        return null;
+    }
+}
