@@ -18,7 +18,13 @@ internal static class ContainerizerHosting
         var plan = ContainerizerPlan.Of(flags);
         services.AddSingleton(plan).AddSingleton(given => new ContainerMonitorService(
             flags.Get(IsolationFlags.ResourceMonitoringInterval), TimeProvider.System, given.GetRequiredService<ILogger<ContainerMonitorService>>()));
-        if (plan.HasMesos) services.AddSingleton(IsolatorHosting.Open(flags, TimeProvider.System)).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
+        if (plan.HasMesos)
+        {
+            // Opened now, so that what cannot be is told before anything else; by a factory, so that it is disposed with the host.
+            var isolators = IsolatorHosting.Open(flags, TimeProvider.System);
+            services.AddSingleton(_ => isolators).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
+        }
+
         if (plan.HasExternal)
         {
             services

@@ -36,7 +36,7 @@ internal sealed unsafe class RunDirectory(string path)
 
     public bool Record(string name, int pid) => Write(name, pid + " " + ProcessStat.StartTimeOf(pid));
 
-    public void WriteStatus(string line) => Write("status", line);
+    public bool WriteStatus(string line) => Write("status", line);
 
     /// <summary>Nothing is flushed to the disk: after another start of the machine the agent is a new slave, which asks for none of this (rule 13.4).</summary>
     private bool Write(string name, string line)

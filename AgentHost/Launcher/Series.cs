@@ -23,10 +23,12 @@ internal static unsafe class Series
             var supervisor = new Supervisor(arguments, control, environment);
             var end = supervisor.Run();
             var (user, system) = Native.TimesOfChildren();
-            var goesOn = arguments is { GoesOn: true, HasInside: false } && supervisor.IsUndisturbed && number < CommandsMax && user < Tick && system < Tick;
-            supervisor.Finish(end, goesOn ? "\nidle " + Native.getpid() : "");
+            var goesOn = supervisor.Record(end) && supervisor.IsUndisturbed
+                && arguments is { GoesOn: true, HasInside: false } && number < CommandsMax && user < Tick && system < Tick;
+            if (goesOn && number == 1) ProcessStat.BlankOwnCommandLine();
+            supervisor.Tell(goesOn ? end + "\nidle " + Native.getpid() : end);
             if (!goesOn || control.ReceiveOrder() is not { } order) return 0;
-            if (number == 1) ProcessStat.BlankOwnCommandLine();
+            supervisor.Close();
             if (Begin(order, control, out environment) is not { } next) return 0;
             arguments = next;
         }

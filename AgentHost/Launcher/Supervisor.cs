@@ -30,7 +30,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
 
     private static long Now => Environment.TickCount64;
 
-    /// <summary>Ends when nothing of the tree is left; answers what <see cref="Finish"/> is to say.</summary>
+    /// <summary>Ends when nothing of the tree is left; answers how the command has ended, as a line of the control channel.</summary>
     public string Run()
     {
         _signals = Native.SignalFd(Native.SigChld, Native.SigTerm);
@@ -63,14 +63,23 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         return "exited " + _status + " " + user + " " + system;
     }
 
-    /// <param name="end">How the command has ended.</param>
-    /// <param name="more">For the agent alone, in the same breath.</param>
-    public void Finish(string end, string more)
+    /// <summary>Leaves how the command has ended for an agent to come. False: it cannot; that one learns of the end only by the end of this process.</summary>
+    public bool Record(string end)
     {
-        if (arguments.Checkpoint) _run.WriteStatus(end);
-        foreach (var fd in (ReadOnlySpan<int>)[_listener, _pidfd, _signals])
-            if (fd >= 0) Native.close(fd);
-        _control.Send(end + more);
+        var isRecorded = !arguments.Checkpoint || _run.WriteStatus(end);
+        if (_listener >= 0) Native.close(_listener);
+        return isRecorded;
+    }
+
+    /// <summary>To the agent of now.</summary>
+    public void Tell(string lines) => _control.Send(lines);
+
+    /// <summary>Before another command: a SIGTERM that came for this one is not for the next.</summary>
+    public void Close()
+    {
+        TermIsAmong();
+        Native.close(_signals);
+        if (_pidfd >= 0) Native.close(_pidfd);
     }
 
     /// <summary>

@@ -8,9 +8,6 @@ namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 /// </summary>
 internal sealed class SpareCgroupsService(CgroupLayout layout, TimeProvider time) : IDisposable
 {
-    /// <summary>Who runs for longer pays little for a new one, and somebody may have set more in it than its limits.</summary>
-    public static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
-
     /// <summary>The next container finds what is left among its usage. The kernel charges a quarter of this in advance for each processor, and frees its own structures late.</summary>
     private const ulong LeftBytesMax = 1024 * 1024;
 
@@ -26,11 +23,10 @@ internal sealed class SpareCgroupsService(CgroupLayout layout, TimeProvider time
     public Action Take(string cgroup)
     {
         if (_spares.Take(_ => true, out var turn) is { } spare && !CgroupStore.Rename(spare, cgroup)) Discard(spare);
-        var born = time.GetTimestamp();
         return () =>
         {
-            var name = Path.Combine(layout.RootOf("memory"), $"spare-{turn}");
-            if (_isPossible && _spares.IsWanted(turn) && time.GetElapsedTime(born) <= Short && Renew(cgroup) && CgroupStore.Rename(cgroup, name)) _spares.Keep(name);
+            var name = Path.Combine(layout.RootOf("memory"), $"spare-{turn.Number}");
+            if (_isPossible && _spares.IsWanted(turn) && Renew(cgroup) && CgroupStore.Rename(cgroup, name)) _spares.Keep(name);
         };
     }
 
@@ -39,10 +35,11 @@ internal sealed class SpareCgroupsService(CgroupLayout layout, TimeProvider time
     /// <summary>It is empty, so there is nothing to wait for.</summary>
     private static void Discard(string spare) => _ = CgroupStore.Destroy(spare, spare);
 
-    /// <summary>The kernel lets the peak begin anew, and not the count of its kills.</summary>
+    /// <summary>The kernel lets the peak begin anew, and not the count of its kills. A limit of memory with swap, which is not ours, would bound the next one's.</summary>
     private bool Renew(string cgroup) =>
         ControlText.Number(CgroupStore.Read(cgroup, _memory.UsageFile)) <= LeftBytesMax
         && CgroupStore.Read(cgroup, _memory.EventsFile) is var events && ControlText.Of(events, "oom_kill") == 0 && ControlText.Of(events, "oom_kill_disable") == 0
+        && ControlText.Number(CgroupStore.Read(cgroup, "memory.memsw.limit_in_bytes")) is null or > long.MaxValue / 2
         && CgroupStore.IsEmpty(cgroup)
         && ControlFileStore.Write(Path.Combine(cgroup, _memory.PeakFile), "0") is null;
 }

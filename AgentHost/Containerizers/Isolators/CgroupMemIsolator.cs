@@ -6,7 +6,7 @@ using MesosOrleans.Values;
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
 /// <summary><c>cgroups/mem</c>: a limit of memory; whoever goes beyond it ends.</summary>
-internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService watch, SpareCgroupsService spares) : IIsolator
+internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService watch, SpareCgroupsService spares) : IIsolator, IDisposable
 {
     public static readonly IReadOnlyList<string> Controllers = ["memory"];
 
@@ -24,6 +24,8 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
 
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
+    public void Dispose() => spares.Dispose();
+
     private sealed class Isolation(CgroupLayout layout, ContainerId container, OomWatchService watch, Action? handOn) : CgroupIsolation(layout, container, Controllers)
     {
         private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(10);
@@ -40,6 +42,8 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
 
         public override void Watch(Action<Limitation> tell)
         {
+            // Of a recovered container: a former agent has removed it, or the machine has started anew.
+            if (!Directory.Exists(Cgroup)) return;
             _watch = watch.Add(Layout.Version, Cgroup, () => _ = Look(tell));
 
             // For what came before the watch.

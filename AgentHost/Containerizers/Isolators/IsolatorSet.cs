@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
 /// <summary>The isolators of an agent, in the order in which they prepare and clean up.</summary>
-internal sealed record IsolatorSet(ImmutableArray<IIsolator> All)
+internal sealed record IsolatorSet(ImmutableArray<IIsolator> All) : IDisposable
 {
     /// <summary>What the names mean (rule 16.1, with its deprecated words), each once.</summary>
     public static ImmutableArray<string> NamesOf(IEnumerable<string> isolation) =>
@@ -15,4 +15,10 @@ internal sealed record IsolatorSet(ImmutableArray<IIsolator> All)
             _ => [name],
         }).Distinct(StringComparer.Ordinal),
     ];
+
+    /// <summary>Removes what they keep for containers to come.</summary>
+    public void Dispose()
+    {
+        foreach (var isolator in All) (isolator as IDisposable)?.Dispose();
+    }
 }

@@ -5,7 +5,7 @@ namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 /// <summary>The system calls that start a launcher, wait for it and clean up after it.</summary>
 internal static unsafe partial class LauncherNative
 {
-    public const int SigKill = 9, SigTerm = 15, SigChld = 17;
+    public const int SigKill = 9, SigTerm = 15, SigChld = 17, SigCont = 18;
     public const int Interrupted = 4;
     public const int ReadWrite = 2;
     public const short SpawnSetsSignalDefaults = 0x04, SpawnSetsSignalMask = 0x08, SpawnSetsSession = 0x80;

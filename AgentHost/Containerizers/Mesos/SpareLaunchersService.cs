@@ -6,10 +6,11 @@ namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 /// <param name="Account">Whose groups it has taken for its last command.</param>
 internal sealed record IdleLauncher(int Pid, LauncherControlClient Control, UserAccount? Account = null)
 {
-    /// <summary>It ends when its line does.</summary>
+    /// <summary>It ends when its line does, also if somebody has stopped it.</summary>
     public void End()
     {
         Control.Dispose();
+        _ = LauncherNative.kill(Pid, LauncherNative.SigCont);
         _ = LauncherNative.WaitFor(Pid);
     }
 }

@@ -1,6 +1,6 @@
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
-/// <summary>Starts commands, each under a launcher of its own: a small program that lives as long as the command's process tree.</summary>
+/// <summary>Starts commands, each under a new launcher: a small program that stays above the command's process tree.</summary>
 internal sealed partial class TaskLauncherClient
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(10);

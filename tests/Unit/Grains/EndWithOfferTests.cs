@@ -18,6 +18,7 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
     private readonly Channel<ImmutableArray<SlaveFact>> _told = Channel.CreateUnbounded<ImmutableArray<SlaveFact>>();
     private readonly SilentAgent _agent = new();
     private readonly WatchingScheduler _scheduler = new(_ => { });
+    private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Task _allocatorAnswers = Task.CompletedTask;
     private OneSilo _silo = null!;
     private FrameworkId _framework;
@@ -41,7 +42,11 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
         await CallWith<SlaveFact.Offered>();
     }
 
-    public ValueTask DisposeAsync() => _silo.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _over.SetResult();
+        return _silo.DisposeAsync();
+    }
 
     [Fact]
     public async Task The_end_travels_with_the_offer_of_what_it_has_freed()
@@ -61,13 +66,11 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
     [Fact]
     public async Task It_waits_a_moment_at_most_for_an_allocator_that_does_not_answer()
     {
-        var back = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _allocatorAnswers = back.Task;
+        _allocatorAnswers = _over.Task;
         await Finish();
         _silo.Time.Advance(Outbox<SlaveFact>.Moment);
 
         Assert.Single(await CallWith<SlaveFact.TaskUpdated>());
-        back.SetResult();
     }
 
     async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)

@@ -49,6 +49,7 @@ public sealed class SpareLaunchersTests : IDisposable
     public async Task What_is_said_to_the_former_task_does_not_reach_the_next_which_can_be_killed_itself()
     {
         var former = await Spare();
+        Assert.Equal(0, LauncherSandbox.Signal(former.LauncherPid, 15));
         using var ready = _next.Fifo("ready");
         var next = _spares.Launch(_next.Spec($"trap 'exit 4' TERM; echo > ready; read x < {_go.Path}; echo on > ready; while :; do :; done"));
         await LauncherSandbox.Line(ready);
@@ -128,6 +129,13 @@ public sealed class SpareLaunchersTests : IDisposable
         // Fields 14 and 15 are its own ticks.
         var former = await InAStream(_first.Spec($"read x < {_go.Path}; while read -r s < /proc/$$/stat; set -- $s; [ $((${{14}} + ${{15}})) -lt 3 ]; do :; done"));
         Assert.False(IsThere(former));
+    }
+
+    [Fact]
+    public async Task None_stays_that_could_not_leave_its_status_for_a_restarted_agent_would_wait_for_it()
+    {
+        Directory.CreateDirectory(_next.File("status.tmp"));
+        Assert.False(IsThere(await InAStream(Checkpointing(_first.Spec($"read x < {_go.Path}"), new RunDirectory(_next.Path)))));
     }
 
     private static bool IsThere(LaunchedTask task) => Directory.Exists($"/proc/{task.LauncherPid}");

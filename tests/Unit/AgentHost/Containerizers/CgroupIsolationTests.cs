@@ -146,6 +146,14 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
         Assert.False(Directory.Exists(_scene.Layout.Of("freezer", container.Id)));
     }
 
+    [Fact]
+    public async Task A_container_whose_cgroups_are_gone_is_recovered_with_its_end()
+    {
+        var spec = _scene.Checkpointing("exit 5");
+        await (await _scene.Launch(spec)).Ended;
+        Assert.Equal(5, (await (await _scene.Recover(spec)).Ended).Exit.ExitCode);
+    }
+
     private bool IsV1 => _scene.Layout.Version == CgroupVersion.V1;
 
     /// <summary>Share, quota and period.</summary>

@@ -117,6 +117,7 @@ internal sealed class ContainerScene : IAsyncDisposable
         foreach (var container in _containers) container.Kill(TimeSpan.Zero);
         foreach (var container in _containers) await container.Ended;
         _spares.Dispose();
+        Isolators.Dispose();
         foreach (var controller in Controllers)
             await CgroupStore.Destroy(Layout.RootOf(controller), Layout.RootOf(CgroupFreezerIsolator.Controller));
         _fetcher.Dispose();

@@ -16,15 +16,14 @@ public sealed class SpareCgroupsTests : IAsyncDisposable
     private readonly FakeTimeProvider _time = new();
     private readonly OomWatchService _watch = new();
     private readonly ContainerScene _scene;
-    private readonly SpareCgroupsService _spares;
     private readonly Fifo _go;
 
     public SpareCgroupsTests()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess && KernelCgroups.Version == CgroupVersion.V1, "needs root and cgroups of version 1");
         _scene = new ContainerScene("cgroups/mem");
-        _spares = new SpareCgroupsService(_scene.Layout, _time);
-        _scene.Isolators = new IsolatorSet([new CgroupFreezerIsolator(_scene.Layout), new CgroupMemIsolator(_scene.Layout, _watch, _spares)]);
+        var spares = new SpareCgroupsService(_scene.Layout, _time);
+        _scene.Isolators = new IsolatorSet([new CgroupFreezerIsolator(_scene.Layout), new CgroupMemIsolator(_scene.Layout, _watch, spares)]);
         _go = new Fifo(_scene.Directory, "go");
     }
 
@@ -33,7 +32,6 @@ public sealed class SpareCgroupsTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _go.Dispose();
-        _spares.Dispose();
         await _scene.DisposeAsync();
         _watch.Dispose();
     }
@@ -61,7 +59,7 @@ public sealed class SpareCgroupsTests : IAsyncDisposable
 
     [Fact]
     public async Task One_that_was_in_use_for_long_is_removed() =>
-        Assert.False(await IsKeptAfter("true", () => _time.Advance(SpareCgroupsService.Short * 2)));
+        Assert.False(await IsKeptAfter("true", () => _time.Advance(SparesService<string>.Short * 2)));
 
     [Fact]
     public async Task None_stays_when_the_stream_is_over_or_after_a_container_that_ran_alone()
@@ -71,6 +69,14 @@ public sealed class SpareCgroupsTests : IAsyncDisposable
         Assert.Empty(Spares);
 
         await (await _scene.Launch("true")).Ended;
+        Assert.Empty(Spares);
+    }
+
+    [Fact]
+    public async Task None_stays_when_the_agent_ends()
+    {
+        await Eventually.Holds("one is kept", () => IsKeptAfter("true"));
+        _scene.Isolators.Dispose();
         Assert.Empty(Spares);
     }
 
