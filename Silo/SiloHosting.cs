@@ -39,6 +39,7 @@ internal static class SiloHosting
         services.AddSingleton<SiloEnd>();
         services.AddSingleton<ISiloEnd>(provider => provider.GetRequiredService<SiloEnd>());
         services.AddHostedService<WakerService>();
+        services.AddHostedService<NativeHeapService>();
         services.AddSecurity(AuthenticationOf(flags), flags.Get(SecurityFlags.Credentials), flags.Get(SecurityFlags.Acls));
     }
 

@@ -20,14 +20,15 @@ internal static class NewFramework
     /// <exception cref="NotAuthorizedException">The principal has as many frameworks as one may.</exception>
     public static async Task<FrameworkId> Draw(Func<Task<FrameworkId>> ask, bool waits, TimeProvider time, CancellationToken cancel)
     {
-        var begin = time.GetTimestamp();
+        // From the first failure on: a call that is lost with a silo fails only when it has timed out.
+        long? begin = null;
         while (true)
         {
             try
             {
                 return await ask();
             }
-            catch (Exception e) when (e is not (NotAuthenticatedException or NotAuthorizedException) && (waits || time.GetElapsedTime(begin) < FailoverMax))
+            catch (Exception e) when (e is not (NotAuthenticatedException or NotAuthorizedException) && (waits || time.GetElapsedTime(begin ??= time.GetTimestamp()) < FailoverMax))
             {
                 await Task.Delay(Pause, time, cancel);
             }

@@ -33,6 +33,17 @@ public sealed class NewFrameworkTests
     }
 
     [Fact]
+    public async Task A_call_that_was_lost_with_a_silo_is_made_again_however_late_it_times_out()
+    {
+        var lost = new TaskCompletionSource<FrameworkId>();
+        var drawing = NewFramework.Draw(() => _asked++ == 0 ? lost.Task : Task.FromResult(Id), waits: false, _time, TestContext.Current.CancellationToken);
+        _time.Advance(TimeSpan.FromMinutes(1));
+        lost.SetException(new TimeoutException("no answer"));
+
+        Assert.Equal(Id, await AsTimeGoes(drawing));
+    }
+
+    [Fact]
     public async Task Who_may_not_is_told_at_once()
     {
         await Assert.ThrowsAsync<NotAuthorizedException>(() => Draw(failures: 1, new NotAuthorizedException("too many frameworks"), waits: true));
@@ -40,9 +51,11 @@ public sealed class NewFrameworkTests
         Assert.Equal(2, _asked);
     }
 
-    private async Task<FrameworkId> Draw(int failures, Exception failure, bool waits)
+    private Task<FrameworkId> Draw(int failures, Exception failure, bool waits) =>
+        AsTimeGoes(NewFramework.Draw(() => _asked++ < failures ? Task.FromException<FrameworkId>(failure) : Task.FromResult(Id), waits, _time, TestContext.Current.CancellationToken));
+
+    private async Task<FrameworkId> AsTimeGoes(Task<FrameworkId> drawing)
     {
-        var drawing = NewFramework.Draw(() => _asked++ < failures ? Task.FromException<FrameworkId>(failure) : Task.FromResult(Id), waits, _time, TestContext.Current.CancellationToken);
         while (!drawing.IsCompleted)
         {
             _time.Advance(TimeSpan.FromSeconds(1));
