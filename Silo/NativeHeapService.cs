@@ -4,11 +4,11 @@ namespace MesosOrleans.Silo;
 
 /// <summary>
 /// Has the C library give back what is free in its heaps. .NET's compiler works there, on whichever thread needs a method, and glibc keeps for each thread the most that it ever took: 35 MB of a
-/// silo that uses 8. Other C libraries have neither the habit nor these functions.
+/// silo that uses 8. With a C library that lacks these functions it does nothing.
 /// </summary>
 internal sealed class NativeHeapService(TimeProvider time) : BackgroundService
 {
-    /// <summary>It takes up to 3 ms.</summary>
+    /// <summary>Between two times; one took 0.1 to 3 ms in a silo under light load.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

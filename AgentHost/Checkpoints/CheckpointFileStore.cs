@@ -101,7 +101,7 @@ internal static partial class CheckpointFileStore
     public static bool IsRemnant(string path) =>
         path.EndsWith(NewSuffix, StringComparison.Ordinal) || path.EndsWith(GoneSuffix, StringComparison.Ordinal);
 
-    /// <summary>To write; made if there is none. By the bare system call: .NET would lock, examine and unlock each, which costs more than the writing.</summary>
+    /// <summary>To write; made if there is none. By the bare system call: .NET would lock, examine and unlock each, and throw where a directory is missing.</summary>
     private static SafeFileHandle Open(string path, bool makesDirectory = false)
     {
         const int WriteOrCreate = 0x41, CloseOnExec = 0x80000, AsUmaskAllows = 0x1B6, NoEntry = 2;

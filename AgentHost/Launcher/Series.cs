@@ -3,12 +3,12 @@ using System.Runtime.InteropServices;
 namespace MesosOrleans.Launcher;
 
 /// <summary>
-/// One command after the other: a launcher takes three times as long to start as a shell does. The first comes with the command line; after a short one the launcher says <c>idle</c>,
+/// One command after the other: a launcher takes longer to start than a shell does. The first comes with the command line; after a short one the launcher says <c>idle</c>,
 /// if it may go on, and the agent orders the next or hangs up.
 /// </summary>
 internal static unsafe class Series
 {
-    /// <summary>Nothing is given back between commands, and the last may run for months: so many leave a fifth of a megabyte.</summary>
+    /// <summary>Bounds its memory: nothing is given back between commands, and the last may run for months.</summary>
     private const int CommandsMax = 32;
 
     /// <summary>Milliseconds of a clock tick. The times of former commands count as those of the present one, to who asks the kernel: below a tick it shows none.</summary>

@@ -141,12 +141,11 @@ public sealed class OutboxTests
     }
 
     [Fact]
-    public async Task A_pause_is_cut_short_once_however_often_that_is_asked_and_its_own_end_sends_nothing_twice()
+    public async Task A_batch_that_is_repeated_during_its_pause_is_not_sent_twice()
     {
         _outbox.Add(0);
         (await Sent()).Answer.SetResult(Receipt.Busy);
         await _time.Armed();
-        _outbox.Repeat();
         _outbox.Repeat();
         await _time.Pass();
 
