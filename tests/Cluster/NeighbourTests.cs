@@ -65,7 +65,11 @@ public sealed class NeighbourTests(GuardedCluster guarded) : IClassFixture<Guard
         File.SetUnixFileMode(guarded.Cluster.Folder, (UnixFileMode)0x1ED);
         await using var bob = await TestFramework.Subscribe(
             guarded.Cluster.Master, new FrameworkInfo { Name = "bob's", User = "nobody" }, new SchedulerOptions { Credential = GuardedCluster.Bob });
-        await bob.Launch(TestFramework.OfExecutor("one", $"id -un; exec python3 {Path.Combine(Repository.Root, "tests/Cluster/executor.py")} --socket", "end"));
+        // The checkout may lie where that user does not get to.
+        var executor = Path.Combine(guarded.Cluster.Folder, "executor.py");
+        File.Copy(Path.Combine(Repository.Root, "tests/Cluster/executor.py"), executor);
+        File.SetUnixFileMode(executor, (UnixFileMode)0x1A4);
+        await bob.Launch(TestFramework.OfExecutor("one", $"id -un; exec python3 {executor} --socket", "end"));
 
         Assert.Equal(TaskState.Finished, (await bob.Reaches("one", TaskState.Finished)).State);
         var output = Directory.GetFiles(Path.Combine(guarded.Cluster.Folder, "agent-0", "slaves"), "stdout", SearchOption.AllDirectories)
