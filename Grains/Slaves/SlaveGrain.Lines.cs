@@ -139,7 +139,8 @@ public sealed partial class SlaveGrain
             return;
         }
 
-        var report = _machine.ReportLedger();
+        // What is held meanwhile waits for the next report: this one does not tell what that has freed.
+        (var report, var held, _heldFor) = (_machine.ReportLedger(), _heldFor, []);
         var grants = await GrainFactory.Allocator().ReportLedger(report);
         if (!grants.IsDefaultOrEmpty && !_allocatorPump.IsStopped)
         {
@@ -148,12 +149,10 @@ public sealed partial class SlaveGrain
             CarryOut();
         }
 
-        foreach (var framework in _heldFor)
+        foreach (var framework in held)
         {
             _frameworks.Find(framework)?.Release();
         }
-
-        _heldFor = [];
     }
 
     private void WatchNewOffers()

@@ -77,9 +77,15 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
     {
         if (context is { Grain: AllocatorGrain, MethodName: nameof(IAllocatorGrain.ReportLedger) })
             await _allocatorAnswers;
-        if (context is { Grain: FrameworkGrain, MethodName: nameof(IFrameworkGrain.Report) })
-            _told.Writer.TryWrite(((Batch<SlaveFact>)context.Request.GetArgument(2)!).Items);
-        await context.Invoke();
+        if (context is not { Grain: FrameworkGrain, MethodName: nameof(IFrameworkGrain.Report) })
+        {
+            await context.Invoke();
+            return;
+        }
+
+        // The framework's grain does not hear it: it would ask for the slave's tasks, and the answer would join the end at a time of its own.
+        _told.Writer.TryWrite(((Batch<SlaveFact>)context.Request.GetArgument(2)!).Items);
+        context.Result = Receipt.Taken;
     }
 
     private Task<Receipt> Finish() =>
