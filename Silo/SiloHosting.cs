@@ -10,6 +10,7 @@ using MesosOrleans.Sessions;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Membership;
+using MesosOrleans.Silo.Memory;
 using MesosOrleans.Storage;
 using MesosOrleans.Web;
 using Orleans.Configuration;
@@ -40,6 +41,7 @@ internal static class SiloHosting
         services.AddSingleton<ISiloEnd>(provider => provider.GetRequiredService<SiloEnd>());
         services.AddHostedService<WakerService>();
         services.AddHostedService<NativeHeapService>();
+        services.AddHostedService<CollectorService>();
         services.AddSecurity(AuthenticationOf(flags), flags.Get(SecurityFlags.Credentials), flags.Get(SecurityFlags.Acls));
     }
 

@@ -107,7 +107,7 @@ internal static class BenchCommand
         await bench.FirstOffers(Warm, cancel);
         var (subscribed, first) = await bench.FirstOffers(rounds, cancel);
         await bench.Reoffers(Warm, cancel);
-        var again = await bench.Reoffers(rounds, cancel);
+        var (again, whole) = await bench.Reoffers(rounds, cancel);
         return new JsonObject
         {
             ["bench"] = "offers",
@@ -119,6 +119,8 @@ internal static class BenchCommand
             ["first_offer_p99_ms"] = first.At(0.99),
             ["reoffer_p50_ms"] = again.At(0.5),
             ["reoffer_p99_ms"] = again.At(0.99),
+            ["launch_to_reoffer_p50_ms"] = whole.At(0.5),
+            ["launch_to_reoffer_p99_ms"] = whole.At(0.99),
         };
     }
 

@@ -77,7 +77,7 @@ internal static class BenchFlags
 
     public static readonly Flag<int> Rounds = Flag.Integer("rounds", 20, "How many silos are killed.", min: 1).FromCommandLineOnly();
 
-    public static readonly Flag<bool> Verbose = Flag.Bool("verbose", false, "Says on standard error what happens in each round.")
+    public static readonly Flag<bool> Verbose = Flag.Bool("verbose", false, "Says on standard error how it goes, while it runs.")
         .FromCommandLineOnly();
 
     public static readonly Flag<int> FailoverSlaves = Flag.Integer("slaves", 0, "Emulated slaves that are there beside the real ones.", min: 0).FromCommandLineOnly();
@@ -154,7 +154,7 @@ internal static class BenchFlags
     public static readonly Flag<int> BusySeconds = Flag.Integer("seconds", 300, "How long it is measured.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Launches = new(
-        "mesos bench launches", "Keeps every slave of a large cluster busy with tasks of 30 s, and measures how soon tasks run.", [BusySlaves, BusyFrameworks, BusySeconds]);
+        "mesos bench launches", "Keeps every slave of a large cluster busy with tasks of 30 s, and measures how soon tasks run.", [BusySlaves, BusyFrameworks, BusySeconds, Verbose]);
 
     public static readonly Flag<int> Minutes = Flag.Integer("minutes", 30, "How long it lasts.", min: 1).FromCommandLineOnly();
 

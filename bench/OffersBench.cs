@@ -39,14 +39,17 @@ internal sealed class OffersBench(MasterConnection connection)
         return (subscribed, offered);
     }
 
-    /// <summary>Milliseconds from the acknowledged end of a task that used all that was offered to the offer that holds it again; 0 if the offer came first.</summary>
-    public async Task<Percentiles> Reoffers(int rounds, CancellationToken cancel)
+    /// <summary>
+    /// Milliseconds until the offer that holds again what a task used, which was all that was offered: from its acknowledged end (0 if the offer came first), and from its launch. An end
+    /// travels with that offer, so only the second has the allocator in it; it has the task's whole life too.
+    /// </summary>
+    public async Task<(Percentiles FromEnd, Percentiles FromLaunch)> Reoffers(int rounds, CancellationToken cancel)
     {
-        var latency = new Percentiles();
+        var (latency, whole) = (new Percentiles(), new Percentiles());
         await using var scheduler = await MesosScheduler.Subscribe(
             connection, new FrameworkInfo { Name = "reoffer" }, new SchedulerOptions { AutoAcknowledge = false });
         var launched = 0;
-        long acknowledged = 0;
+        long acknowledged = 0, accepted = 0;
         var (slave, used) = (default(SlaveId?), Values.Resources.Empty);
         await foreach (var happening in scheduler.Events(cancel))
         {
@@ -58,15 +61,16 @@ internal sealed class OffersBench(MasterConnection connection)
                     {
                         var contained = offer.Resources.Contains(used) ? Stopwatch.GetElapsedTime(acknowledged).TotalMilliseconds : double.NaN;
                         latency.Add(acknowledged == 0 ? 0 : contained);
+                        whole.Add(Stopwatch.GetElapsedTime(accepted).TotalMilliseconds);
                     }
 
                     if (launched == rounds)
                     {
-                        return latency;
+                        return (latency, whole);
                     }
 
                     (slave, used) = (offer.SlaveId, offer.Resources);
-                    acknowledged = 0;
+                    (acknowledged, accepted) = (0, Stopwatch.GetTimestamp());
                     scheduler.Accept(offer, [Whole(offer, launched++)]);
                     break;
                 case SchedulerEvent.TaskUpdated { Update: var update }:
@@ -76,7 +80,7 @@ internal sealed class OffersBench(MasterConnection connection)
             }
         }
 
-        return latency;
+        return (latency, whole);
     }
 
     private static TaskInfo Whole(Offer offer, int number) => new()

@@ -32,6 +32,18 @@ internal sealed class Percentiles
         }
     }
 
+    /// <summary>Those that came after the first so many.</summary>
+    public Percentiles After(int count)
+    {
+        var later = new Percentiles();
+        lock (_gate)
+        {
+            later.Add(_values[count..]);
+        }
+
+        return later;
+    }
+
     /// <summary>Linear between the neighbours, as Mesos's timers have it; rounded to thousandths.</summary>
     public double At(double p)
     {

@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Silo.Memory;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench.Scale;
@@ -23,6 +25,9 @@ internal static class LaunchesBench
     {
         var (slaves, count, time) = (flags.Get(BenchFlags.BusySlaves), flags.Get(BenchFlags.BusyFrameworks), TimeSpan.FromSeconds(flags.Get(BenchFlags.BusySeconds)));
         await using var silos = await BenchSilos.Start();
+        // Real agents have a small heap each. These share one that is as large as the silo's, and it is kept in the same way.
+        using var collector = new CollectorService(TimeProvider.System);
+        await collector.StartAsync(cancel);
         // What is connected to the silo ends with this process: the farewell of so many would take longer than the bench.
         var connection = await MasterConnection.Connect(silos.Masters, cancel: cancel);
         _ = await BenchAgents.Emulated(silos.Masters, slaves, Each, cancel);
@@ -35,6 +40,7 @@ internal static class LaunchesBench
         var (mass, cpu) = (new Percentiles(), silos.CpuSeconds);
         Array.ForEach(frameworks, framework => framework.Measure(mass));
         var begin = TimeProvider.System.GetTimestamp();
+        await using var telling = flags.Get(BenchFlags.Verbose) ? TellEachSecond(mass) : null;
         var (launch, wish) = await ProbeFramework.Run(connection, time, cancel);
         Array.ForEach(frameworks, framework => framework.Measure(null));
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
@@ -60,5 +66,20 @@ internal static class LaunchesBench
             ["bench_paused"] = Math.Round((GC.GetTotalPauseDuration() - ownPaused).TotalSeconds / seconds, 3),
         };
         return figures;
+    }
+
+    /// <summary>One p99 of five minutes does not say whether a few seconds made it, or all.</summary>
+    private static Timer TellEachSecond(Percentiles mass)
+    {
+        var told = 0;
+        return new Timer(Tell, null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+
+        void Tell(object? _)
+        {
+            var last = mass.After(told);
+            told += last.Count;
+            Console.Error.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {last.Count} launches, p50 {last.At(0.5):0} ms, p99 {last.At(0.99):0} ms"));
+        }
     }
 }

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using MesosOrleans.Silo;
+using MesosOrleans.Silo.Memory;
 using MesosOrleans.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace MesosOrleans.Tests.Unit.Hosting;
+namespace MesosOrleans.Tests.Unit.Memory;
 
 public sealed partial class NativeHeapServiceTests
 {

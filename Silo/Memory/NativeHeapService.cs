@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MesosOrleans.Silo;
+namespace MesosOrleans.Silo.Memory;
 
 /// <summary>
 /// Has the C library give back what is free in its heaps. .NET's compiler works there, on whichever thread needs a method, and glibc keeps for each thread the most that it ever took: 35 MB of a

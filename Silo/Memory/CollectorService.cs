@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace MesosOrleans.Silo.Memory;
+
+/// <summary>
+/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, and on Linux the threads that collect old garbage in the background give way to the others.
+/// There is one of them for each processor, and as equals they take half of the machine while they work.
+/// </summary>
+internal sealed partial class CollectorService(TimeProvider time) : BackgroundService
+{
+    /// <summary>So much nicer than the process (setpriority(2)): a tenth of the weight, with which a collection still ends when no processor is idle.</summary>
+    public const int Nicer = 10;
+
+    /// <summary>What .NET calls those threads.</summary>
+    public const string ThreadName = ".NET BGC";
+
+    /// <summary>PRIO_PROCESS, which Linux applies to one thread.</summary>
+    private const int OneThread = 0;
+
+    private readonly CollectorPace _pace = new();
+    private int _fullCollections;
+
+    /// <summary>What is done in each period.</summary>
+    public void Look()
+    {
+        if (_pace.IsDue(GC.CollectionCount(0), GC.GetTotalAllocatedBytes()))
+        {
+            GC.Collect(1);
+        }
+
+        // The threads are made when a full collection needs them.
+        if (GC.CollectionCount(2) is var full && full != _fullCollections && OperatingSystem.IsLinux())
+        {
+            _fullCollections = full;
+            GiveWay();
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(CollectorPace.Period, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            Look();
+        }
+    }
+
+    private static void GiveWay()
+    {
+        var nice = getpriority(OneThread, Environment.ProcessId) + Nicer;
+        foreach (var thread in Directory.GetDirectories("/proc/self/task").Where(IsCollector))
+        {
+            // Where that is refused, the thread stays as .NET made it.
+            _ = setpriority(OneThread, int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture), nice);
+        }
+    }
+
+    private static bool IsCollector(string thread)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(thread, "comm")).TrimEnd() == ThreadName;
+        }
+        catch (IOException)
+        {
+            // It has ended meanwhile.
+            return false;
+        }
+    }
+
+    [LibraryImport("libc")]
+    private static partial int getpriority(int which, int who);
+
+    [LibraryImport("libc")]
+    private static partial int setpriority(int which, int who, int nice);
+}

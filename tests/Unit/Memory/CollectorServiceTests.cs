@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Runtime;
+using MesosOrleans.Silo.Memory;
+using MesosOrleans.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.Memory;
+
+/// <summary>With the collector of this process, so no other test runs meanwhile.</summary>
+[Collection(nameof(CollectorServiceTests)), CollectionDefinition(nameof(CollectorServiceTests), DisableParallelization = true)]
+public sealed class CollectorServiceTests
+{
+    private const int NicestOfLinux = 19;
+
+    [Fact]
+    public void Both_young_generations_are_collected_when_enough_is_new()
+    {
+        using var service = new CollectorService(TimeProvider.System);
+        // In such a region .NET collects nothing by itself.
+        Assert.True(GC.TryStartNoGCRegion(16 * CollectorPace.LeastBytes));
+        try
+        {
+            service.Look();
+            var (young, full) = (GC.CollectionCount(1), GC.CollectionCount(2));
+            for (var i = 0; i < 2 * CollectorPace.LeastBytes / 1024; i++)
+                GC.KeepAlive(new string('x', 512));
+            Assert.Equal((young, full), (GC.CollectionCount(1), GC.CollectionCount(2)));
+
+            service.Look();
+            Assert.NotEqual(young, GC.CollectionCount(1));
+        }
+        finally
+        {
+            if (GCSettings.LatencyMode == GCLatencyMode.NoGCRegion)
+                GC.EndNoGCRegion();
+        }
+    }
+
+    [Fact]
+    public async Task The_threads_that_collect_in_the_background_give_way_and_no_others()
+    {
+        var time = new FakeTimeProvider();
+        var usual = Threads().Single(thread => thread.Id == Environment.ProcessId).Nice;
+        using var service = new CollectorService(time);
+        await service.StartAsync(TestContext.Current.CancellationToken);
+        await Eventually.Holds("they are nicer", () =>
+        {
+            GC.Collect(2, GCCollectionMode.Forced, blocking: false);
+            time.Advance(CollectorPace.Period);
+            var collectors = Threads().Where(thread => thread.Name == CollectorService.ThreadName).ToArray();
+            return collectors.Length > 0 && collectors.All(thread => thread.Nice == Math.Min(usual + CollectorService.Nicer, NicestOfLinux));
+        });
+        Assert.All(Threads().Where(thread => thread.Name != CollectorService.ThreadName), thread => Assert.Equal(usual, thread.Nice));
+    }
+
+    private static List<(int Id, int Nice, string Name)> Threads()
+    {
+        // Of the fields after the name (proc_pid_stat(5)).
+        const int Nice = 16;
+        var threads = new List<(int, int, string)>();
+        foreach (var thread in Directory.GetDirectories("/proc/self/task"))
+        {
+            try
+            {
+                var stat = File.ReadAllText(Path.Combine(thread, "stat"));
+                var (open, close) = (stat.IndexOf('('), stat.LastIndexOf(')'));
+                threads.Add((Number(stat[..open]), Number(stat[(close + 2)..].Split(' ')[Nice]), stat[(open + 1)..close]));
+            }
+            catch (IOException)
+            {
+                // It has ended meanwhile.
+            }
+        }
+
+        return threads;
+    }
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+}
