@@ -59,8 +59,9 @@ internal sealed class OffersBench(MasterConnection connection)
                 case SchedulerEvent.OffersMade { Offers: var offers } when offers.FirstOrDefault(offer => slave is null || offer.SlaveId == slave) is { } offer:
                     if (launched > 0)
                     {
-                        var contained = offer.Resources.Contains(used) ? Stopwatch.GetElapsedTime(acknowledged).TotalMilliseconds : double.NaN;
-                        latency.Add(acknowledged == 0 ? 0 : contained);
+                        if (!offer.Resources.Contains(used))
+                            throw new InvalidOperationException($"a task freed {used}, and only {offer.Resources} was offered again");
+                        latency.Add(acknowledged == 0 ? 0 : Stopwatch.GetElapsedTime(acknowledged).TotalMilliseconds);
                         whole.Add(Stopwatch.GetElapsedTime(accepted).TotalMilliseconds);
                     }
 

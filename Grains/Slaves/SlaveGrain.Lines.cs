@@ -139,7 +139,7 @@ public sealed partial class SlaveGrain
             return;
         }
 
-        // What is held meanwhile waits for the next report: this one does not tell what that has freed.
+        // The answer is no reason to send what is held meanwhile: this report does not tell what that has freed.
         (var report, var held, _heldFor) = (_machine.ReportLedger(), _heldFor, []);
         var grants = await GrainFactory.Allocator().ReportLedger(report);
         if (!grants.IsDefaultOrEmpty && !_allocatorPump.IsStopped)

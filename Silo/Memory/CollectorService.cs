@@ -5,9 +5,9 @@ namespace MesosOrleans.Silo.Memory;
 
 /// <summary>
 /// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, and on Linux the threads that collect old garbage in the background give way to the others.
-/// There is one of them for each processor, and as equals they take half of the machine while they work.
+/// A server has up to one of them for each processor, and as equals they take half of the machine while they work.
 /// </summary>
-internal sealed partial class CollectorService(TimeProvider time) : BackgroundService
+internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
 {
     /// <summary>So much nicer than the process (setpriority(2)): a tenth of the weight, with which a collection still ends when no processor is idle.</summary>
     public const int Nicer = 10;
@@ -46,13 +46,21 @@ internal sealed partial class CollectorService(TimeProvider time) : BackgroundSe
         }
     }
 
-    private static void GiveWay()
+    private void GiveWay()
     {
         var nice = getpriority(OneThread, Environment.ProcessId) + Nicer;
-        foreach (var thread in Directory.GetDirectories("/proc/self/task").Where(IsCollector))
+        try
         {
-            // Where that is refused, the thread stays as .NET made it.
-            _ = setpriority(OneThread, int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture), nice);
+            foreach (var thread in Directory.GetDirectories("/proc/self/task").Where(IsCollector))
+            {
+                // Where that is refused, the thread stays as .NET made it.
+                _ = setpriority(OneThread, int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture), nice);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // As when there are no file descriptors left: no reason to end a silo.
+            LogNotFound(log, e.Message);
         }
     }
 
@@ -68,6 +76,9 @@ internal sealed partial class CollectorService(TimeProvider time) : BackgroundSe
             return false;
         }
     }
+
+    [LoggerMessage(102, LogLevel.Information, "The collector's threads were not found, and are looked for again after the next full collection: {Reason}")]
+    private static partial void LogNotFound(ILogger log, string reason);
 
     [LibraryImport("libc")]
     private static partial int getpriority(int which, int who);

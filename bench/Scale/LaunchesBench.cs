@@ -4,6 +4,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Silo.Memory;
 using MesosOrleans.Values;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MesosOrleans.Bench.Scale;
 
@@ -26,7 +27,7 @@ internal static class LaunchesBench
         var (slaves, count, time) = (flags.Get(BenchFlags.BusySlaves), flags.Get(BenchFlags.BusyFrameworks), TimeSpan.FromSeconds(flags.Get(BenchFlags.BusySeconds)));
         await using var silos = await BenchSilos.Start();
         // Real agents have a small heap each. These share one that is as large as the silo's, and it is kept in the same way.
-        using var collector = new CollectorService(TimeProvider.System);
+        using var collector = new CollectorService(TimeProvider.System, NullLogger<CollectorService>.Instance);
         await collector.StartAsync(cancel);
         // What is connected to the silo ends with this process: the farewell of so many would take longer than the bench.
         var connection = await MasterConnection.Connect(silos.Masters, cancel: cancel);
@@ -40,7 +41,8 @@ internal static class LaunchesBench
         var (mass, cpu) = (new Percentiles(), silos.CpuSeconds);
         Array.ForEach(frameworks, framework => framework.Measure(mass));
         var begin = TimeProvider.System.GetTimestamp();
-        await using var telling = flags.Get(BenchFlags.Verbose) ? TellEachSecond(mass) : null;
+        using var eachSecond = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        _ = flags.Get(BenchFlags.Verbose) ? Tell(mass, eachSecond) : null;
         var (launch, wish) = await ProbeFramework.Run(connection, time, cancel);
         Array.ForEach(frameworks, framework => framework.Measure(null));
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
@@ -69,16 +71,13 @@ internal static class LaunchesBench
     }
 
     /// <summary>One p99 of five minutes does not say whether a few seconds made it, or all.</summary>
-    private static Timer TellEachSecond(Percentiles mass)
+    private static async Task Tell(Percentiles mass, PeriodicTimer timer)
     {
-        var told = 0;
-        return new Timer(Tell, null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
-
-        void Tell(object? _)
+        for (var told = 0; await timer.WaitForNextTickAsync();)
         {
             var last = mass.After(told);
             told += last.Count;
-            Console.Error.WriteLine(string.Create(
+            await Console.Error.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture, $"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {last.Count} launches, p50 {last.At(0.5):0} ms, p99 {last.At(0.99):0} ms"));
         }
     }

@@ -1,6 +1,5 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Flags;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -19,6 +19,7 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
     private readonly SilentAgent _agent = new();
     private readonly WatchingScheduler _scheduler = new(_ => { });
     private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _reportWaits = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Task _allocatorAnswers = Task.CompletedTask;
     private OneSilo _silo = null!;
     private FrameworkId _framework;
@@ -56,6 +57,19 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
     }
 
     [Fact]
+    public async Task It_does_so_too_when_it_comes_while_an_earlier_report_waits_for_the_allocator()
+    {
+        var answers = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _allocatorAnswers = answers.Task;
+        await _slave.Wake(ASlave.Info());
+        await _reportWaits.Task.Soon();
+        await Finish();
+        answers.SetResult();
+
+        Assert.Equal([typeof(SlaveFact.TaskUpdated), typeof(SlaveFact.Offered)], (await CallWith<SlaveFact.TaskUpdated>()).Select(fact => fact.GetType()));
+    }
+
+    [Fact]
     public async Task It_goes_at_once_when_the_allocator_has_no_offer_to_make()
     {
         await _silo.Grains.Allocator().RemoveFramework(_framework);
@@ -75,8 +89,12 @@ public sealed class EndWithOfferTests : IAsyncLifetime, IIncomingGrainCallFilter
 
     async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)
     {
-        if (context is { Grain: AllocatorGrain, MethodName: nameof(IAllocatorGrain.ReportLedger) })
-            await _allocatorAnswers;
+        if (context is { Grain: AllocatorGrain, MethodName: nameof(IAllocatorGrain.ReportLedger) } && _allocatorAnswers is { IsCompleted: false } answers)
+        {
+            _reportWaits.TrySetResult();
+            await answers;
+        }
+
         if (context is not { Grain: FrameworkGrain, MethodName: nameof(IFrameworkGrain.Report) })
         {
             await context.Invoke();

@@ -8,7 +8,6 @@ using MesosOrleans.Storage;
 using MesosOrleans.Tests.Unit.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Orleans.Storage;
 

@@ -1,5 +1,4 @@
 using MesosOrleans.Hosting;
-using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Hosting;

@@ -1,5 +1,4 @@
 using MesosOrleans.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using MesosOrleans.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime;
 using MesosOrleans.Silo.Memory;
 using MesosOrleans.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -16,7 +17,7 @@ public sealed class CollectorServiceTests
     [Fact]
     public void Both_young_generations_are_collected_when_enough_is_new()
     {
-        using var service = new CollectorService(TimeProvider.System);
+        using var service = new CollectorService(TimeProvider.System, NullLogger<CollectorService>.Instance);
         // In such a region .NET collects nothing by itself.
         Assert.True(GC.TryStartNoGCRegion(16 * CollectorPace.LeastBytes));
         try
@@ -42,7 +43,7 @@ public sealed class CollectorServiceTests
     {
         var time = new FakeTimeProvider();
         var usual = Threads().Single(thread => thread.Id == Environment.ProcessId).Nice;
-        using var service = new CollectorService(time);
+        using var service = new CollectorService(time, NullLogger<CollectorService>.Instance);
         await service.StartAsync(TestContext.Current.CancellationToken);
         await Eventually.Holds("they are nicer", () =>
         {

@@ -4,7 +4,6 @@ using System.Text.Json;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Sandboxes;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Http;

@@ -6,7 +6,6 @@ using MesosOrleans.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Http.Executors;
 
