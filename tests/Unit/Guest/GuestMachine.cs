@@ -5,7 +5,7 @@ namespace MesosOrleans.Tests.Unit.Guest;
 /// <summary>A machine of its own for tests that need another kernel: one that starts from memory, runs these tests, and is gone.</summary>
 internal static class GuestMachine
 {
-    // Without virtualization by the processor it is about 30 times slower than this machine.
+    // It is emulated, and about 30 times slower than this machine: within a virtual machine KVM may be offered and yet never start a kernel.
     private const string TimeLimitSeconds = "1500";
 
     /// <summary>Unpacked, not installed, by <c>./test --long</c> (deploy/needs.sh).</summary>
@@ -35,7 +35,7 @@ internal static class GuestMachine
     {
         var start = new ProcessStartInfo("timeout",
         [
-            "--kill-after=10", TimeLimitSeconds, "qemu-system-x86_64", "-accel", "kvm", "-accel", "tcg", "-cpu", "max", "-smp", "2", "-m", "3072",
+            "--kill-after=10", TimeLimitSeconds, "qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-smp", "2", "-m", "3072",
             "-nodefaults", "-no-user-config", "-display", "none", "-monitor", "none", "-serial", "stdio", "-no-reboot",
             "-kernel", Kernel, "-initrd", image, "-append", "console=ttyS0 quiet panic=-1 cgroup_no_v1=all",
         ])
