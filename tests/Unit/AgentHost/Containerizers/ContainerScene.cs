@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
@@ -19,7 +20,7 @@ internal sealed class ContainerScene : IAsyncDisposable
     private static readonly string[] Controllers = ["freezer", "cpu", "cpuacct", "memory", "pids"];
 
     private readonly string _root = $"mesos_test_{Guid.NewGuid():N}";
-    private readonly List<IContainer> _containers = [];
+    private readonly ConcurrentQueue<IContainer> _containers = [];
     private readonly TaskLauncherClient _launcher = new(NullLogger<TaskLauncherClient>.Instance);
     private readonly FetcherService _fetcher;
     private readonly SpareLaunchersService _spares;
@@ -80,7 +81,7 @@ internal sealed class ContainerScene : IAsyncDisposable
     public async Task<IContainer> Launch(ContainerSpec spec)
     {
         var container = await NewContainerizer().Launch(spec, CancellationToken.None);
-        _containers.Add(container);
+        _containers.Enqueue(container);
         return container;
     }
 
@@ -90,7 +91,7 @@ internal sealed class ContainerScene : IAsyncDisposable
     public async Task<IContainer> Recover(ContainerSpec spec)
     {
         var found = (await NewContainerizer().Recover([spec], CancellationToken.None))[spec.Id];
-        _containers.Add(found);
+        _containers.Enqueue(found);
         return found;
     }
 
