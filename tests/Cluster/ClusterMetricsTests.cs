@@ -6,6 +6,11 @@ namespace MesosOrleans.Tests.Cluster;
 /// <summary>What two silos say of the cluster that they are.</summary>
 public sealed class ClusterMetricsTests
 {
+    private static readonly (string Name, double Value)[] Expected =
+    [
+        ("master/slaves_active", 3), ("master/tasks_running", 10), ("master/slave_registrations", 3), ("master/cpus_total", 24), ("master/frameworks_active", 1),
+    ];
+
     [Fact]
     public async Task Whichever_silo_is_asked_the_numbers_are_those_of_the_cluster_also_after_the_other_is_lost()
     {
@@ -14,13 +19,13 @@ public sealed class ClusterMetricsTests
         var ids = await framework.Run("held", 10);
         foreach (var silo in cluster.Running())
         {
-            // The other silo's are a second old at most.
-            await Eventually.Holds($"silo {silo} knows of all slaves and tasks", async () =>
-                await Metric(cluster, silo, "master/slaves_active") == 3 && await Metric(cluster, silo, "master/tasks_running") == 10);
-            Assert.Equal(3, await Metric(cluster, silo, "master/slave_registrations"));
-            Assert.Equal(24, await Metric(cluster, silo, "master/cpus_total"));
-            Assert.Equal(1, await Metric(cluster, silo, "master/frameworks_active"));
-            Assert.InRange(await Metric(cluster, silo, "registrar/registry_size_bytes"), 100, 10_000);
+            // What the other silo counts comes up to a second later, and each of these may be counted by either.
+            foreach (var (name, value) in Expected)
+            {
+                await Eventually.Holds($"silo {silo} says {value} of {name}", async () => await Metric(cluster, silo, name) == value);
+            }
+
+            await Eventually.Holds($"silo {silo} knows the registry's size", async () => await Metric(cluster, silo, "registrar/registry_size_bytes") is >= 100 and <= 10_000);
             var stats = await cluster.Get(silo, "/master/stats.json");
             Assert.Equal((3, 10, 1), ((double)stats["activated_slaves"]!, (double)stats["active_tasks_gauge"]!, (double)stats["total_schedulers"]!));
         }
