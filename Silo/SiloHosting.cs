@@ -11,6 +11,7 @@ using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.Memory;
+using MesosOrleans.Slaves;
 using MesosOrleans.Storage;
 using MesosOrleans.Web;
 using Orleans.Configuration;
@@ -31,6 +32,7 @@ internal static class SiloHosting
     {
         services.AddSingleton(SlottedTime.Shared);
         services.AddSingleton(Settings(flags));
+        services.AddSingleton<PoolClient>();
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();
         services.AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<RegistrarInstruments>());

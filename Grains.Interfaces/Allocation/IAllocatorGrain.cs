@@ -15,6 +15,10 @@ public interface IAllocatorGrain : IGrainWithStringKey
     [Alias("ReportLedger")]
     Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report);
 
+    /// <summary><see cref="ReportLedger"/> for several slaves, with the grants in their order.</summary>
+    [Alias("ReportLedgers")]
+    Task<ImmutableArray<ImmutableArray<OfferRequest>>> ReportLedgers(ImmutableArray<LedgerReport> reports);
+
     /// <summary>A slave was removed.</summary>
     [Alias("RemoveSlave")]
     Task RemoveSlave(SlaveId slave);

@@ -24,7 +24,7 @@ public sealed record MasterConnectionOptions
     /// <summary>Where the connection logs; nowhere by default.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
-    /// <summary>After this a call counts as unanswered, its outcome unknown.</summary>
+    /// <summary>After this a call counts as unanswered, its outcome unknown. An agent that registers waits longer, unless it finds its call lost.</summary>
     public TimeSpan ResponseTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }
 
@@ -35,8 +35,9 @@ public sealed class MasterConnection : IAsyncDisposable
     private readonly GatewayDirectory _directory;
     private readonly ClientAuthentication _authentication;
 
-    private MasterConnection(IHost host, GatewayDirectory directory, ClientAuthentication authentication)
+    private MasterConnection(IHost host, GatewayDirectory directory, ClientAuthentication authentication, TimeSpan responseTimeout)
     {
+        ResponseTimeout = responseTimeout;
         _host = host;
         _directory = directory;
         _authentication = authentication;
@@ -48,6 +49,9 @@ public sealed class MasterConnection : IAsyncDisposable
 
     /// <summary>Grains are reached through it.</summary>
     public IClusterClient Client { get; }
+
+    /// <inheritdoc cref="MasterConnectionOptions.ResponseTimeout"/>
+    internal TimeSpan ResponseTimeout { get; }
 
     /// <summary>Connects.</summary>
     /// <param name="master">See <see cref="MasterAddress"/>.</param>
@@ -74,7 +78,7 @@ public sealed class MasterConnection : IAsyncDisposable
             var host = await preparing;
             await host.StartAsync(cancel);
             await authentication.Begin(host.Services.GetRequiredService<IClusterClient>(), cancel);
-            connection = new MasterConnection(host, directory, authentication);
+            connection = new MasterConnection(host, directory, authentication, options.ResponseTimeout);
         }
         catch (OrleansException problem)
         {

@@ -11,7 +11,7 @@ namespace MesosOrleans.Registrar;
 public interface IRegistrarGrain : IGrainWithStringKey
 {
     /// <summary>Admits a new slave. Repeated under the same registration ID it answers the same slave ID.</summary>
-    [Alias("Admit"), CallableBy(Callers.Slaves)]
+    [Alias("Admit"), CallableBy(Callers.Slaves), ResponseTimeout(LateAnswer.Limit)]
     Task<AdmitAnswer> Admit(Guid registrationId, SlaveInfo info);
 
     /// <summary>Confirms that a slave is part of the cluster (or, unless the registry is strict, makes an unknown one part of it).</summary>
@@ -20,6 +20,10 @@ public interface IRegistrarGrain : IGrainWithStringKey
     /// <param name="holder">The activation of the slave grain that asks, and the number of the agent's registration: from now on only it may remove the slave.</param>
     [Alias("Readmit")]
     Task<AdmitAnswer> Readmit(Guid operationId, SlaveInfo info, Epoch holder);
+
+    /// <summary><see cref="Readmit"/> for several slaves, with the answers in their order. Where that throws for one of them, its answer has <see cref="AdmitAnswer.Forbidden"/>.</summary>
+    [Alias("ReadmitAll"), ResponseTimeout(LateAnswer.Limit)]
+    Task<ImmutableArray<AdmitAnswer>> ReadmitAll(ImmutableArray<Readmission> readmissions);
 
     /// <summary>Removes a slave for ever; harmless to repeat. <see cref="AdmitAnswer.Superseded"/>: another activation of its grain serves the slave, and nothing was done.</summary>
     /// <param name="operationId">Names the question.</param>
@@ -65,13 +69,17 @@ public interface IRegistrarGrain : IGrainWithStringKey
     /// A slave has no session, as its grain finds: if it is part of the cluster, it is removed unless it comes back in time. <see cref="AdmitAnswer.Refusal"/>: it was removed, which the grain had not heard. To be
     /// repeated as long as that is so. It asks no quorum: what was removed stays so.
     /// </summary>
-    [Alias("Await")]
+    [Alias("Await"), ResponseTimeout(LateAnswer.Limit)]
     Task<AdmitAnswer> Await(SlaveId slave);
 
     /// <summary>Called every second by each silo, so that the grain exists, and wakes the others after its recovery and after the loss of a silo.</summary>
     [Alias("Wake")]
     Task Wake();
 }
+
+/// <summary>The arguments of one <see cref="IRegistrarGrain.Readmit"/>.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.Readmission")]
+public sealed record Readmission([property: Id(0)] Guid OperationId, [property: Id(1)] SlaveInfo Info, [property: Id(2)] Epoch Holder);
 
 /// <summary>The registrar's answer about one slave.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.AdmitAnswer")]
@@ -92,6 +100,14 @@ public sealed record AdmitAnswer
     /// <summary>True: who asked is an activation that another one has taken over from; it must end.</summary>
     [Id(3)]
     public bool Superseded { get; init; }
+
+    /// <summary>Not null: the slave is another principal's, and nothing was done; says so.</summary>
+    [Id(4)]
+    public string? Forbidden { get; init; }
+
+    /// <summary>This answer.</summary>
+    /// <exception cref="NotAuthorizedException">It has <see cref="Forbidden"/>.</exception>
+    public AdmitAnswer UnlessForbidden() => Forbidden is null ? this : throw new NotAuthorizedException(Forbidden);
 }
 
 /// <summary>The registry as it is.</summary>

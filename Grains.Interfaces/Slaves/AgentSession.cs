@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -32,6 +31,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     private readonly TaskCompletionSource _registered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClientSession<AgentFact>? _session;
     private long _number;
+    private int _questions;
     private SlaveInfo _info;
 
     /// <param name="connection">To the masters; stays the caller's.</param>
@@ -166,6 +166,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         _connection.Changed -= Changed;
+        Interlocked.Increment(ref _questions);
         lock (_gate)
         {
             _session?.End();
@@ -174,104 +175,6 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         }
 
         return ValueTask.CompletedTask;
-    }
-
-    private async Task<TimeSpan> Open(CancellationToken cancel)
-    {
-        try
-        {
-            return await Register();
-        }
-        catch (Exception e) when (e is NotAuthorizedException || (e is NotAuthenticatedException && _connection.Refusal is not null))
-        {
-            // Else the next attempt may succeed, with another token.
-            throw new SessionEndedException(_connection.Refusal ?? e.Message);
-        }
-    }
-
-    private async Task<TimeSpan> Register()
-    {
-        var grains = _connection.Client;
-        if (_info.Id is null)
-        {
-            var admitted = await grains.Registrar().Admit(_registrationId, _info);
-            _info = _info with
-            {
-                Id = admitted.SlaveId ?? throw new SessionEndedException(admitted.Refusal ?? "the registrar refused the slave"),
-            };
-        }
-
-        var slave = grains.Slave(_info.Id.Value);
-        var session = new ClientSession<AgentFact>(slave.Report, _keeper.Broken, Doubt, _time);
-        var history = _work.History();
-        AgentRegistration registration;
-        lock (_gate)
-        {
-            _session?.End();
-            _session = session;
-            RetryLater();
-            var isFirst = _number == 0 && !_recovered;
-            // The clock lets it rise through a restart, too.
-            _number = Math.Max(_number + 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
-            registration = _ledger.Snapshot(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
-        }
-
-        try
-        {
-            var answer = await FirstCall.Marked(registration.IsFirst, slave, () => slave.Register(registration, _self));
-            if (answer.Shutdown is not null)
-            {
-                throw new SessionEndedException(answer.Shutdown);
-            }
-
-            session.Opened(answer.Epoch);
-            lock (_gate)
-            {
-                if (session != _session)
-                {
-                    throw new TimeoutException("another registration was begun meanwhile");
-                }
-            }
-
-            if (!answer.IsHeard && await slave.Confirm(answer.Epoch) != Receipt.Taken)
-            {
-                throw new TimeoutException("the session ended before it was confirmed");
-            }
-
-            LogRegistered(_log, _info.Id.Value.Value, answer.Epoch.ToString(), registration.Tasks.Length);
-            _registered.TrySetResult();
-            return answer.PingInterval * 1.5;
-        }
-        catch
-        {
-            session.End();
-            throw;
-        }
-    }
-
-    private async Task<Receipt> Confirm() => _session?.Standing is { } epoch
-        ? await _connection.Client.Slave(_info.Id!.Value).Confirm(epoch)
-        : Receipt.UnknownSession;
-
-    private void Changed()
-    {
-        _keeper.Changed();
-        lock (_gate)
-        {
-            _session?.Outgoing.Repeat();
-        }
-    }
-
-    private void Unreachable(Exception reason)
-    {
-        LogUnreachable(_log, reason.Message);
-        _connection.Doubt();
-    }
-
-    private void Doubt(Exception reason)
-    {
-        LogUnreachable(_log, reason.Message);
-        _keeper.Doubt();
     }
 
     private TaskStatus Status(TaskId task, TaskState state, string? message) => new()
@@ -283,10 +186,4 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         Source = TaskStatusSource.Slave,
         Timestamp = _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0,
     };
-
-    [LoggerMessage(1, LogLevel.Information, "Registered as slave {SlaveId}, epoch {Epoch}, with {Tasks} tasks")]
-    private static partial void LogRegistered(ILogger log, string slaveId, string epoch, int tasks);
-
-    [LoggerMessage(2, LogLevel.Warning, "The masters did not answer, trying again: {Reason}")]
-    private static partial void LogUnreachable(ILogger log, string reason);
 }

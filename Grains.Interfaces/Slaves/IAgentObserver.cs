@@ -14,8 +14,8 @@ public interface IAgentObserver : IGrainObserver
     [Alias("Deliver")]
     Task<Receipt> Deliver(Epoch epoch, Batch<AgentCommand> commands);
 
-    /// <summary>Answers <see cref="Receipt.Taken"/> if the epoch is the agent's newest.</summary>
-    [Alias("Ping")]
+    /// <summary>Answers <see cref="Receipt.Taken"/> if the epoch is the agent's newest. Nobody waits for it, and a late answer is a sign of life too.</summary>
+    [Alias("Ping"), ResponseTimeout(LateAnswer.Limit)]
     Task<Receipt> Ping(Epoch epoch);
 }
 

@@ -17,7 +17,7 @@ public interface ISlaveGrain : IGrainWithStringKey
     /// The agent subscribes with everything it holds. Confirmed in the registry first, so this may wait. Every earlier epoch of the slave ends;
     /// outstanding offers are rescinded; a task that the agent does not show is lost.
     /// </summary>
-    [Alias("Register"), CallableBy(Callers.Slaves)]
+    [Alias("Register"), CallableBy(Callers.Slaves), ResponseTimeout(LateAnswer.Limit)]
     Task<RegisterAnswer> Register(AgentRegistration registration, IAgentObserver agent);
 
     /// <summary>What happened at the agent, in order. Repeating a batch is harmless.</summary>
@@ -25,7 +25,7 @@ public interface ISlaveGrain : IGrainWithStringKey
     Task<Receipt> Report(Epoch epoch, Batch<AgentFact> facts);
 
     /// <summary>Asked by an agent when it has its session, which frameworks are told of then (not if <see cref="RegisterAnswer.IsHeard"/>), and when it has heard nothing for a while: does the session still stand?</summary>
-    [Alias("Confirm"), CallableBy(Callers.Slaves)]
+    [Alias("Confirm"), CallableBy(Callers.Slaves), ResponseTimeout(LateAnswer.Limit)]
     Task<Receipt> Confirm(Epoch epoch);
 
     /// <summary>What a framework wants of this slave, in order. A framework's epoch older than one seen before is answered <see cref="Receipt.UnknownSession"/>.</summary>

@@ -78,6 +78,17 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         return grants;
     }
 
+    public async Task<ImmutableArray<ImmutableArray<OfferRequest>>> ReportLedgers(ImmutableArray<LedgerReport> reports)
+    {
+        var grants = ImmutableArray.CreateBuilder<ImmutableArray<OfferRequest>>(reports.Length);
+        foreach (var report in reports)
+        {
+            grants.Add(await ReportLedger(report));
+        }
+
+        return grants.MoveToImmutable();
+    }
+
     public async Task RemoveSlave(SlaveId slave)
     {
         _intake.RemoveSlave(slave);

@@ -99,7 +99,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
             return new AdmitAnswer { Refusal = refusal };
         }
 
-        var answer = await Apply(new RegistryOperation.Admit(registrationId, registrationId, info with { Id = _identity.NewSlaveId(), Principal = Caller.Principal }));
+        var answer = Answer((await Store([new RegistryOperation.Admit(registrationId, registrationId, info with { Id = _identity.NewSlaveId(), Principal = Caller.Principal })]))[0]);
         if (answer.SlaveId is { } slave)
         {
             _instruments.SlaveRegistrations.Add(1);
@@ -110,19 +110,30 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         return answer;
     }
 
-    public async Task<AdmitAnswer> Readmit(Guid operationId, SlaveInfo info, Epoch holder)
+    public async Task<AdmitAnswer> Readmit(Guid operationId, SlaveInfo info, Epoch holder) => (await ReadmitAll([new(operationId, info, holder)]))[0].UnlessForbidden();
+
+    public async Task<ImmutableArray<AdmitAnswer>> ReadmitAll(ImmutableArray<Readmission> readmissions)
     {
-        if (info.Principal is { } asker && _store.Current.Slaves.GetValueOrDefault(info.Id!.Value)?.Info.Principal is { } owner && owner != asker)
+        var (answers, operations) = (new AdmitAnswer?[readmissions.Length], new List<RegistryOperation>(readmissions.Length));
+        for (var i = 0; i < answers.Length; i++)
         {
-            LogForeign(_log, info.Id.Value.Value, asker);
-            throw new NotAuthorizedException($"slave {info.Id} belongs to another principal than {asker}");
+            var (operationId, info, holder) = readmissions[i];
+            if ((answers[i] = Forbids(info)) is null)
+            {
+                // Before the answer is known: a removal that is asked for from now on comes after it.
+                _holders.Take(info.Id!.Value, holder);
+                operations.Add(new RegistryOperation.Readmit(operationId, info));
+            }
         }
 
-        // Before the answer is known: a removal that is asked for from now on comes after it.
-        _holders.Take(info.Id!.Value, holder);
-        var answer = await Apply(new RegistryOperation.Readmit(operationId, info));
-        Back(answer);
-        return answer;
+        var (verdicts, next) = (operations.Count > 0 ? await Store(operations) : [], 0);
+        var all = ImmutableArray.CreateRange(Array.ConvertAll(answers, forbidden => forbidden ?? Answer(verdicts[next++])));
+        foreach (var answer in all)
+        {
+            Back(answer);
+        }
+
+        return all;
     }
 
     public async Task<AdmitAnswer> Remove(Guid operationId, SlaveId slave, Guid? activation)
@@ -135,7 +146,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         }
 
         LogRemoving(_log, slave.Value);
-        var answer = await Apply(new RegistryOperation.Remove(operationId, slave));
+        var answer = Answer((await Store([new RegistryOperation.Remove(operationId, slave)]))[0]);
         _holders.Forget(slave);
         Back(answer);
         return answer;
@@ -207,23 +218,36 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         }
     }
 
-    private async Task<AdmitAnswer> Apply(RegistryOperation operation)
+    private AdmitAnswer? Forbids(SlaveInfo info)
+    {
+        if (info.Principal is not { } asker || _store.Current.Slaves.GetValueOrDefault(info.Id!.Value)?.Info.Principal is not { } owner || owner == asker)
+        {
+            return null;
+        }
+
+        LogForeign(_log, info.Id.Value.Value, asker);
+        return new AdmitAnswer { Forbidden = $"slave {info.Id} belongs to another principal than {asker}" };
+    }
+
+    private async Task<ImmutableArray<RegistryVerdict>> Store(IReadOnlyList<RegistryOperation> operations)
     {
         try
         {
-            return (await _store.Apply([operation], CancellationToken.None))[0] switch
-            {
-                RegistryVerdict.Mutated mutated => Answer(mutated.Slave),
-                RegistryVerdict.Unchanged unchanged => Answer(unchanged.Slave),
-                RegistryVerdict.Refused refused => new AdmitAnswer { Refusal = refused.Message, Frameworks = _frameworks },
-                var unknown => throw new InvalidOperationException($"{unknown} is no verdict"),
-            };
+            return await _store.Apply(operations, CancellationToken.None);
         }
         catch (RegistrarAbortedException e)
         {
             throw GiveUp(e);
         }
     }
+
+    private AdmitAnswer Answer(RegistryVerdict verdict) => verdict switch
+    {
+        RegistryVerdict.Mutated mutated => Answer(mutated.Slave),
+        RegistryVerdict.Unchanged unchanged => Answer(unchanged.Slave),
+        RegistryVerdict.Refused refused => new AdmitAnswer { Refusal = refused.Message, Frameworks = _frameworks },
+        _ => throw new InvalidOperationException($"{verdict} is no verdict"),
+    };
 
     private RegistrarFigures Measure()
     {

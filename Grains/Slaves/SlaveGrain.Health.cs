@@ -175,11 +175,11 @@ public sealed partial class SlaveGrain
         }
     }
 
-    private Task<AdmitAnswer> Readmit(SlaveInfo info, long number) => GrainFactory.Registrar().Readmit(Guid.NewGuid(), info, new Epoch(_activation, number));
+    private Task<AdmitAnswer> Readmit(SlaveInfo info, long number) => _pool.Readmit(new Readmission(Guid.NewGuid(), info, new Epoch(_activation, number)));
 
     private async Task Remove()
     {
-        var answer = await GrainFactory.Registrar().Remove(_removalId, Id, _activation);
+        var answer = await GrainFactory.Registrar().Remove(_removalId ??= Guid.NewGuid(), Id, _activation);
         if (answer.Superseded)
         {
             LogSuperseded(_log, Id.Value);
@@ -190,6 +190,8 @@ public sealed partial class SlaveGrain
         _instruments.SlaveRemovals.Add(1);
         var reason = _isGone ? "an operator has marked it gone" : _agent is null ? "it did not register in time" : "it did not answer pings";
         Forget($"Slave {Id} was removed from the cluster: {reason}", answer.Frameworks);
+        // A report that came after the removal would bring the slave back to the allocator.
+        await _reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await GrainFactory.Allocator().RemoveSlave(Id);
         LogRemoved(_log, Id.Value);
     }

@@ -141,7 +141,9 @@ public sealed partial class SlaveGrain
 
         // The answer is no reason to send what is held meanwhile: this report does not tell what that has freed.
         (var report, var held, _heldFor) = (_machine.ReportLedger(), _heldFor, []);
-        var grants = await GrainFactory.Allocator().ReportLedger(report);
+        var reporting = _pool.ReportLedger(report);
+        _reporting = reporting;
+        var grants = await reporting;
         if (!grants.IsDefaultOrEmpty && !_allocatorPump.IsStopped)
         {
             _machine.Offer(report, grants.AsSpan(), _effects);

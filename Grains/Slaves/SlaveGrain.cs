@@ -18,6 +18,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly TimeProvider _time;
     private readonly ILogger<SlaveGrain> _log;
     private readonly MasterIdentity _identity;
+    private readonly PoolClient _pool;
     private readonly Guid _activation = Guid.NewGuid();
     private readonly SlaveEffects _effects = new();
     private readonly SlaveGauges _gauges;
@@ -26,7 +27,6 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly Pump _allocatorPump;
     private readonly Pump _removal;
     private readonly OfferDeadlines _deadlines;
-    private readonly Guid _removalId = Guid.NewGuid();
     private ImmutableArray<FrameworkId> _heldFor = [];
     private SlaveId? _id;
     private SlaveMachine? _machine;
@@ -39,12 +39,15 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private bool _isGone;
     private string? _owner;
     private Task _awaiting = Task.CompletedTask;
+    private Task _reporting = Task.CompletedTask;
+    private Guid? _removalId;
 
     public SlaveGrain(
-        MasterSettings settings, MasterIdentity identity, MasterInstruments instruments, TimeProvider time, ILogger<SlaveGrain> log)
+        MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterInstruments instruments, TimeProvider time, ILogger<SlaveGrain> log)
     {
         _settings = settings;
         _identity = identity;
+        _pool = pool;
         _instruments = instruments;
         _time = time;
         _log = log;

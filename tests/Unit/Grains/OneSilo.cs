@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using MesosOrleans.Authentication;
 using MesosOrleans.Metrics;
 using MesosOrleans.Registrar;
+using MesosOrleans.Slaves;
 using MesosOrleans.Storage;
 using MesosOrleans.Tests.Unit.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -45,6 +46,7 @@ public sealed class OneSilo : IAsyncDisposable
         builder.Services.AddMetrics();
         builder.Services.AddSingleton<TimeProvider>(time);
         builder.Services.AddSingleton(settings);
+        builder.Services.AddSingleton<PoolClient>();
         builder.Services.AddSingleton<MasterInstruments>();
         builder.Services.AddSingleton<RegistrarInstruments>();
         builder.Services.AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<RegistrarInstruments>());

@@ -1,0 +1,140 @@
+using MesosOrleans.Authentication;
+using MesosOrleans.Registrar;
+using MesosOrleans.Sessions;
+using Microsoft.Extensions.Logging;
+
+namespace MesosOrleans.Slaves;
+
+/// <summary>How an agent comes by its session, and finds out whether it stands.</summary>
+public sealed partial class AgentSession
+{
+    private ISlaveGrain Slave => _connection.Client.Slave(_info.Id!.Value);
+
+    private async Task<TimeSpan> Open(CancellationToken cancel)
+    {
+        try
+        {
+            return await Register();
+        }
+        catch (Exception e) when (e is NotAuthorizedException || (e is NotAuthenticatedException && _connection.Refusal is not null))
+        {
+            // Else the next attempt may succeed, with another token.
+            throw new SessionEndedException(_connection.Refusal ?? e.Message);
+        }
+    }
+
+    private async Task<TimeSpan> Register()
+    {
+        if (_info.Id is null)
+        {
+            var admitted = await Answer(Admit(), Admit);
+            _info = _info with
+            {
+                Id = admitted.SlaveId ?? throw new SessionEndedException(admitted.Refusal ?? "the registrar refused the slave"),
+            };
+        }
+
+        var slave = Slave;
+        var session = new ClientSession<AgentFact>(slave.Report, _keeper.Broken, Doubt, _time);
+        var history = _work.History();
+        AgentRegistration registration;
+        lock (_gate)
+        {
+            _session?.End();
+            _session = session;
+            RetryLater();
+            var isFirst = _number == 0 && !_recovered;
+            // The clock lets it rise through a restart, too.
+            _number = Math.Max(_number + 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
+            registration = _ledger.Snapshot(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
+        }
+
+        try
+        {
+            var answer = await Answer(FirstCall.Marked(registration.IsFirst, slave, () => slave.Register(registration, _self)), Knock);
+            if (answer.Shutdown is not null)
+            {
+                throw new SessionEndedException(answer.Shutdown);
+            }
+
+            session.Opened(answer.Epoch);
+            lock (_gate)
+            {
+                if (session != _session)
+                {
+                    throw new TimeoutException("another registration was begun meanwhile");
+                }
+            }
+
+            if (!answer.IsHeard && await Answer(slave.Confirm(answer.Epoch), Knock) != Receipt.Taken)
+            {
+                throw new TimeoutException("the session ended before it was confirmed");
+            }
+
+            LogRegistered(_log, _info.Id.Value.Value, answer.Epoch.ToString(), registration.Tasks.Length);
+            _registered.TrySetResult();
+            return answer.PingInterval * 1.5;
+        }
+        catch
+        {
+            session.End();
+            throw;
+        }
+    }
+
+    private async Task<Receipt> Confirm() => _session?.Standing is { } epoch ? await Answer(Slave.Confirm(epoch), Knock) : Receipt.UnknownSession;
+
+    private Task<AdmitAnswer> Admit() => _connection.Client.Registrar().Admit(_registrationId, _info);
+
+    /// <summary>Asks the slave's grain something that changes nothing.</summary>
+    private Task<Receipt> Knock() => Slave.Confirm(Epoch.None);
+
+    /// <summary>Only the answer to the newest question is wanted.</summary>
+    private Task<T> Answer<T>(Task<T> call, Func<Task> callBehind)
+    {
+        var question = Interlocked.Increment(ref _questions);
+        return LateAnswer.Await(call, callBehind, Overdue, _connection.ResponseTimeout, _time);
+
+        bool Overdue()
+        {
+            if (question != Volatile.Read(ref _questions))
+            {
+                return false;
+            }
+
+            LogOverdue(_log);
+            _connection.Doubt();
+            return true;
+        }
+    }
+
+    private void Changed()
+    {
+        _keeper.Changed();
+        lock (_gate)
+        {
+            _session?.Outgoing.Repeat();
+        }
+    }
+
+    private void Unreachable(Exception reason)
+    {
+        LogUnreachable(_log, reason.Message);
+        _connection.Doubt();
+    }
+
+    private void Doubt(Exception reason)
+    {
+        LogUnreachable(_log, reason.Message);
+        _keeper.Doubt();
+    }
+
+    [LoggerMessage(1, LogLevel.Information, "Registered as slave {SlaveId}, epoch {Epoch}, with {Tasks} tasks")]
+    private static partial void LogRegistered(ILogger log, string slaveId, string epoch, int tasks);
+
+    [LoggerMessage(2, LogLevel.Warning, "The masters did not answer, trying again: {Reason}")]
+    private static partial void LogUnreachable(ILogger log, string reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "The masters have not answered yet, waiting for them")]
+    private static partial void LogOverdue(ILogger log);
+}

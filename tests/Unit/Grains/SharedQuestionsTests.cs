@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using System.Threading.Channels;
+using MesosOrleans.Allocation;
+using MesosOrleans.Authentication;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Sessions;
+using MesosOrleans.Slaves;
+using MesosOrleans.Tests.Unit.Sessions;
+using MesosOrleans.Tests.Unit.Slaves;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.Grains;
+
+/// <summary>What registrar and allocator answer when slaves ask in one call.</summary>
+public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFilter
+{
+    private readonly Channel<string> _heardOfWatched = Channel.CreateUnbounded<string>();
+    private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _reportWaits = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string? _watched;
+    private OneSilo _silo = null!;
+
+    private IRegistrarGrain Registrar => _silo.Grains.Registrar();
+
+    public async ValueTask InitializeAsync() => _silo = await OneSilo.Start(new MasterSettings { SlavePingTimeout = TimeSpan.FromHours(1) }, this);
+
+    public ValueTask DisposeAsync()
+    {
+        _released.TrySetResult();
+        return _silo.DisposeAsync();
+    }
+
+    [Fact, Trait("Invariant", "3 no rogue slaves")]
+    public async Task A_removed_slave_and_one_of_another_principal_are_refused_and_those_beside_them_are_not()
+    {
+        var (removed, known) = (await Admit(), await Admit());
+        var adas = ASlave.Info() with { Id = new SlaveId("of-ada"), Principal = "ada" };
+        await Registrar.Remove(Guid.NewGuid(), removed.Id!.Value);
+        await Registrar.Readmit(Guid.NewGuid(), adas, Epoch.None);
+
+        var answers = await Registrar.ReadmitAll(
+            [.. ((SlaveInfo[])[adas with { Principal = "eve" }, known, removed, adas]).Select(info => new Readmission(Guid.NewGuid(), info, Epoch.None))]);
+
+        Assert.Equal([null, known.Id, null, adas.Id], answers.Select(answer => answer.SlaveId));
+        Assert.Contains("another principal than eve", Assert.Throws<NotAuthorizedException>(answers[0].UnlessForbidden).Message, StringComparison.Ordinal);
+        Assert.Contains("removed", answers[2].Refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Each_ledger_is_granted_what_it_has_free()
+    {
+        var (allocator, slave) = (_silo.Grains.Allocator(), ASlave.Registered().Machine);
+        await allocator.SetFramework(new FrameworkReport { FrameworkId = ASlave.Ann, Roles = [new RoleReport("*", true)], Checkpoint = false });
+        await allocator.Wake();
+        await _silo.WakesUntil("a grant", async () => !(await allocator.ReportLedger(slave.ReportLedger())).IsEmpty);
+
+        var grants = await allocator.ReportLedgers([slave.ReportLedger() with { SlaveId = new SlaveId("silent"), Active = false }, slave.ReportLedger() with { SlaveId = new SlaveId("free") }]);
+
+        Assert.Empty(grants[0]);
+        Assert.Equal(slave.Total, Assert.Single(grants[1]).Resources);
+    }
+
+    [Fact]
+    public async Task The_allocator_hears_of_a_removal_after_a_report_of_the_slave_that_waited_for_its_call()
+    {
+        var (other, gone) = (await Admit(), await Admit());
+        _watched = gone.Id!.Value.Value;
+        await _silo.Grains.Slave(other.Id!.Value).Wake(other);
+        await _reportWaits.Task.Soon();
+        var grain = _silo.Grains.Slave(gone.Id.Value);
+        await grain.Wake(gone);
+        await grain.Expire(gone);
+        await _silo.WakesUntil("its grain knows that it is removed", async () =>
+            await Record.ExceptionAsync(() => grain.Register(new AgentRegistration { Info = gone }, null!)) is null);
+
+        _released.SetResult();
+
+        Assert.Equal(nameof(IAllocatorGrain.ReportLedgers), await _heardOfWatched.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Soon());
+        Assert.Equal(nameof(IAllocatorGrain.RemoveSlave), await _heardOfWatched.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Soon());
+    }
+
+    async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)
+    {
+        if (_watched is { } watched && context.Grain is AllocatorGrain && context.Request.GetArgumentCount() == 1)
+        {
+            if (context.Request.GetArgument(0) switch
+            {
+                SlaveId slave => slave.Value == watched,
+                ImmutableArray<LedgerReport> reports => reports.Any(report => report.SlaveId.Value == watched),
+                _ => false,
+            })
+            {
+                _heardOfWatched.Writer.TryWrite(context.MethodName);
+            }
+
+            _reportWaits.TrySetResult();
+            await _released.Task;
+        }
+
+        await context.Invoke();
+    }
+
+    private async Task<SlaveInfo> Admit() => ASlave.Info() with { Id = (await Registrar.Admit(Guid.NewGuid(), ASlave.Info() with { Id = null })).SlaveId };
+}
