@@ -7,7 +7,7 @@ namespace MesosOrleans.Authentication;
 /// <summary>
 /// Reads what clients send to a gateway message by message, and passes on what <see cref="FrameHead"/> lets pass: none that is too long, or not whole in time, and not too many at once. One for all connections of a silo.
 /// </summary>
-internal sealed class GatewayMessages(TimeProvider time)
+internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
 {
     private const int PreambleMax = 1024;
 
@@ -85,6 +85,7 @@ internal sealed class GatewayMessages(TimeProvider time)
             }
 
             from.AdvanceTo(waiting.Start, read.Buffer.End);
+            await turnstile.Pass();
             var flushed = await to.FlushAsync();
             pace.Spend(messages);
             await Task.Delay(pace.Wait, time);

@@ -12,7 +12,7 @@ namespace MesosOrleans.Silo.Gateway;
 /// </summary>
 internal sealed partial class GatewayGuard(TimeProvider time, ILogger<GatewayGuard> log)
 {
-    private readonly GatewayMessages _messages = new(time);
+    private readonly GatewayMessages _messages = new(new Turnstile(static () => ThreadPool.PendingWorkItemCount, time), time);
 
     public static void Stand(ISiloBuilder silo)
     {

@@ -26,7 +26,7 @@ internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimePro
         }
     }
 
-    /// <summary>Ends after a rest in which less than half a processor was used.</summary>
+    /// <summary>Ends after a rest in which less than a fifth of a processor was used: a busy silo on a busy machine may get little more.</summary>
     private async Task Calm(CancellationToken cancel)
     {
         TimeSpan before;
@@ -35,7 +35,7 @@ internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimePro
             before = Environment.CpuUsage.TotalTime;
             await Task.Delay(Rest, time, cancel);
         }
-        while (Environment.CpuUsage.TotalTime - before > Rest / 2);
+        while (Environment.CpuUsage.TotalTime - before > Rest / 5);
     }
 
     [LoggerMessage(4202, LogLevel.Information, "The overview could not be looked at; the first look at it takes longer")]

@@ -19,11 +19,12 @@ public sealed class GatewayMessagesTests
     private readonly FakeTimeProvider _time = new();
     private readonly Pipe _client = new(AtOnce);
     private readonly Pipe _silo = new(AtOnce);
+    private volatile int _pending;
 
     [Theory, InlineData(0), InlineData(1), InlineData(100)]
     public async Task A_message_that_is_not_whole_after_thirty_seconds_ends_the_connection(int before)
     {
-        var passing = new GatewayMessages(_time).Pass(_client.Reader, _silo.Writer);
+        var passing = Pass();
         byte[] sent = before == 0 ? Preamble[..^1] : [.. Preamble, .. Many(before), .. Message[..^1]];
         await _client.Writer.WriteAsync(sent, TestContext.Current.CancellationToken);
 
@@ -37,7 +38,7 @@ public sealed class GatewayMessagesTests
     [Fact]
     public async Task Who_has_sent_whole_messages_may_be_silent_for_as_long_as_it_likes()
     {
-        var passing = new GatewayMessages(_time).Pass(_client.Reader, _silo.Writer);
+        var passing = Pass();
         await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Message], TestContext.Current.CancellationToken);
 
         _time.Advance(TimeSpan.FromDays(1));
@@ -51,7 +52,7 @@ public sealed class GatewayMessagesTests
     [Theory, InlineData(5_010, 2), InlineData(15_000, 2_000)]
     public async Task Beyond_five_thousand_messages_the_next_one_waits_as_long_as_those_too_many_take(int messages, int milliseconds)
     {
-        var passing = new GatewayMessages(_time).Pass(_client.Reader, _silo.Writer);
+        var passing = Pass();
         // The preamble counts as one.
         await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(messages - 1)], TestContext.Current.CancellationToken);
         Assert.Equal(Preamble.Length + ((messages - 1) * Message.Length), Passed());
@@ -66,6 +67,24 @@ public sealed class GatewayMessagesTests
         await _client.Writer.CompleteAsync();
         await passing;
     }
+
+    [Fact]
+    public async Task Nothing_is_passed_on_while_the_silo_is_behind()
+    {
+        _pending = Turnstile.PendingMax + 1;
+        var passing = Pass();
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Message], TestContext.Current.CancellationToken);
+        var early = Passed();
+
+        _pending = 0;
+
+        Assert.Equal(0, early);
+        Assert.Equal(Preamble.Length + Message.Length, (await _silo.Reader.ReadAsync(TestContext.Current.CancellationToken)).Buffer.Length);
+        await _client.Writer.CompleteAsync();
+        await passing;
+    }
+
+    private Task Pass() => new GatewayMessages(new Turnstile(() => _pending, _time), _time).Pass(_client.Reader, _silo.Writer);
 
     /// <summary>How many bytes have come through since it was last asked.</summary>
     private long Passed()

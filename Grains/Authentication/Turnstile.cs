@@ -1,0 +1,39 @@
+namespace MesosOrleans.Authentication;
+
+/// <summary>
+/// Back pressure at a gateway: while much work waits for the silo's threads, what clients send waits in their connections, and those go on one after the other. Else each step of
+/// everything, an append to the log too, would queue behind all that was read, and run out of time. One for all connections of a silo.
+/// </summary>
+/// <param name="pending">How many work items wait for a thread.</param>
+/// <param name="time">Times <see cref="WaitMax"/>.</param>
+internal sealed class Turnstile(Func<long> pending, TimeProvider time)
+{
+    /// <summary>Some tens of milliseconds of work.</summary>
+    public const int PendingMax = 500;
+
+    /// <summary>A silo that is busy with work of its own must still hear that its agents live.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private Task _last = Task.CompletedTask;
+
+    /// <summary>Ends when what was read of a connection may go on: at once, unless the silo is behind or others wait already.</summary>
+    public Task Pass()
+    {
+        lock (_gate)
+        {
+            return _last.IsCompleted && pending() <= PendingMax ? Task.CompletedTask : _last = Wait(_last, time.GetTimestamp());
+        }
+    }
+
+    private async Task Wait(Task before, long since)
+    {
+        await before;
+        do
+        {
+            // To the end of the threads' queue, behind what the one before has brought.
+            await Task.Yield();
+        }
+        while (pending() > PendingMax && time.GetElapsedTime(since) < WaitMax);
+    }
+}
