@@ -9,8 +9,8 @@ namespace MesosOrleans.Silo.Memory;
 /// </summary>
 internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
 {
-    /// <summary>So much nicer than the process (setpriority(2)): a tenth of the weight, with which a collection still ends when no processor is idle.</summary>
-    public const int Nicer = 10;
+    /// <summary>So much nicer than the process (setpriority(2)): a third of the weight. No less, since they also work while the silo stands still, and then give way to other processes.</summary>
+    public const int Nicer = 5;
 
     /// <summary>What .NET calls those threads.</summary>
     public const string ThreadName = ".NET BGC";
