@@ -14,7 +14,7 @@ public sealed partial class AgentSession
     {
         try
         {
-            return await Register();
+            return await Register(cancel);
         }
         catch (Exception e) when (e is NotAuthorizedException || (e is NotAuthenticatedException && _connection.Refusal is not null))
         {
@@ -23,7 +23,7 @@ public sealed partial class AgentSession
         }
     }
 
-    private async Task<TimeSpan> Register()
+    private async Task<TimeSpan> Register(CancellationToken cancel)
     {
         if (_info.Id is null)
         {
@@ -34,8 +34,9 @@ public sealed partial class AgentSession
             };
         }
 
+        cancel.ThrowIfCancellationRequested();
         var slave = Slave;
-        var session = new ClientSession<AgentFact>(slave.Report, _keeper.Broken, Doubt, _time);
+        var session = new ClientSession<AgentFact>(slave.Report, Broken, Doubt, _time);
         var history = _work.History();
         AgentRegistration registration;
         lock (_gate)
@@ -106,6 +107,13 @@ public sealed partial class AgentSession
             _connection.Doubt();
             return true;
         }
+    }
+
+    private void Broken()
+    {
+        // Whether the session stands is no question any more.
+        Interlocked.Increment(ref _questions);
+        _keeper.Broken();
     }
 
     private void Changed()

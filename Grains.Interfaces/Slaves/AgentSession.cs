@@ -91,7 +91,8 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     public async Task Run(CancellationToken cancel)
     {
         await Task.Delay(_backoff * Random.Shared.NextDouble(), _time, cancel);
-        await _keeper.Run(cancel);
+        // Masters that do not answer are waited for long, and must not hold up the agent's end.
+        await _keeper.Run(cancel).WaitAsync(cancel);
     }
 
     /// <summary>A task changed. Reported until its framework has it. False: it is unknown or has ended before.</summary>

@@ -29,11 +29,10 @@ internal sealed class Turnstile(Func<long> pending, TimeProvider time)
     private async Task Wait(Task before, long since)
     {
         await before;
-        do
+        for (var isBehind = true; isBehind && time.GetElapsedTime(since) < WaitMax; isBehind = pending() > PendingMax)
         {
             // To the end of the threads' queue, behind what the one before has brought.
             await Task.Yield();
         }
-        while (pending() > PendingMax && time.GetElapsedTime(since) < WaitMax);
     }
 }

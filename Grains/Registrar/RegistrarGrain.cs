@@ -99,15 +99,16 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
             return new AdmitAnswer { Refusal = refusal };
         }
 
-        var answer = Answer((await Store([new RegistryOperation.Admit(registrationId, registrationId, info with { Id = _identity.NewSlaveId(), Principal = Caller.Principal })]))[0]);
-        if (answer.SlaveId is { } slave)
+        var verdict = (await Store([new RegistryOperation.Admit(registrationId, registrationId, info with { Id = _identity.NewSlaveId(), Principal = Caller.Principal })]))[0];
+        // Not for a repeated question: that slave is counted and waited for already, or has come.
+        if (verdict is RegistryVerdict.Mutated { Slave: var slave })
         {
             _instruments.SlaveRegistrations.Add(1);
             _recovery.Await(slave, _time.GetUtcNow());
             LogAdmitted(_log, slave.Value, info.Hostname);
         }
 
-        return answer;
+        return Answer(verdict);
     }
 
     public async Task<AdmitAnswer> Readmit(Guid operationId, SlaveInfo info, Epoch holder) => (await ReadmitAll([new(operationId, info, holder)]))[0].UnlessForbidden();

@@ -21,23 +21,23 @@ internal sealed class SharedCall<TQuestion, TAnswer>(
     {
         lock (_gate)
         {
-            if (_waiting.Count > 0 || !_underWay.IsCompleted)
+            if (_waiting.Count == 0 && _underWay.IsCompleted)
             {
-                var asker = new Asker(question);
-                _waiting.Enqueue(asker);
-                if (_waiting.Count == 1)
-                {
-                    // Neither on the scheduler of the grain that happens to be first, nor in its context.
-                    ThreadPool.UnsafeQueueUserWorkItem(static shared => _ = shared.SendWhatWaits(), this, preferLocal: false);
-                }
-
-                return asker.Task;
+                var call = alone(question);
+                _underWay = call;
+                return call;
             }
-        }
 
-        var call = alone(question);
-        _underWay = call;
-        return call;
+            var asker = new Asker(question);
+            _waiting.Enqueue(asker);
+            if (_waiting.Count == 1)
+            {
+                // Neither on the scheduler of the grain that happens to be first, nor in its context.
+                ThreadPool.UnsafeQueueUserWorkItem(static shared => _ = shared.SendWhatWaits(), this, preferLocal: false);
+            }
+
+            return asker.Task;
+        }
     }
 
     private async Task SendWhatWaits()

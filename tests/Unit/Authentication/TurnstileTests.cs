@@ -12,6 +12,7 @@ public sealed class TurnstileTests : IDisposable
     private readonly Channel<bool> _looks = Channel.CreateBounded<bool>(1);
     private readonly Turnstile _turnstile;
     private volatile int _pending = Turnstile.PendingMax + 1;
+    private int _count;
 
     public TurnstileTests() => _turnstile = new Turnstile(Pending, _time);
 
@@ -50,6 +51,19 @@ public sealed class TurnstileTests : IDisposable
         Assert.False(later.IsCompleted);
     }
 
+    [Fact]
+    public async Task Those_whose_time_is_over_go_on_together_and_not_one_with_each_round_of_the_threads()
+    {
+        const int Many = 1000;
+        var all = Enumerable.Range(0, Many).Select(_ => _turnstile.Pass()).ToArray();
+        _time.Advance(Turnstile.WaitMax);
+        var before = Volatile.Read(ref _count);
+
+        await Task.WhenAll(all).Soon();
+
+        Assert.InRange(Volatile.Read(ref _count) - before, 0, 2);
+    }
+
     private async Task LooksAgainAndAgain()
     {
         for (var look = 0; look < 5; look++)
@@ -60,6 +74,7 @@ public sealed class TurnstileTests : IDisposable
 
     private long Pending()
     {
+        Interlocked.Increment(ref _count);
         _looks.Writer.TryWrite(true);
         return _pending;
     }

@@ -17,8 +17,9 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
 {
     private readonly Channel<string> _heardOfWatched = Channel.CreateUnbounded<string>();
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _reportWaits = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _callWaits = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _watched;
+    private int _readmissionsToLose;
     private OneSilo _silo = null!;
 
     private IRegistrarGrain Registrar => _silo.Grains.Registrar();
@@ -67,7 +68,7 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
         var (other, gone) = (await Admit(), await Admit());
         _watched = gone.Id!.Value.Value;
         await _silo.Grains.Slave(other.Id!.Value).Wake(other);
-        await _reportWaits.Task.Soon();
+        await _callWaits.Task.Soon();
         var grain = _silo.Grains.Slave(gone.Id.Value);
         await grain.Wake(gone);
         await grain.Expire(gone);
@@ -80,8 +81,38 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
         Assert.Equal(nameof(IAllocatorGrain.RemoveSlave), await _heardOfWatched.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Soon());
     }
 
+    [Fact]
+    public async Task Slaves_whose_shared_call_is_lost_are_told_so_as_soon_as_a_call_behind_it_is_answered()
+    {
+        var (first, second, time) = (await Admit(), await Admit(), new ArmedTime());
+        var pool = new PoolClient(_silo.Grains, time);
+        _readmissionsToLose = 2;
+        _ = pool.Readmit(new Readmission(Guid.NewGuid(), first, Epoch.None));
+        await _callWaits.Task.Soon();
+        var shared = pool.Readmit(new Readmission(Guid.NewGuid(), second, Epoch.None));
+
+        Assert.Equal(SharedCall.Patience, await time.Pass());
+        Assert.Equal(PoolClient.Patience, await time.Armed());
+        await _silo.WakesUntil("the shared call is lost", () => Task.FromResult(Volatile.Read(ref _readmissionsToLose) == 0));
+        time.Advance(PoolClient.Patience);
+        while (await time.Armed() != LateAnswer.Grace)
+        {
+            // The next round of patience may have begun before the answer came.
+        }
+
+        time.Advance(LateAnswer.Grace);
+
+        Assert.Contains("lost", (await Assert.ThrowsAsync<TimeoutException>(() => shared.Soon())).Message, StringComparison.Ordinal);
+    }
+
     async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)
     {
+        if (context.MethodName.StartsWith(nameof(IRegistrarGrain.Readmit), StringComparison.Ordinal) && Interlocked.Decrement(ref _readmissionsToLose) >= 0)
+        {
+            _callWaits.TrySetResult();
+            await _released.Task;
+        }
+
         if (_watched is { } watched && context.Grain is AllocatorGrain && context.Request.GetArgumentCount() == 1)
         {
             if (context.Request.GetArgument(0) switch
@@ -94,7 +125,7 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
                 _heardOfWatched.Writer.TryWrite(context.MethodName);
             }
 
-            _reportWaits.TrySetResult();
+            _callWaits.TrySetResult();
             await _released.Task;
         }
 
