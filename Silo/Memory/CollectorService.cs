@@ -9,8 +9,9 @@ namespace MesosOrleans.Silo.Memory;
 /// </summary>
 internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
 {
-    /// <summary>So much nicer than the process (setpriority(2)): a third of the weight. No less, since they also work while the silo stands still, and then give way to other processes.</summary>
-    public const int Nicer = 5;
+    /// <summary>So much nicer than the process (setpriority(2)): a tenth of the weight, with which a collection still ends when no processor is idle.</summary>
+    /// <remarks>They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of its own (docs/performance.md).</remarks>
+    public const int Nicer = 10;
 
     /// <summary>What .NET calls those threads.</summary>
     public const string ThreadName = ".NET BGC";
