@@ -15,6 +15,19 @@ namespace MesosOrleans.Bench.Tasks;
 /// <param name="Accepts">How many offers the tasks were launched with.</param>
 internal sealed record TasksResult(double Seconds, Percentiles Latency, int Failed, int Accepts);
 
+/// <summary>A framework that goes on from one run of tasks to the next, and with it its grain, in the same silo.</summary>
+internal sealed class LastingFramework
+{
+    /// <summary>Its failover timeout: longer than any rest between two runs.</summary>
+    public const double Seconds = 600;
+
+    /// <summary>Null before the first run.</summary>
+    public FrameworkId? Id { get; set; }
+
+    /// <summary>How many tasks the runs before have numbered.</summary>
+    public int Tasks { get; set; }
+}
+
 /// <summary>Launches a number of equal tasks, a bounded number at a time, and acknowledges every update. With a rate it is an open loop.</summary>
 /// <param name="connection">To the masters.</param>
 /// <param name="count">How many tasks.</param>
@@ -37,6 +50,7 @@ internal sealed class TasksBench(
     private MesosScheduler _scheduler = null!;
     private long _begin;
     private int _due = rate is null ? count : 1;
+    private int _firstTask;
     private int _accepts;
     private int _launched;
     private int _ended;
@@ -48,6 +62,9 @@ internal sealed class TasksBench(
     /// <summary>Whether agents write down what they do for the framework.</summary>
     public bool Checkpoint { get; init; }
 
+    /// <summary>Whose the tasks are; null: of a framework that ends with the run.</summary>
+    public LastingFramework? Framework { get; init; }
+
     /// <summary>Whether offers of other agents than emulated ones are declined.</summary>
     public bool OnlyEmulated { get; init; }
 
@@ -58,8 +75,11 @@ internal sealed class TasksBench(
 
     public async Task<TasksResult> Run(CancellationToken cancel)
     {
-        await using var scheduler = await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "bench", Checkpoint = Checkpoint });
-        _scheduler = scheduler;
+        await using var scheduler = await MesosScheduler.Subscribe(
+            connection, new FrameworkInfo { Name = "bench", Checkpoint = Checkpoint, Id = Framework?.Id, FailoverTimeout = Framework is null ? 0 : LastingFramework.Seconds });
+        (_scheduler, _firstTask) = (scheduler, Framework?.Tasks ?? 0);
+        Framework?.Id = scheduler.FrameworkId;
+        Framework?.Tasks += count;
         // A timer of its own: while the reader of events waited for a task's time, it would not see that others run.
         await using var clock = rate is { } perSecond ? TimeProvider.System.CreateTimer(_ => LaunchDue(perSecond), null, Tick, Tick) : null;
         await foreach (var happening in scheduler.Events(cancel))
@@ -173,7 +193,7 @@ internal sealed class TasksBench(
         while (tasks.Count < most && left.Contains(Each))
         {
             left -= Each;
-            var id = new TaskId(_launched.ToString(CultureInfo.InvariantCulture));
+            var id = new TaskId((_firstTask + _launched).ToString(CultureInfo.InvariantCulture));
             _started.Add(id, Intended());
             _launched++;
             tasks.Add(new TaskInfo

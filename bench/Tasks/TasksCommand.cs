@@ -29,10 +29,13 @@ internal static class TasksCommand
             ? await BenchAgents.Real(silos.Masters, agents, BenchAgents.Each, flags.Get(IsolationFlags.Isolation), cancel, security)
             : await BenchAgents.Emulated(silos.Masters, agents, BenchAgents.Each, cancel, security);
 
+        // A new framework may come to a silo that has never served one, and is not warm for it. With real agents it is new all the same: its executor's start counts.
+        var framework = isReal ? null : new LastingFramework();
         // Those that are launched first wait for their executor's process to start; all count for the tasks a second.
         TasksBench Bench(int tasks, int inFlight, double? rate) => new(connection, tasks, inFlight, rate, uncounted: kind == "executor" ? Math.Min(inFlight, tasks / 2) : 0)
         {
             Executor = kind == "executor" ? InstantExecutor.Info : null,
+            Framework = framework,
             Checkpoint = flags.Get(BenchFlags.Checkpoint),
             Tick = TimeSpan.FromMilliseconds(flags.Get(BenchFlags.Tick)),
         };
