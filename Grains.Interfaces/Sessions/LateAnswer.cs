@@ -38,7 +38,7 @@ internal static class LateAnswer
         }
 
         _ = Seen(call);
-        throw new TimeoutException("the call was lost: it was not answered, nor will be");
+        throw new TimeoutException("the call was given up without an answer; its outcome is unknown");
     }
 
     private static async Task<bool> EndsWithin(Task task, TimeSpan span, TimeProvider time)
