@@ -95,6 +95,16 @@ internal static class SiloHosting
                     options.ResponseTimeout = ResponseTimeout;
                     options.ClientDropTimeout = ClientDropTimeout;
                 });
+            if (database is null)
+            {
+                silo.UseDevelopmentClustering(new IPEndPoint(addresses.Advertised, addresses.Silo))
+                    .AddSqliteGrainStorage(GrainStorageNames.Frameworks, Path.Combine(work.Path, "grains.db"));
+            }
+            else
+            {
+                silo.UseClusterDatabase(database, flags.Get(SiloFlags.SiloProbeTimeout));
+            }
+
             // Before TLS and the guard: each stands within the one before.
             silo.Configure<SiloConnectionOptions>(connections => connections.ConfigureGatewayInboundConnection(
                 connection => connection.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: false)));
@@ -105,16 +115,6 @@ internal static class SiloHosting
 
             GatewayGuard.Stand(silo);
             GatewayPlacement.Use(silo);
-
-            if (database is null)
-            {
-                silo.UseDevelopmentClustering(new IPEndPoint(addresses.Advertised, addresses.Silo))
-                    .AddSqliteGrainStorage(GrainStorageNames.Frameworks, Path.Combine(work.Path, "grains.db"));
-            }
-            else
-            {
-                silo.UseClusterDatabase(database);
-            }
         });
     }
 

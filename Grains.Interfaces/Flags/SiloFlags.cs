@@ -34,6 +34,11 @@ public static class SiloFlags
         "PostgreSQL database that the silos of one cluster share: who they are, and the state of frameworks. Its tables are made at the start. "
         + "If not given, this silo is a cluster by itself. Best given as file://PATH or in the environment, since it holds a password.").AsSecret();
 
+    /// <summary>The time-out of a probe of another silo, and the period of probes. By default three in a row are longer than a pause of two seconds.</summary>
+    public static readonly Flag<TimeSpan> SiloProbeTimeout = Flag.Duration("silo_probe_timeout", "800ms",
+        "Time within which another silo must answer a probe; after three misses in a row this one votes that it is dead. Raise it where silos may stand still for seconds. "
+        + "One that was killed on a machine that lives is mostly found without probes.", min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromMinutes(1));
+
     /// <summary>The roles that frameworks may have, besides <c>*</c>; none: any.</summary>
     public static readonly Flag<ImmutableArray<string>> Roles =
         Flag.Of("roles", RolesText.Kind, "", "Roles that frameworks may register with, with commas between, besides *. If not given, they may name any role.");
@@ -128,7 +133,7 @@ public static class SiloFlags
     public static readonly FlagSet Set = new FlagSet(
         "mesos silo", "Runs a silo: the master of a cluster, with its HTTP endpoints.",
     [
-        Ip, Port, Hostname, WorkDir, Cluster, ClusterDatabase, Roles, Weights, AllocationInterval, Whitelist, OfferTimeout,
+        Ip, Port, Hostname, WorkDir, Cluster, ClusterDatabase, SiloProbeTimeout, Roles, Weights, AllocationInterval, Whitelist, OfferTimeout,
         SlavePingTimeout, MaxSlavePingTimeouts, SlaveReregisterTimeout, RecoverySlaveRemovalLimit, Registry, RegistryStrict,
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
         .. SecurityFlags.All, .. TlsFlags.All,

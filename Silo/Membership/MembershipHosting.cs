@@ -10,13 +10,11 @@ internal static class MembershipHosting
 {
     private const string Invariant = "Npgsql";
 
-    /// <summary>The time-out of a probe and the period of probes: three in a row are longer than the two seconds that a silo may pause.</summary>
-    private static readonly TimeSpan Probe = TimeSpan.FromMilliseconds(800);
-
-    public static ISiloBuilder UseClusterDatabase(this ISiloBuilder silo, ClusterDatabase database)
+    public static ISiloBuilder UseClusterDatabase(this ISiloBuilder silo, ClusterDatabase database, TimeSpan probeTimeout)
     {
         silo.Services.AddSingleton<OrleansGrainStorageSerializer>();
         silo.Services.AddSingleton<IFatalErrorHandler, FatalEnd>();
+        DeathWatchService.Stand(silo);
         silo.Services.AddOptions<AdoNetGrainStorageOptions>(GrainStorageNames.Frameworks).Configure<OrleansGrainStorageSerializer>((options, serializer) =>
         {
             options.Invariant = Invariant;
@@ -33,9 +31,9 @@ internal static class MembershipHosting
             })
             .Configure<ClusterMembershipOptions>(options =>
             {
-                options.ProbeTimeout = Probe;
-                options.MinProbeTimeout = Probe;
-                options.MaxProbeTimeout = Probe;
+                options.ProbeTimeout = probeTimeout;
+                options.MinProbeTimeout = probeTimeout;
+                options.MaxProbeTimeout = probeTimeout;
                 options.ExtendProbeTimeoutDuringDegradation = false;
                 options.NumMissedProbesLimit = 3;
                 options.NumVotesForDeathDeclaration = 2;
