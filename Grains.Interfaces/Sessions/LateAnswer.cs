@@ -38,7 +38,7 @@ internal static class LateAnswer
         }
 
         _ = Seen(call);
-        throw new TimeoutException("the call was given up without an answer; its outcome is unknown");
+        throw new TimeoutException("the call is taken for lost; its outcome is unknown");
     }
 
     private static async Task<bool> EndsWithin(Task task, TimeSpan span, TimeProvider time)
