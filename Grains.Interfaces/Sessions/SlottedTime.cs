@@ -5,6 +5,7 @@ namespace MesosOrleans.Sessions;
 /// <summary>
 /// A time whose timers share one timer of .NET where they are due at nearly the same moment. .NET walks through all its timers three times a second, under a lock, and a silo has one
 /// for each slave. A timer rings late by up to an eighth of its wait, and 16 ms at most.
+/// <para>One with a period keeps its beat, and leaves out what it has missed. Orleans takes a tick that is behind the beat for a stall of its own silo, and does not count the probes that failed meanwhile.</para>
 /// </summary>
 /// <param name="exact">Tells the time, and has a timer for each slot.</param>
 /// <param name="run">Runs what has become due.</param>
@@ -24,6 +25,8 @@ internal sealed class SlottedTime(TimeProvider exact, Action<IThreadPoolWorkItem
 
     public override long TimestampFrequency => exact.TimestampFrequency;
 
+    private long NowMs => (long)exact.GetElapsedTime(_begin).TotalMilliseconds;
+
     public override long GetTimestamp() => exact.GetTimestamp();
 
     public override DateTimeOffset GetUtcNow() => exact.GetUtcNow();
@@ -35,11 +38,11 @@ internal sealed class SlottedTime(TimeProvider exact, Action<IThreadPoolWorkItem
         return timer;
     }
 
-    private void Enter(SlottedTimer timer, long waitMs)
+    private void Enter(SlottedTimer timer, long now, long waitMs)
     {
-        var now = (long)exact.GetElapsedTime(_begin).TotalMilliseconds;
+        timer.DueMs = now + waitMs;
         var width = 1L << BitOperations.Log2((ulong)Math.Min(waitMs / 8, WidthMaxMs));
-        var due = (now + waitMs + width - 1) / width * width;
+        var due = (timer.DueMs + width - 1) / width * width;
         if (_slots.TryGetValue(due, out var slot))
         {
             slot.AddLast(timer.Node);
@@ -76,11 +79,14 @@ internal sealed class SlottedTime(TimeProvider exact, Action<IThreadPoolWorkItem
             due = [.. (Slot)slot!];
             // All leave before any comes again: a slot that has rung takes nobody.
             Array.ForEach(due, Leave);
+            var now = NowMs;
             foreach (var timer in due)
             {
                 if (timer.PeriodMs > 0)
                 {
-                    Enter(timer, timer.PeriodMs);
+                    // A timer of .NET may ring a little early.
+                    var late = now - timer.DueMs;
+                    Enter(timer, now, timer.PeriodMs - (late > 0 ? late % timer.PeriodMs : late));
                 }
             }
         }
@@ -107,6 +113,9 @@ internal sealed class SlottedTime(TimeProvider exact, Action<IThreadPoolWorkItem
 
         public long PeriodMs { get; private set; }
 
+        /// <summary>When it would ring if it had a slot of its own.</summary>
+        public long DueMs { get; set; }
+
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
             var (waitMs, periodMs) = (Milliseconds(dueTime), Milliseconds(period));
@@ -116,7 +125,7 @@ internal sealed class SlottedTime(TimeProvider exact, Action<IThreadPoolWorkItem
                 PeriodMs = periodMs;
                 if (waitMs != Timeout.Infinite && !_isDisposed)
                 {
-                    time.Enter(this, waitMs);
+                    time.Enter(this, time.NowMs, waitMs);
                 }
 
                 return !_isDisposed;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MesosOrleans.Flags;
 using MesosOrleans.Tests.Support;
 using Xunit;
 
@@ -10,13 +11,14 @@ public sealed class PauseTests
 {
     private const int Pauses = 5;
     private const int Lasting = 20;
+    private static readonly string DefaultProbes = $"--silo_probe_timeout={SiloFlags.SiloProbeTimeout.DefaultText}";
     private static readonly TimeSpan Harmless = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);
 
     [Fact]
     public async Task A_leader_that_pauses_for_two_seconds_again_and_again_stays_a_member_and_leads()
     {
-        await using var cluster = await TestSilos.Start(3, agents: 1, "--allocation_interval=200ms");
+        await using var cluster = await TestSilos.Start(3, agents: 1, "--allocation_interval=200ms", DefaultProbes);
         await using var framework = await TestFramework.Subscribe(cluster.Masters);
         var ids = await framework.Run("before", Lasting);
         var leader = await cluster.LeaderSeenBy(0);
@@ -37,7 +39,7 @@ public sealed class PauseTests
     [Fact, Trait("Invariant", "2 one writer"), Trait("Invariant", "4 no double use")]
     public async Task A_leader_that_returns_after_a_minute_harms_nothing_and_ends()
     {
-        await using var cluster = await TestSilos.Start(new TestSilosPlan(3, 2, 3, null, "--allocation_interval=200ms"));
+        await using var cluster = await TestSilos.Start(new TestSilosPlan(3, 2, 3, null, "--allocation_interval=200ms", DefaultProbes));
         await using var framework = await TestFramework.Subscribe(cluster.Masters);
         var ids = await framework.Run("before", Lasting);
         var sleeper = await cluster.LeaderSeenBy(0);

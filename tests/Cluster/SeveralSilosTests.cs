@@ -6,9 +6,14 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster;
 
 /// <summary>Three silos over one cluster database; each test leaves them as it found them.</summary>
-public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : IClassFixture<SeveralSilosTests.ThreeSilos>
+public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : IClassFixture<SeveralSilosTests.ThreeSilos>, IAsyncLifetime
 {
     private const int Tasks = 20;
+
+    /// <summary>A test that has failed may have left a silo dead; the others are not to fail of that.</summary>
+    public async ValueTask InitializeAsync() => await shared.Cluster.StartThoseThatEnded();
+
+    public ValueTask DisposeAsync() => default;
 
     [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "5 no lost word")]
     public async Task When_the_silo_that_leads_is_killed_another_leads_and_frameworks_go_on()
@@ -120,8 +125,9 @@ public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : ICl
     {
         public TestSilos Cluster { get; private set; } = null!;
 
+        /// <summary>Answers to pings may go through the silo that sleeps: five in a row are over before it is found dead.</summary>
         public async ValueTask InitializeAsync() =>
-            Cluster = await TestSilos.Start(3, agents: 2, "--slave_ping_timeout=1secs", "--allocation_interval=200ms");
+            Cluster = await TestSilos.Start(3, agents: 2, "--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=1000", "--allocation_interval=200ms");
 
         public ValueTask DisposeAsync() => Cluster.DisposeAsync();
     }

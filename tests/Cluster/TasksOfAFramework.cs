@@ -38,7 +38,7 @@ internal static class TasksOfAFramework
     /// <summary>All of them live, can be killed, and end once.</summary>
     public static async Task KillAll(this TestFramework framework, string[] ids)
     {
-        Assert.All(ids, id => Assert.Empty(framework.EndsOf(id)));
+        Assert.Empty(ids.SelectMany(framework.StatusesOf).Where(status => status.State.IsTerminal()).Select(status => $"{status.State}: {status.Message}"));
         foreach (var id in ids)
         {
             framework.Scheduler.Kill(new TaskId(id));

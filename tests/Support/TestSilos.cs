@@ -10,6 +10,10 @@ namespace MesosOrleans.Tests.Support;
 public sealed class TestSilos : IAsyncDisposable
 {
     private const int PortOnMachine = 5050;
+
+    /// <summary>Longer than the default unless a test gives it: many silos share two cores here, and one that waits for its turn is not to be declared dead.</summary>
+    private const string ProbeTimeout = "--silo_probe_timeout=";
+
     private static readonly HttpClient Http = new(new HttpClientHandler { AllowAutoRedirect = false }) { Timeout = TimeSpan.FromSeconds(20) };
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mesos-test-");
@@ -172,9 +176,10 @@ public sealed class TestSilos : IAsyncDisposable
         string[] machine = _plan.Network is null
             ? [.. FreePorts.Next(2).Zip(["silo_port", "gateway_port"], (port, flag) => string.Create(CultureInfo.InvariantCulture, $"--{flag}={port}"))]
             : [$"--ip={address.Address}", $"--hostname={address.Address}", "--insecure"];
+        string[] patience = _plan.Flags.Any(flag => flag.StartsWith(ProbeTimeout, StringComparison.Ordinal)) ? [] : [$"{ProbeTimeout}2secs"];
         _silos[index] = TestProgram.StartOn(_plan.Network?.Machines[index], "Silo", [
             $"--port={address.Port.ToString(CultureInfo.InvariantCulture)}", $"--work_dir={Path.Combine(_folder.FullName, $"silo-{index}")}",
-            $"--cluster_database={_clusterDatabase}", .. log, .. machine, .. _plan.Flags]);
+            $"--cluster_database={_clusterDatabase}", .. log, .. machine, .. patience, .. _plan.Flags]);
         await _silos[index].Line("silo ready: ");
     }
 

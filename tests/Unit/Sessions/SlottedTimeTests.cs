@@ -76,6 +76,34 @@ public sealed class SlottedTimeTests
     }
 
     [Fact]
+    public void A_timer_with_a_period_keeps_its_beat() => Gen.Int[1, 300].Sample(period =>
+    {
+        var exact = new FakeTimeProvider();
+        var (time, begin, rung) = (new SlottedTime(exact, timer => timer.Execute()), exact.GetTimestamp(), new List<double>());
+        time.CreateTimer(_ => rung.Add(exact.GetElapsedTime(begin).TotalMilliseconds), null, period * Millisecond, period * Millisecond);
+
+        while (rung.Count < 20)
+        {
+            exact.Advance(Millisecond);
+        }
+
+        Assert.All(rung, (after, i) => Assert.InRange(after - ((i + 1) * period), 0, Math.Min(period / 8, 16)));
+    });
+
+    [Fact]
+    public void After_a_stall_it_rings_once_and_then_on_its_former_beat()
+    {
+        var rings = 0;
+        _time.CreateTimer(_ => rings++, null, Second, Second);
+
+        Pass(3500 * Millisecond);
+        Pass(499 * Millisecond);
+        Assert.Equal(1, rings);
+        Pass(17 * Millisecond);
+        Assert.Equal(2, rings);
+    }
+
+    [Fact]
     public async Task Disposing_waits_for_a_callback_that_runs()
     {
         var (timer, disposing, endedEarly) = (default(ITimer), Task.CompletedTask, true);
