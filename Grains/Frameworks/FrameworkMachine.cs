@@ -85,7 +85,8 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
             }
         }
 
-        var asked = new HashSet<SlaveId>();
+        // Those that AskAll has just asked.
+        var asked = effects.Calls.Where(call => call.Call is FrameworkCall.ListTasks { KeepsOffers: false }).Select(call => call.Slave).ToHashSet();
         foreach (var task in unfinished)
         {
             if (!_tasks.TryGetValue(task.TaskId, out var entry))

@@ -39,7 +39,7 @@ public sealed class PauseTests
     [Fact, Trait("Invariant", "2 one writer"), Trait("Invariant", "4 no double use")]
     public async Task A_leader_that_returns_after_a_minute_harms_nothing_and_ends()
     {
-        await using var cluster = await TestSilos.Start(new TestSilosPlan(3, 2, 3, null, "--allocation_interval=200ms", DefaultProbes));
+        await using var cluster = await TestSilos.Start(new TestSilosPlan(3, 2, 3, null, "--allocation_interval=200ms"));
         await using var framework = await TestFramework.Subscribe(cluster.Masters);
         var ids = await framework.Run("before", Lasting);
         var sleeper = await cluster.LeaderSeenBy(0);

@@ -45,7 +45,8 @@ public sealed class EverythingOnTests : IAsyncLifetime
         Write("acls", Rules);
         _database = await PostgresServer.Start();
         var database = await _database.CreateDatabase("mesos");
-        string[] silo = ["--authenticate", "--authenticate_slaves", "--authenticate_http", $"--credentials={PathOf("credentials")}", $"--acls={PathOf("acls")}", $"--cluster_database={database}"];
+        string[] silo = ["--authenticate", "--authenticate_slaves", "--authenticate_http", $"--credentials={PathOf("credentials")}", $"--acls={PathOf("acls")}", $"--cluster_database={database}",
+            "--silo_probe_timeout=2secs"];
         await Start("Silo", "silo1", [.. silo, $"--port={_http}", $"--silo_port={_silos}", $"--gateway_port={_gateway}"]);
         // Joins only if each of the two reaches the other.
         await Start("Silo", "silo2", [.. silo, $"--port={_other}"]);
