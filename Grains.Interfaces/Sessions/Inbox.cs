@@ -54,13 +54,6 @@ public sealed class Inbox
         return batch.First > (batch.Stream == _stream ? _next : NextOf(batch.Stream) ?? (_stream == Guid.Empty ? batch.First : 0));
     }
 
-    /// <summary>True: what was taken last was of another stream, and so of another sender.</summary>
-    public bool IsOfAnother<T>(Batch<T> batch)
-    {
-        ArgumentNullException.ThrowIfNull(batch);
-        return _stream != Guid.Empty && batch.Stream != _stream;
-    }
-
     private void Turn(Guid stream, long first)
     {
         var next = NextOf(stream) ?? first;

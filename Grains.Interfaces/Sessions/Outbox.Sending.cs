@@ -20,6 +20,7 @@ public sealed partial class Outbox<T>
             await Task.Yield();
         }
 
+        var pause = PauseMin;
         while (Next(number) is { } batch)
         {
             var (receipt, failure) = (Receipt.Busy, (Exception?)null);
@@ -32,7 +33,7 @@ public sealed partial class Outbox<T>
                 failure = e;
             }
 
-            if (!Settle(number, batch, receipt, out var pause))
+            if (!Settle(number, batch, receipt))
             {
                 return;
             }
@@ -42,11 +43,16 @@ public sealed partial class Outbox<T>
                 _failed?.Invoke(failure);
             }
 
-            if (receipt == Receipt.Busy)
+            if (receipt == Receipt.Taken)
+            {
+                pause = PauseMin;
+            }
+            else if (receipt == Receipt.Busy)
             {
                 await Task.Delay(pause, _time);
+                pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
             }
-            else if (receipt != Receipt.Taken)
+            else
             {
                 _refused(receipt);
             }
@@ -62,7 +68,6 @@ public sealed partial class Outbox<T>
                 return null;
             }
 
-            _pausing = false;
             _attempting = _pumping = _first < _due && !_closed && !_halted;
             if (!_pumping)
             {
@@ -86,18 +91,15 @@ public sealed partial class Outbox<T>
     }
 
     /// <returns>False: the answer concerns nobody any more.</returns>
-    private bool Settle(int pump, Batch<T> batch, Receipt receipt, out TimeSpan pause)
+    private bool Settle(int pump, Batch<T> batch, Receipt receipt)
     {
         lock (_gate)
         {
-            pause = _pause;
             if (pump != _pump || _closed)
             {
                 return false;
             }
 
-            _pausing = receipt == Receipt.Busy;
-            _pause = !_pausing ? PauseMin : pause * 2 < PauseMax ? pause * 2 : PauseMax;
             _halted = receipt is not (Receipt.Taken or Receipt.Busy);
             if (receipt == Receipt.Taken)
             {

@@ -31,10 +31,8 @@ public sealed partial class Outbox<T>
     private Queue<(long End, TaskCompletionSource Answered)>? _flushes;
     private long _first;
     private long _due;
-    private TimeSpan _pause = PauseMin;
     private int _pump;
     private bool _attempting;
-    private bool _pausing;
     private bool _gathering;
     private bool _holding;
     private bool _pumping;
@@ -147,21 +145,8 @@ public sealed partial class Outbox<T>
         {
             if (_attempting)
             {
-                (_attempting, _pause) = (false, PauseMin);
+                _attempting = false;
                 _ = Pump(++_pump, repeats: true);
-            }
-        }
-    }
-
-    /// <summary>The receiver may take now what it did not: the pause is over soon, or the next is short. A call that is under way is waited for.</summary>
-    public void Hurry()
-    {
-        lock (_gate)
-        {
-            _pause = PauseMin;
-            if (_pausing)
-            {
-                Repeat();
             }
         }
     }

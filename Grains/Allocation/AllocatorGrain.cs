@@ -143,7 +143,20 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         try
         {
             var registry = await GrainFactory.Registrar().Read();
-            await Task.WhenAll(GatherFrameworks(registry.Frameworks), GatherLedgers(registry.Slaves));
+            var frameworks = registry.Frameworks.Select(id => GrainFactory.Framework(id).ReportToAllocator());
+            foreach (var report in await Task.WhenAll(frameworks))
+            {
+                if (report is not null)
+                {
+                    Take(report);
+                }
+            }
+
+            foreach (var report in await Task.WhenAll(registry.Slaves.Select(info => GrainFactory.Slave(info.Id!.Value).ReportLedger())))
+            {
+                Take(report);
+            }
+
             _ready = true;
             Ask();
             LogReady(_log, registry.Slaves.Length, registry.Frameworks.Length);
@@ -155,26 +168,6 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         finally
         {
             _gathering = false;
-        }
-    }
-
-    /// <summary>Their reports do not wait for the slaves': meanwhile a framework may have said something newer.</summary>
-    private async Task GatherFrameworks(ImmutableArray<FrameworkId> frameworks)
-    {
-        foreach (var report in await Task.WhenAll(frameworks.Select(id => GrainFactory.Framework(id).ReportToAllocator())))
-        {
-            if (report is not null)
-            {
-                Take(report);
-            }
-        }
-    }
-
-    private async Task GatherLedgers(ImmutableArray<SlaveInfo> slaves)
-    {
-        foreach (var report in await Task.WhenAll(slaves.Select(info => GrainFactory.Slave(info.Id!.Value).ReportLedger())))
-        {
-            Take(report);
         }
     }
 

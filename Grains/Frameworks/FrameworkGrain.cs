@@ -214,12 +214,6 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
             _inboxes.Add(slave, inbox = new Inbox());
         }
 
-        if (inbox.IsOfAnother(facts))
-        {
-            // What is on its way to the former activation may be lost with it.
-            _slaves.Find(slave)?.Repeat();
-        }
-
         _machine.Report(slave, epoch, inbox.Take(facts), Now, _effects);
         (SlaveId, FrameworkCall)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
@@ -231,7 +225,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         if (facts.Items.Any(fact => fact is SlaveFact.TasksListed))
         {
             // It has a session: what it could not take without one, it takes now.
-            _slaves.Find(slave)?.Hurry();
+            _slaves.Find(slave)?.Repeat();
         }
 
         return Receipt.Taken;

@@ -85,8 +85,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
             }
         }
 
-        // Those that AskAll has just asked.
-        var asked = effects.Calls.Where(call => call.Call is FrameworkCall.ListTasks { KeepsOffers: false }).Select(call => call.Slave).ToHashSet();
+        var asked = new HashSet<SlaveId>();
         foreach (var task in unfinished)
         {
             if (!_tasks.TryGetValue(task.TaskId, out var entry))

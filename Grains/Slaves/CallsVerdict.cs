@@ -14,7 +14,7 @@ public enum CallsVerdict
     /// <summary>They answer offers, and its agent has not been heard in a session with it: it is soon, and shows what came of them, or has a session with another activation, which is to have them. They come again.</summary>
     Wait,
 
-    /// <summary>They ask for tasks: the agent is to be pinged. Until it has answered they wait, or come again.</summary>
+    /// <summary>They ask for tasks: the agent is to be pinged, and they come again. Until it has answered they wait.</summary>
     AskAgent,
 
     /// <summary>They answer offers of a newer registration: another activation has taken over from it, which perhaps does not know that yet. It ends, and they come again.</summary>

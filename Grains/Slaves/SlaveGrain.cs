@@ -133,7 +133,6 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         _registeredAt ??= _time.GetUtcNow();
         _health.Heard();
         machine.Register(registration, epoch, frameworks, _effects);
-        EndWaiting();
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
         return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout, IsHeard = machine.Connected };
@@ -167,10 +166,73 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         {
             // The ping may have been lost with the silo that the agent was connected to.
             _ = Ping(agent);
-            EndWaiting();
         }
 
         return Task.FromResult(Receipt.Taken);
+    }
+
+    public async Task<Receipt> Submit(FrameworkSubmission submission)
+    {
+        if (_machine is null && _removed is null)
+        {
+            if (await GrainFactory.Registrar().Find(Id) is { } info)
+            {
+                Machine(info);
+            }
+            else
+            {
+                _removed = $"Slave {Id} is not part of the cluster";
+            }
+        }
+
+        if (IsCrowded(submission.Framework.Id!.Value))
+        {
+            return Receipt.Busy;
+        }
+
+        var items = submission.Calls.Items;
+        // Of a removed slave a framework hears first why it was removed: that is on its way.
+        var isTold = _frameworks.Find(submission.Framework.Id.Value) is not { Count: > 0 };
+        var (verdict, ready) = _removed is null ? _machine!.Judge(submission.Calls) : isTold ? new CallsJudgement(CallsVerdict.Take, items.Length) : new CallsJudgement(CallsVerdict.Wait, 0);
+        switch (verdict)
+        {
+            case CallsVerdict.Superseded:
+                DeactivateOnIdle();
+                break;
+            case CallsVerdict.AskAgent:
+                _ = Ping(_agent!);
+                break;
+        }
+
+        if (ready == 0)
+        {
+            return Receipt.Busy;
+        }
+
+        if (!_fences.TryTake(submission with { Calls = submission.Calls with { Items = items[..ready] } }, out var calls))
+        {
+            _instruments.Dropped.Add(submission.Calls.Items.Length);
+            return Receipt.UnknownSession;
+        }
+
+        if (_removed is not null)
+        {
+            CountLost(submission.Calls.Items);
+            return Receipt.Gone;
+        }
+
+        foreach (var call in calls)
+        {
+            if (call is FrameworkCall.Message && !_machine!.Connected)
+            {
+                _instruments.InvalidMessages.Add(1);
+            }
+
+            _machine!.Submit(submission.Framework, call, Now, _effects);
+        }
+
+        CarryOut();
+        return verdict == CallsVerdict.Take ? Receipt.Taken : Receipt.Busy;
     }
 
     public Task<LedgerReport> Offer(ImmutableArray<OfferRequest> requests)

@@ -74,19 +74,6 @@ public sealed class FrameworkMachineSubscriptionTests
     }
 
     [Fact]
-    public void A_new_activation_asks_each_slave_once_also_one_with_unfinished_tasks()
-    {
-        var framework = new AFramework();
-        framework.Step(effects =>
-        {
-            framework.Machine.AskAll([AFramework.Slave, AFramework.Other], effects);
-            framework.Machine.Subscribe(2, [Shown("a")], [], _ => false, AFramework.Now, effects);
-        });
-
-        Assert.Equal([(AFramework.Slave, new FrameworkCall.ListTasks()), (AFramework.Other, new FrameworkCall.ListTasks())], framework.Effects.Calls);
-    }
-
-    [Fact]
     public void After_a_recovery_the_slaves_of_its_tasks_are_asked_once_each_and_keep_its_offers()
     {
         _framework.Subscribe([Shown("a"), Shown("b"), Shown("c") with { SlaveId = AFramework.Other }]);

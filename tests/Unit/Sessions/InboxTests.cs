@@ -22,17 +22,6 @@ public sealed class InboxTests
     }
 
     [Fact]
-    public void A_batch_is_of_another_sender_if_one_of_another_stream_was_taken_last()
-    {
-        var (ofOne, ofTwo) = (new Batch<int>(One, 1, [1]), new Batch<int>(Two, 0, [0]));
-        Assert.False(_inbox.IsOfAnother(ofTwo));
-
-        Take(One, 0, 0);
-
-        Assert.Equal((false, true), (_inbox.IsOfAnother(ofOne), _inbox.IsOfAnother(ofTwo)));
-    }
-
-    [Fact]
     public void Of_a_batch_that_overlaps_only_the_new_end_is_handed_out()
     {
         Take(One, 0, 0, 1);

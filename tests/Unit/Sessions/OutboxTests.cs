@@ -157,40 +157,6 @@ public sealed class OutboxTests
     }
 
     [Fact]
-    public async Task Hurry_cuts_a_pause_short()
-    {
-        _outbox.Add(0);
-        (await Sent()).Answer.SetResult(Receipt.Busy);
-        await _time.Pass();
-        (await Sent()).Answer.SetResult(Receipt.Busy);
-        Assert.Equal(40, (await _time.Armed()).TotalMilliseconds);
-
-        _outbox.Hurry();
-
-        Assert.Equal(20, (await _time.Pass()).TotalMilliseconds);
-        Assert.Equal([0], (await Sent()).Batch.Items);
-    }
-
-    [Fact]
-    public async Task Hurry_waits_for_the_call_that_is_under_way_and_makes_the_pause_after_it_short()
-    {
-        _outbox.Add(0);
-        (await Sent()).Answer.SetResult(Receipt.Busy);
-        await _time.Pass();
-        var (_, second) = await Sent();
-
-        _outbox.Hurry();
-        second.SetResult(Receipt.Busy);
-        Assert.Equal(20, (await _time.Pass()).TotalMilliseconds);
-        var (_, third) = await Sent();
-        _outbox.Hurry();
-        _outbox.Add(1);
-        third.SetResult(Receipt.Taken);
-
-        Assert.Equal([1], (await Sent()).Batch.Items);
-    }
-
-    [Fact]
     public async Task A_busy_receiver_is_asked_again_after_growing_pauses_which_a_success_makes_short_again()
     {
         _outbox.Add(0);
