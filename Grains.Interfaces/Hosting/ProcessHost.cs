@@ -21,6 +21,7 @@ public static class ProcessHost
             return;
         }
 
+        await using var ending = lifetime.ApplicationStopping.Register(StartProfile.End);
         await host.WaitForShutdownAsync();
     }
 }

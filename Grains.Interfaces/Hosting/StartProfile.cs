@@ -5,64 +5,64 @@ namespace MesosOrleans.Hosting;
 
 /// <summary>
 /// Lets a program start sooner: a thread of its own loads and compiles what a run before it needed, in that order, while the program comes to it
-/// (<see cref="ProfileOptimization"/>). What that was lies in the file <see cref="FileName"/> beside the program, which <c>deploy/ahead/record.sh</c> makes for each build.
-/// Without it, or with that of another build or another .NET, the program starts as it would.
+/// (<see cref="ProfileOptimization"/>). What that was lies in files <c>*.profile</c> beside the program, which <c>deploy/ahead/record.sh</c> makes for each build.
+/// Without them, with those of another build or another .NET, or without Linux's <c>/proc</c>, the program starts as it would.
 /// </summary>
 public static class StartProfile
 {
-    /// <summary>Of the file beside the program.</summary>
-    public const string FileName = "start.profile";
-
-    /// <summary>The variable with a directory, in which the program leaves a new one when it is told to end. It is named after the program's assembly.</summary>
+    /// <summary>The variable with a directory, in which the program leaves new ones, the last when it is told to end. They are in a folder that is named after the program's assembly.</summary>
     public const string Variable = "MESOS_RECORD_START";
+
+    private static string? _record;
 
     /// <summary>To be called once, early in <c>Main</c>.</summary>
     public static void Begin()
     {
-        var record = Environment.GetEnvironmentVariable(Variable);
+        _record = Environment.GetEnvironmentVariable(Variable);
         // Programs that this one starts are not concerned.
         Environment.SetEnvironmentVariable(Variable, null);
-        var file = Path.Combine(AppContext.BaseDirectory, FileName);
-        if (record is not null)
+        ProfileOptimization.SetProfileRoot("/");
+        Play("start.profile");
+    }
+
+    /// <summary>
+    /// To be called once after <see cref="Begin"/>, when the program is ready: goes on with what its first callers need. A profile holds 16,384 methods, of which a silo's start alone takes 12,700.
+    /// </summary>
+    public static void Serve() => Play("serve.profile");
+
+    /// <summary>The program is told to end: what it needs for that is not worth preparing.</summary>
+    public static void End() => ProfileOptimization.StartProfile(null);
+
+    private static void Play(string name)
+    {
+        var file = new FileInfo(Path.Combine(AppContext.BaseDirectory, name));
+        if (_record is not null)
         {
-            Begin(file, record);
+            var next = Path.Combine(Directory.CreateDirectory(Path.Combine(_record, Assembly.GetEntryAssembly()!.GetName().Name!)).FullName, name);
+            if (file.Exists)
+            {
+                file.CopyTo(next);
+            }
+
+            ProfileOptimization.StartProfile(next);
         }
-        else if (File.Exists(file))
+        else if (file.Exists)
         {
-            Play(file);
+            var reader = new Thread(() => PlayOnly(file));
+            reader.Start();
+            reader.Join();
         }
     }
 
-    /// <summary>.NET reads the file at once, and would write it anew at the program's end, with all that this run did: it finds no place for that.</summary>
-    private static void Play(string file)
+    /// <summary>
+    /// .NET reads the file at once, and at the profile's end writes all that this run did to the same path. So it is given one that is gone with this thread (proc_pid_root(5)).
+    /// That of a temporary copy would not do: once the copy is removed, any user could put a link there, and have an agent overwrite any file.
+    /// </summary>
+    private static void PlayOnly(FileInfo file)
     {
-        try
+        if (new DirectoryInfo("/proc/thread-self").LinkTarget is { } thread)
         {
-            var directory = Directory.CreateTempSubdirectory("mesos-start-").FullName;
-            try
-            {
-                Begin(file, directory);
-            }
-            finally
-            {
-                Directory.Delete(directory, recursive: true);
-            }
+            ProfileOptimization.StartProfile($"proc/{thread}/root{file.FullName}");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // There is no place for temporary files: it starts as it would without a profile, and whoever needs such a place says so.
-        }
-    }
-
-    private static void Begin(string file, string directory)
-    {
-        var name = Assembly.GetEntryAssembly()!.GetName().Name!;
-        if (File.Exists(file))
-        {
-            File.Copy(file, Path.Combine(directory, name));
-        }
-
-        ProfileOptimization.SetProfileRoot(directory);
-        ProfileOptimization.StartProfile(name);
     }
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # deploy/ahead/record.sh SILO AGENT CLI: runs a cluster of the programs in these folders, with a few tasks, and puts what they loaded and compiled for it
-# beside the silo and the agent, as start.profile: with it they start a quarter sooner. It fits these very assemblies and the .NET that ran them.
+# beside the silo and the agent, as start.profile and, for what a silo does once it is ready, serve.profile: with them they start a quarter sooner. They fit these very assemblies and the .NET that ran them.
 set -euo pipefail
 
 silo="$1" agent="$2" cli="$3/MesosOrleans.Cli.dll"
@@ -13,7 +13,7 @@ end() {
 }
 trap 'end; rm -rf "$scratch"' EXIT
 
-rm -f "$silo/start.profile" "$agent/start.profile"
+rm -f "$silo"/*.profile "$agent"/*.profile
 # All of it ends with this script even if that is killed: then nobody holds its standard input open any more.
 mkfifo "$scratch/alive"
 mkdir "$scratch/profiles"
@@ -31,7 +31,7 @@ printf 'true\n%.0s' {1..20} > "$scratch/tasks"
 timeout 120 dotnet "$cli" batch --master="$master" --out="$scratch/results" "$scratch/tasks" 8>&- > /dev/null
 end
 # With one processor there is nobody to compile ahead, and .NET records nothing.
-if [ -n "$(ls "$scratch/profiles")" ]; then
-    mv "$scratch/profiles/MesosOrleans.Silo" "$silo/start.profile"
-    mv "$scratch/profiles/MesosOrleans.AgentHost" "$agent/start.profile"
+if [ -n "$(find "$scratch/profiles" -type f)" ]; then
+    mv "$scratch/profiles/MesosOrleans.Silo"/{start,serve}.profile "$silo"
+    mv "$scratch/profiles/MesosOrleans.AgentHost/start.profile" "$agent"
 fi

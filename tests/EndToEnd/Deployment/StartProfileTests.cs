@@ -10,11 +10,21 @@ public sealed class StartProfileTests : IDisposable
     /// <summary>Where .NET notes in a profile how many methods it had compiled before they were needed.</summary>
     private const int CompiledInTime = 32;
 
+    /// <summary>Where it notes how many methods the profile has, and how many loads of assemblies.</summary>
+    private const int Methods = 16, Loads = 20;
+
+    /// <summary>Where it notes how many methods of the profile that was there it has gone through.</summary>
+    private const int Played = 24;
+
+    /// <summary>It records 16,384 of both together and silently no more; a few of those it does not write.</summary>
+    private const int RecordsMax = 16_000;
+
     private const string StartAndEnd =
         """
         coproc dotnet "$1/Silo/MesosOrleans.Silo.dll" --port=0 --work_dir="$1/work"
         silo="$COPROC_PID"
         while read -r line <&"${COPROC[0]}" && [[ "$line" != "silo ready"* ]]; do :; done
+        dotnet "$1/Cli/MesosOrleans.Cli.dll" state --master="${line##*/}"
         kill -TERM "$silo"
         wait "$silo"
         """;
@@ -24,28 +34,36 @@ public sealed class StartProfileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task What_a_silo_compiled_at_its_start_is_there_when_the_next_needs_it()
+    public async Task What_a_silo_compiled_at_its_start_and_for_its_first_callers_is_there_when_the_next_needs_it()
     {
         await Run(
             """
             for program in Silo AgentHost Cli; do cp -rp "$2/artifacts/bin/$program/release" "$1/$program"; done
             "$2/deploy/ahead/record.sh" "$1"/{Silo,AgentHost,Cli}
             """);
-        var recorded = await File.ReadAllBytesAsync(Of("Silo/start.profile"), TestContext.Current.CancellationToken);
-        Assert.Equal(0, InTime(recorded));
+        byte[][] Recorded() => [Read("Silo/start.profile"), Read("Silo/serve.profile"), Read("AgentHost/start.profile")];
+        var recorded = Recorded();
+        Assert.All(recorded, profile => Assert.Equal(0, Counter(profile, CompiledInTime)));
+        Assert.All(recorded, profile => Assert.InRange(Count(profile, Methods) + Count(profile, Loads), 1_000, RecordsMax));
 
         // In a new one .NET writes how it went with the one that was there.
         await Run($"mkdir \"$1/new\"; export MESOS_RECORD_START=\"$1/new\"; {StartAndEnd}");
-        Assert.InRange(InTime(await File.ReadAllBytesAsync(Of("new/MesosOrleans.Silo"), TestContext.Current.CancellationToken)), 500, ushort.MaxValue);
+        Assert.InRange(Counter(Read("new/MesosOrleans.Silo/start.profile"), CompiledInTime), 500, ushort.MaxValue);
+        Assert.InRange(Counter(Read("new/MesosOrleans.Silo/serve.profile"), Played), 1, Count(recorded[1], Methods));
 
-        // Without that wish it stays as it is, and nothing stays beside it.
-        await Run($"mkdir \"$1/temporary\"; export TMPDIR=\"$1/temporary\"; {StartAndEnd}; [ -z \"$(ls \"$TMPDIR\")\" ]");
-        Assert.Equal(recorded, await File.ReadAllBytesAsync(Of("Silo/start.profile"), TestContext.Current.CancellationToken));
+        // Without that wish they stay as they are, and no copy is ever where others could take its place.
+        var temporary = Directory.CreateDirectory(Path.Combine(_folder.Path, "temporary")).FullName;
+        Directory.SetLastWriteTimeUtc(temporary, DateTime.UnixEpoch);
+        await Run($"export TMPDIR=\"$1/temporary\" DOTNET_EnableDiagnostics=0; {StartAndEnd}");
+        Assert.Equal(DateTime.UnixEpoch, Directory.GetLastWriteTimeUtc(temporary));
+        Assert.Equal(recorded, Recorded());
     }
 
-    private static int InTime(byte[] profile) => BinaryPrimitives.ReadUInt16LittleEndian(profile.AsSpan(CompiledInTime));
+    private static int Counter(byte[] profile, int at) => BinaryPrimitives.ReadUInt16LittleEndian(profile.AsSpan(at));
 
-    private string Of(string path) => Path.Combine(_folder.Path, path);
+    private static int Count(byte[] profile, int at) => BinaryPrimitives.ReadInt32LittleEndian(profile.AsSpan(at));
+
+    private byte[] Read(string path) => File.ReadAllBytes(Path.Combine(_folder.Path, path));
 
     private async Task Run(string script)
     {
