@@ -22,6 +22,9 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     private readonly CollectorPace _pace = new();
     private int _fullCollections;
 
+    /// <summary>Once a collection leaves so many bytes they give way, for good. A smaller heap is collected too soon for that to help, and on a busy machine it would only make the silo stand still for longer.</summary>
+    public long LargeHeap { get; init; } = 256 << 20;
+
     /// <summary>What is done in each period.</summary>
     public void Look()
     {
@@ -34,7 +37,10 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         if (GC.CollectionCount(2) is var full && full != _fullCollections && OperatingSystem.IsLinux())
         {
             _fullCollections = full;
-            GiveWay();
+            if (GC.GetGCMemoryInfo().HeapSizeBytes >= LargeHeap)
+            {
+                GiveWay();
+            }
         }
     }
 

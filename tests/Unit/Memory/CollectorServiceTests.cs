@@ -17,7 +17,8 @@ public sealed class CollectorServiceTests
     [Fact]
     public void Both_young_generations_are_collected_when_enough_is_new()
     {
-        using var service = new CollectorService(TimeProvider.System, NullLogger<CollectorService>.Instance);
+        // No thread can be made less nice again, and the other test begins with none that is.
+        using var service = new CollectorService(TimeProvider.System, NullLogger<CollectorService>.Instance) { LargeHeap = long.MaxValue };
         // In such a region .NET collects nothing by itself.
         Assert.True(GC.TryStartNoGCRegion(16 * CollectorPace.LeastBytes));
         try
@@ -39,11 +40,20 @@ public sealed class CollectorServiceTests
     }
 
     [Fact]
-    public async Task The_threads_that_collect_in_the_background_give_way_and_no_others()
+    public async Task The_threads_that_collect_in_the_background_give_way_once_the_heap_is_large_and_no_others()
     {
         var time = new FakeTimeProvider();
         var usual = Threads().Single(thread => thread.Id == Environment.ProcessId).Nice;
-        using var service = new CollectorService(time, NullLogger<CollectorService>.Instance);
+        using var ofSmallHeap = new CollectorService(time, NullLogger<CollectorService>.Instance) { LargeHeap = long.MaxValue };
+        await Eventually.Holds("there are such threads", () =>
+        {
+            GC.Collect(2, GCCollectionMode.Forced, blocking: false);
+            return Threads().Any(thread => thread.Name == CollectorService.ThreadName);
+        });
+        ofSmallHeap.Look();
+        Assert.All(Threads(), thread => Assert.Equal(usual, thread.Nice));
+
+        using var service = new CollectorService(time, NullLogger<CollectorService>.Instance) { LargeHeap = 1 << 20 };
         await service.StartAsync(TestContext.Current.CancellationToken);
         await Eventually.Holds("they are nicer", () =>
         {
