@@ -28,15 +28,21 @@ internal sealed class BenchAgents : IAsyncDisposable
     /// <summary>Agents of this process that answer RUNNING and FINISHED at once. Ends when all are registered.</summary>
     public static async Task<BenchAgents> Emulated(string master, int count, Resources each, CancellationToken cancel, BenchSecurity? security = null)
     {
-        var (begin, options) = (TimeProvider.System.GetTimestamp(), new MasterConnectionOptions { Credential = security?.Credential, Tls = security?.Tls });
-        var connections = await Task.WhenAll(
-            Enumerable.Range(0, Math.Max(Math.Min(count, Connections), count / AgentsPerConnection)).Select(_ => MasterConnection.Connect(master, options, cancel)));
+        var begin = TimeProvider.System.GetTimestamp();
+        var connections = await Connect(master, count, cancel, security);
         var agents = new BenchAgents { Connecting = TimeProvider.System.GetElapsedTime(begin) };
         var emulated = Enumerable.Range(0, count).Select(i => new EmulatedAgent(connections[i % connections.Length], i, each, SlottedTime.Shared)).ToArray();
         agents._parts.AddRange(emulated);
         agents._parts.AddRange(connections);
         await Task.WhenAll(emulated.Select(agent => agent.Registered)).WaitAsync(cancel);
         return agents;
+    }
+
+    /// <summary>The connections that so many emulated agents share.</summary>
+    public static Task<MasterConnection[]> Connect(string master, int count, CancellationToken cancel, BenchSecurity? security = null)
+    {
+        var options = new MasterConnectionOptions { Credential = security?.Credential, Tls = security?.Tls };
+        return Task.WhenAll(Enumerable.Range(0, Math.Max(Math.Min(count, Connections), count / AgentsPerConnection)).Select(_ => MasterConnection.Connect(master, options, cancel)));
     }
 
     /// <summary>Agent processes. Ends when all are registered.</summary>

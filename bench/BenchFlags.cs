@@ -130,7 +130,10 @@ internal static class BenchFlags
 
     public static readonly Flag<int> WaitingFrameworks = Flag.Integer("frameworks", 0, "How many frameworks are subscribed meanwhile, and keep what they are offered.", min: 0).FromCommandLineOnly();
 
-    public static readonly FlagSet Slaves = new("mesos bench slaves", "Registers emulated agents, all at once.", [AgentCount, Replicas, WaitingFrameworks]);
+    public static readonly Flag<bool> FloorOfSlaves = Flag.Bool(
+        "floor", false, "Registers nobody: each agent makes one call, which makes its slave's grain and does nothing else. The least that registering can take.").FromCommandLineOnly();
+
+    public static readonly FlagSet Slaves = new("mesos bench slaves", "Registers emulated agents, all at once.", [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves]);
 
     public static readonly FlagSet Memory = new("mesos bench memory", "Measures what a silo keeps for an idle slave, a running task and an ended one.", [StateSlaves, StateTasks]);
 

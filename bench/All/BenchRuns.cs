@@ -68,6 +68,8 @@ internal static class BenchRuns
         new("slaves --count=5000 --replicas=1 --frameworks=200", null,
             new Measure("the same while 200 frameworks wait for offers, s", "registered_s"),
             new Measure("grain calls for a slave then", "grain_calls")),
+        new("slaves --count=5000 --replicas=1 --floor", null,
+            new Measure("the floor of it: connecting, and one empty call to the grain of each, s", "floor_s")),
         new("slaves --count=50000 --replicas=3", null,
             new Measure("slaves register over three replicas, s", "registered_s", 20),
             new Measure("the silo's memory then, MB", "silo_rss_mb", 2048)),

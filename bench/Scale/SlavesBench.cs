@@ -3,6 +3,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
+using MesosOrleans.Sessions;
 
 namespace MesosOrleans.Bench.Scale;
 
@@ -16,11 +17,14 @@ internal static class SlavesBench
         // What is connected to the silo ends with this process: the farewell of so many would take longer than the bench.
         await Subscribe(silos.Masters, flags.Get(BenchFlags.WaitingFrameworks), cancel);
         var before = await HeapFilter.Ask(silos.First, cancel);
+        var paused = await SiloMetrics.PausedSeconds(silos.First, cancel);
         var (cpu, first) = (silos.CpuSeconds, await SiloMetrics.Messages(silos.First, cancel));
         var begin = TimeProvider.System.GetTimestamp();
-        var agents = await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel);
+        var isFloor = flags.Get(BenchFlags.FloorOfSlaves);
+        var connecting = isFloor ? await CallOnce(silos.Masters, count, cancel) : (await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel)).Connecting;
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
         var (spent, last, megabytes) = (silos.CpuSeconds - cpu, await SiloMetrics.Messages(silos.First, cancel), silos.ResidentMegabytes);
+        paused = await SiloMetrics.PausedSeconds(silos.First, cancel) - paused;
         var after = await HeapFilter.Ask(silos.First, cancel);
         return new JsonObject
         {
@@ -28,14 +32,25 @@ internal static class SlavesBench
             ["count"] = count,
             ["replicas"] = replicas,
             ["frameworks"] = flags.Get(BenchFlags.WaitingFrameworks),
-            ["registered_s"] = Math.Round(seconds, 3),
-            ["connect_s"] = Math.Round(agents.Connecting.TotalSeconds, 3),
+            [isFloor ? "floor_s" : "registered_s"] = Math.Round(seconds, 3),
+            ["connect_s"] = Math.Round(connecting.TotalSeconds, 3),
             ["silo_us"] = Math.Round(1e6 * spent / count, 1),
+            ["silo_paused_s"] = Math.Round(paused, 3),
             ["grain_calls"] = Math.Round((last.Calls - first.Calls) / count, 2),
             ["silo_rss_mb"] = megabytes,
             ["kb_per_slave"] = Math.Round((after.InUse - before.InUse) / 1024.0 / count, 2),
             ["allocated_kb_per_slave"] = Math.Round((after.Allocated - before.Allocated) / 1024.0 / count, 2),
         };
+    }
+
+    /// <summary>What no registration can do without: connections, and for each slave one call that makes its grain. Answers how long the connecting took.</summary>
+    private static async Task<TimeSpan> CallOnce(string masters, int count, CancellationToken cancel)
+    {
+        var begin = TimeProvider.System.GetTimestamp();
+        var connections = await BenchAgents.Connect(masters, count, cancel);
+        var connecting = TimeProvider.System.GetElapsedTime(begin);
+        await Task.WhenAll(Enumerable.Range(0, count).Select(i => connections[i % connections.Length].Client.Slave(new SlaveId($"floor-{i}")).Confirm(Epoch.None))).WaitAsync(cancel);
+        return connecting;
     }
 
     private static async Task Subscribe(string masters, int count, CancellationToken cancel)
