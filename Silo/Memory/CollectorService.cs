@@ -22,7 +22,7 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     private readonly CollectorPace _pace = new();
     private int _fullCollections;
 
-    /// <summary>Once a collection leaves so many bytes they give way, for good. A smaller heap is collected too soon for that to help, and on a busy machine it would only make the silo stand still for longer.</summary>
+    /// <summary>Once a collection leaves so many bytes they give way, for good. With a small heap on a busy machine that made the silo stand still for longer (docs/performance.md).</summary>
     public long LargeHeap { get; init; } = 256 << 20;
 
     /// <summary>What is done in each period.</summary>
