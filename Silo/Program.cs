@@ -53,7 +53,7 @@ try
         kestrel.Limits.MaxRequestBodySize = flags.Get(SiloFlags.MaxRequestBody);
     });
     builder.Services.AddGrainsOfMesos(flags, addresses, work, database, started);
-    builder.Services.AddSystemd();
+    builder.Services.AddSystemd().AddHostedService<WarmUpService>();
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddMesosEndpoints();
     builder.Services.AddMesosTelemetry();

@@ -13,6 +13,8 @@ public static class StartProfile
     /// <summary>The variable with a directory, in which the program leaves new ones, the last when it is told to end. They are in a folder that is named after the program's assembly.</summary>
     public const string Variable = "MESOS_RECORD_START";
 
+    private const string Serving = "serve.profile";
+
     private static string? _record;
 
     /// <summary>To be called once, early in <c>Main</c>.</summary>
@@ -26,9 +28,24 @@ public static class StartProfile
     }
 
     /// <summary>
-    /// To be called once after <see cref="Begin"/>, when the program is ready: goes on with what its first callers need. A profile holds 16,384 methods, of which a silo's start alone takes 12,700.
+    /// To be called once after <see cref="Begin"/>, when the program is ready: what its first callers need is recorded apart. A profile holds 16,384 methods, of which a silo's start alone takes 12,700.
     /// </summary>
-    public static void Serve() => Play("serve.profile");
+    public static void Serve()
+    {
+        if (_record is not null)
+        {
+            Play(Serving);
+        }
+    }
+
+    /// <summary>To be called once after <see cref="Serve"/>, when the program has nothing to do: prepares that. Sooner it would take a processor from callers that are there already.</summary>
+    public static void Rest()
+    {
+        if (_record is null)
+        {
+            Play(Serving);
+        }
+    }
 
     /// <summary>The program is told to end: what it needs for that is not worth preparing.</summary>
     public static void End() => ProfileOptimization.StartProfile(null);

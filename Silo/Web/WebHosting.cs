@@ -44,7 +44,6 @@ internal static class WebHosting
         services.AddSingleton<SilosFeed>();
         services.AddSingleton<HistoryService>();
         services.AddHostedService(provider => provider.GetRequiredService<HistoryService>());
-        services.AddHostedService<PageWarmer>();
         services.AddSingleton(provider => new AgentFiles(
             new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = AgentPatience }, provider.GetRequiredService<SiloFacts>().Scheme, provider.GetRequiredService<AgentPasses>()));
     }

@@ -1,9 +1,11 @@
+using MesosOrleans.Hosting;
 using MesosOrleans.Http;
+using MesosOrleans.Silo.Web;
 
-namespace MesosOrleans.Silo.Web;
+namespace MesosOrleans.Silo;
 
-/// <summary>Looks at the overview once, as soon as the silo is calm, so that the first person who does need not wait for code that never ran.</summary>
-internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimeProvider time, IHostApplicationLifetime lifetime, ILogger<PageWarmer> log) : BackgroundService
+/// <summary>As soon as the silo is calm, prepares the code for its first agents and frameworks and looks at the overview once: so that they, and the first person, need not wait for code that never ran.</summary>
+internal sealed partial class WarmUpService(SiloFacts silo, WebOptions web, TimeProvider time, IHostApplicationLifetime lifetime, ILogger<WarmUpService> log) : BackgroundService
 {
     /// <summary>Agents and frameworks that have waited for this silo come first.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(2);
@@ -14,6 +16,7 @@ internal sealed partial class PageWarmer(SiloFacts silo, WebOptions web, TimePro
         await using var registration = lifetime.ApplicationStarted.Register(started.SetResult);
         await started.Task.WaitAsync(stoppingToken);
         await Calm(stoppingToken);
+        StartProfile.Rest();
         try
         {
             using var client = new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler());
