@@ -37,6 +37,7 @@ internal static class AgentHosting
     public static async Task<int> Run(FlagValues flags)
     {
         var startedAt = TimeProvider.System.GetUtcNow();
+        CheckpointCodecStore.Prepare();
         try
         {
             // The port first: a refusal leaves no directory behind.

@@ -2,9 +2,6 @@ namespace MesosOrleans.AgentHost;
 
 internal sealed partial class AgentService
 {
-    [LoggerMessage(100, LogLevel.Warning, "Waiting for a master: {Reason}")]
-    private static partial void LogWaiting(ILogger log, string reason);
-
     [LoggerMessage(101, LogLevel.Information, "Stopped as asked; the tasks of frameworks that do not checkpoint have ended")]
     private static partial void LogStopped(ILogger log);
 

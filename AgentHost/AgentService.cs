@@ -118,7 +118,8 @@ internal sealed partial class AgentService(
 
         var former = plan as RecoveryPlan.TakeOver;
         executors.Open(() => Info);
-        await using var connection = await Connect(stop);
+        await using var connection = await MasterConnection.Connect(
+            master.Address, new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = master.Credential, Tls = master.Tls }, stop);
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration());
         _session = session;
         effects.Reports = new SessionReports(session);
@@ -143,23 +144,6 @@ internal sealed partial class AgentService(
             await executors.EndAll(all, Patience);
             await session.Flush().WaitAsync(LastWords, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
-
-    private async Task<MasterConnection> Connect(CancellationToken stop)
-    {
-        using (var directory = new GatewayDirectory(MasterAddress.Parse(master.Address, master.Tls is not null), master.Tls))
-        {
-            try
-            {
-                await directory.Fetch(stop);
-            }
-            catch (MasterUnreachableException e)
-            {
-                LogWaiting(_log, e.Message);
-            }
-        }
-
-        return await MasterConnection.Connect(master.Address, new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = master.Credential, Tls = master.Tls }, stop);
     }
 
     private async Task Announce(Task registered)

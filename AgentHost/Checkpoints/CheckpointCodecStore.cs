@@ -6,23 +6,23 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// <summary>
 /// Messages as bytes: the encoding that is generated from their definition (each field under its <c>[Id(n)]</c>), so a field that a version does not know is passed over, as an agent that is upgraded needs it.
 /// </summary>
-internal sealed class CheckpointCodecStore : IDisposable
+internal static class CheckpointCodecStore
 {
-    private readonly ServiceProvider _services = new ServiceCollection().AddSerializer().BuildServiceProvider();
-    private readonly Serializer _serializer;
+    private static readonly Lazy<Serializer> Serializer = new(() => new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>());
 
-    public CheckpointCodecStore() => _serializer = _services.GetRequiredService<Serializer>();
+    /// <summary>Loads every type that can travel on another thread: that is a quarter of an agent's start, and its connection needs them too. A failure is thrown at the first use.</summary>
+    public static void Prepare() => _ = Task.Run(() => Serializer.Value);
 
-    public byte[] Frame<T>(CheckpointKind kind, T message) => CheckpointFrame.Of(kind, _serializer.SerializeToArray(message));
+    public static byte[] Frame<T>(CheckpointKind kind, T message) => CheckpointFrame.Of(kind, Serializer.Value.SerializeToArray(message));
 
     public static byte[] Frame(Guid acknowledged) => CheckpointFrame.Of(CheckpointKind.Acknowledgement, acknowledged.ToByteArray());
 
     /// <exception cref="InvalidDataException">It is no such message.</exception>
-    public T Message<T>(ReadOnlyMemory<byte> payload)
+    public static T Message<T>(ReadOnlyMemory<byte> payload)
     {
         try
         {
-            return _serializer.Deserialize<T>(payload) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");
+            return Serializer.Value.Deserialize<T>(payload) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");
         }
         catch (Exception e) when (e is not InvalidDataException)
         {
@@ -32,9 +32,7 @@ internal sealed class CheckpointCodecStore : IDisposable
     }
 
     /// <exception cref="InvalidDataException">It is no such record.</exception>
-    public UpdateRecord Record(CheckpointReading.Whole frame) => frame.Kind == CheckpointKind.Update
+    public static UpdateRecord Record(CheckpointReading.Whole frame) => frame.Kind == CheckpointKind.Update
         ? new UpdateRecord(Message<StatusUpdate>(frame.Payload), null)
         : new UpdateRecord(null, frame.Payload.Length == 16 ? new Guid(frame.Payload.Span) : throw new InvalidDataException("an acknowledgement has 16 bytes"));
-
-    public void Dispose() => _services.Dispose();
 }

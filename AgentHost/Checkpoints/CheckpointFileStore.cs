@@ -13,6 +13,10 @@ internal static partial class CheckpointFileStore
     private const string NewSuffix = "~new";
     private const string GoneSuffix = "~gone";
 
+    // Of open(2) and errno(3), the same on x64 and arm64.
+    private const int WriteOnly = 0x1, Create = 0x40, Truncate = 0x200, AtTheEnd = 0x400, CloseOnExec = 0x80000, AsUmaskAllows = 0x1B6;
+    private const int NoEntry = 2, Interrupted = 4, Exists = 17, NotEmpty = 39;
+
     /// <summary>Makes a directory that nobody but the agent's own user comes into, whatever the files in it allow.</summary>
     public static void MakePrivate(string directory)
     {
@@ -32,7 +36,7 @@ internal static partial class CheckpointFileStore
     public static void Overwrite(string path, ReadOnlySpan<byte> content, bool flushes = false)
     {
         using var handle = Open(path, makesDirectory: true);
-        RandomAccess.Write(handle, content, 0);
+        Write(handle, content, path);
         if (RandomAccess.GetLength(handle) > content.Length)
         {
             // Only then: a file system gives up its blocks and looks for others if a file is emptied first.
@@ -45,17 +49,12 @@ internal static partial class CheckpointFileStore
         }
     }
 
-    /// <summary>Empties a file if there is one.</summary>
-    public static void Empty(string path)
-    {
-        if (File.Exists(path))
-        {
-            File.OpenHandle(path, FileMode.Truncate, FileAccess.Write).Dispose();
-        }
-    }
+    /// <summary>Empties a file, which is made if there is none.</summary>
+    public static void Empty(string path) => Open(path, Truncate).Dispose();
 
-    /// <summary>Gives a file or directory another name, at once.</summary>
-    public static void Move(string from, string to) => Rename(from, to);
+    /// <summary>Gives a directory another name, at once. False: it is not there, or one with files has that name.</summary>
+    public static bool TryMove(string from, string to) =>
+        Rename2(from, to) == 0 || (Marshal.GetLastPInvokeError() is NoEntry or Exists or NotEmpty ? false : throw Failure(from, "renamed"));
 
     /// <summary>Adds to the end of a file, which is made if there is none.</summary>
     /// <param name="path">The file.</param>
@@ -63,13 +62,13 @@ internal static partial class CheckpointFileStore
     /// <param name="from">Where the good part of the file ends; null: all of it is good.</param>
     public static void Append(string path, ReadOnlySpan<byte> content, long? from = null)
     {
-        using var handle = Open(path);
+        using var handle = Open(path, AtTheEnd);
         if (from is { } good)
         {
             RandomAccess.SetLength(handle, good);
         }
 
-        RandomAccess.Write(handle, content, from ?? RandomAccess.GetLength(handle));
+        Write(handle, content, path);
     }
 
     /// <summary>Points a link at a name beside it, at once: nobody sees none.</summary>
@@ -102,10 +101,9 @@ internal static partial class CheckpointFileStore
         path.EndsWith(NewSuffix, StringComparison.Ordinal) || path.EndsWith(GoneSuffix, StringComparison.Ordinal);
 
     /// <summary>To write; made if there is none. By the bare system call: .NET would lock, examine and unlock each, and throw where a directory is missing.</summary>
-    private static SafeFileHandle Open(string path, bool makesDirectory = false)
+    private static SafeFileHandle Open(string path, int how = 0, bool makesDirectory = false)
     {
-        const int WriteOrCreate = 0x41, CloseOnExec = 0x80000, AsUmaskAllows = 0x1B6, NoEntry = 2;
-        var file = OpenFile(path, WriteOrCreate | CloseOnExec, AsUmaskAllows);
+        var file = OpenFile(path, WriteOnly | Create | CloseOnExec | how, AsUmaskAllows);
         if (file >= 0)
         {
             return new SafeFileHandle(file, ownsHandle: true);
@@ -113,11 +111,26 @@ internal static partial class CheckpointFileStore
 
         if (!makesDirectory || Marshal.GetLastPInvokeError() != NoEntry)
         {
-            throw new IOException($"{path} cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw Failure(path, "opened");
         }
 
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        return Open(path);
+        return Open(path, how);
+    }
+
+    /// <summary>Where the file stands, or at its end if it was opened so: .NET would ask for both first.</summary>
+    private static void Write(SafeFileHandle file, ReadOnlySpan<byte> content, string path)
+    {
+        while (!content.IsEmpty)
+        {
+            var written = (int)WriteFile(file, content, content.Length);
+            if (written < 0 && Marshal.GetLastPInvokeError() != Interrupted)
+            {
+                throw Failure(path, "written");
+            }
+
+            content = content[Math.Max(written, 0)..];
+        }
     }
 
     // File.Move follows a link to a directory and refuses it.
@@ -125,9 +138,19 @@ internal static partial class CheckpointFileStore
     {
         if (Rename2(from, to) != 0)
         {
-            throw new IOException($"{from} cannot be renamed: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw Failure(from, "renamed");
         }
     }
+
+    private static IOException Failure(string path, string done)
+    {
+        // First: whatever else calls the system sets it anew.
+        var reason = Marshal.GetLastPInvokeErrorMessage();
+        return new IOException($"{path} cannot be {done}: {reason}");
+    }
+
+    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
+    private static partial nint WriteFile(SafeFileHandle file, ReadOnlySpan<byte> content, nint count);
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     private static partial int OpenFile(string path, int flags, int mode);

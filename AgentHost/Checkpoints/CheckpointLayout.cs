@@ -47,11 +47,9 @@ internal sealed record CheckpointLayout(string WorkDirectory)
 
     public string ExecutorInfo(SlaveId slave, RunKey run) => Path.Combine(Executor(slave, run.Framework, run.Executor), ExecutorInfoName);
 
-    public string Tasks(SlaveId slave, RunKey run) => Path.Combine(Run(slave, run), "tasks");
+    /// <summary>Below what <see cref="Run"/> gave.</summary>
+    public static string Task(string run, TaskId task) => Path.Combine(run, "tasks", SandboxPath.NameOf(task.Value));
 
-    public string Task(SlaveId slave, RunKey run, TaskId task) => Path.Combine(Tasks(slave, run), SandboxPath.NameOf(task.Value));
-
-    public string TaskInfo(SlaveId slave, RunKey run, TaskId task) => Path.Combine(Task(slave, run, task), TaskInfoName);
-
-    public string Updates(SlaveId slave, RunKey run, TaskId task) => Path.Combine(Task(slave, run, task), UpdatesName);
+    /// <inheritdoc cref="Task"/>
+    public static string Updates(string run, TaskId task) => Path.Combine(run, "tasks", SandboxPath.NameOf(task.Value), UpdatesName);
 }

@@ -8,7 +8,7 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// run that is found is either recovered or among the leftovers, so no container is forgotten. It deletes what a process that was stopped left half-way, and cuts <c>task.updates</c> after its last good record, unless a
 /// strict start is refused because of it.
 /// </summary>
-internal sealed class CheckpointReaderStore(CheckpointLayout layout, CheckpointCodecStore codec, bool strict)
+internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict)
 {
     private readonly List<string> _errors = [];
     private readonly List<string> _notes = [];
@@ -102,7 +102,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, CheckpointC
         {
             foreach (var frame in frames.Frames)
             {
-                records.Add(codec.Record(frame));
+                records.Add(CheckpointCodecStore.Record(frame));
             }
         }
         catch (InvalidDataException e)
@@ -142,7 +142,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, CheckpointC
                 kind = frame.Kind;
                 try
                 {
-                    return codec.Message<T>(frame.Payload);
+                    return CheckpointCodecStore.Message<T>(frame.Payload);
                 }
                 catch (InvalidDataException e)
                 {

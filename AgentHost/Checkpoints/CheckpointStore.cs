@@ -6,7 +6,7 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// <summary>
 /// Keeps what the next process of this agent needs. Changes come in groups; a group is in its files when <see cref="Write"/> returns, and what ends in the group that it began in is never written. One group at a time.
 /// </summary>
-internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecStore codec, string bootId)
+internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
 {
     private readonly Dictionary<string, List<byte[]>> _appends = [];
     private readonly List<(string Path, byte[] Content)> _files = [];
@@ -16,6 +16,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecSt
     private readonly Lock _gate = new();
     private SlaveInfo? _kept;
     private SlaveId? _forgotten;
+    private (SlaveId Slave, RunKey Run, string Directory) _lastRun;
 
     public CheckpointLayout Layout => layout;
 
@@ -129,7 +130,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecSt
     private void KeepSlave(SlaveInfo info)
     {
         var id = info.Id!.Value;
-        CheckpointFileStore.Replace(layout.SlaveInfo(id), codec.Frame(CheckpointKind.Slave, info), flushes: true);
+        CheckpointFileStore.Replace(layout.SlaveInfo(id), CheckpointCodecStore.Frame(CheckpointKind.Slave, info), flushes: true);
         CheckpointFileStore.Replace(layout.BootId, System.Text.Encoding.ASCII.GetBytes(bootId), flushes: true);
         CheckpointFileStore.Link(layout.LatestSlave, SandboxPath.NameOf(id.Value));
         _kept = info;
@@ -140,25 +141,25 @@ internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecSt
         switch (change)
         {
             case CheckpointChange.Framework framework:
-                _files.Add((layout.FrameworkInfo(slave, framework.Info.Id!.Value), codec.Frame(CheckpointKind.Framework, framework.Info)));
+                _files.Add((layout.FrameworkInfo(slave, framework.Info.Id!.Value), CheckpointCodecStore.Frame(CheckpointKind.Framework, framework.Info)));
                 break;
             case CheckpointChange.Executor executor:
                 Directory.CreateDirectory(layout.Run(slave, executor.Run));
                 var kind = executor.IsCommand ? CheckpointKind.CommandExecutor : CheckpointKind.Executor;
-                _files.Add((layout.ExecutorInfo(slave, executor.Run), codec.Frame(kind, executor.Info)));
+                _files.Add((layout.ExecutorInfo(slave, executor.Run), CheckpointCodecStore.Frame(kind, executor.Info)));
                 _links.Add((Path.Combine(layout.Runs(slave, executor.Run), CheckpointLayout.LatestName), executor.Run.Container.Value));
                 break;
             case CheckpointChange.Task task:
-                _tasks[layout.Task(slave, task.Run, task.Info.TaskId)] = (layout.Run(slave, task.Run), codec.Frame(CheckpointKind.Task, task.Info));
+                _tasks[CheckpointLayout.Task(Run(slave, task.Run), task.Info.TaskId)] = (Run(slave, task.Run), CheckpointCodecStore.Frame(CheckpointKind.Task, task.Info));
                 break;
             case CheckpointChange.Update update:
-                Append(layout.Updates(slave, update.Run, update.Status.Status.TaskId), codec.Frame(CheckpointKind.Update, update.Status));
+                Append(CheckpointLayout.Updates(Run(slave, update.Run), update.Status.Status.TaskId), CheckpointCodecStore.Frame(CheckpointKind.Update, update.Status));
                 break;
             case CheckpointChange.Acknowledged acknowledged:
-                Append(layout.Updates(slave, acknowledged.Run, acknowledged.TaskId), CheckpointCodecStore.Frame(acknowledged.Uuid));
+                Append(CheckpointLayout.Updates(Run(slave, acknowledged.Run), acknowledged.TaskId), CheckpointCodecStore.Frame(acknowledged.Uuid));
                 break;
             case CheckpointChange.TaskDone done:
-                Retire(layout.Run(slave, done.Run), layout.Task(slave, done.Run, done.TaskId), layout.Updates(slave, done.Run, done.TaskId));
+                Retire(Run(slave, done.Run), done.TaskId);
                 break;
             case CheckpointChange.ExecutorDone done:
                 Remove(layout.Executor(slave, done.Run.Framework, done.Run.Executor));
@@ -167,6 +168,17 @@ internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecSt
                 Remove(layout.Framework(slave, done.FrameworkId));
                 break;
         }
+    }
+
+    /// <summary>Changes mostly come in rows of one run.</summary>
+    private string Run(SlaveId slave, RunKey run)
+    {
+        if (_lastRun.Slave != slave || _lastRun.Run != run)
+        {
+            _lastRun = (slave, run, layout.Run(slave, run));
+        }
+
+        return _lastRun.Directory;
     }
 
     private void Append(string path, byte[] frame)
@@ -180,9 +192,10 @@ internal sealed class CheckpointStore(CheckpointLayout layout, CheckpointCodecSt
     }
 
     /// <summary>As <see cref="Remove"/>, of one task.</summary>
-    private void Retire(string run, string directory, string updates)
+    private void Retire(string run, TaskId task)
     {
-        _appends.Remove(updates);
+        var directory = CheckpointLayout.Task(run, task);
+        _appends.Remove(CheckpointLayout.Updates(run, task));
         _tasks.Remove(directory);
         _directories.Retire(run, directory);
     }

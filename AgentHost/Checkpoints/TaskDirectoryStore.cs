@@ -27,17 +27,19 @@ internal sealed class TaskDirectoryStore
     /// <param name="spare">What <see cref="Take"/> gave.</param>
     public static void Write(string directory, byte[] info, string? spare)
     {
-        if (spare is null || Directory.Exists(directory))
+        if (spare is not null)
         {
-            Directory.CreateDirectory(directory);
-            CheckpointFileStore.Replace(Path.Combine(directory, CheckpointLayout.TaskInfoName), info);
-            return;
+            // First, so that no crash leaves the new task with the updates of the former.
+            CheckpointFileStore.Empty(Path.Combine(spare, CheckpointLayout.UpdatesName));
+            CheckpointFileStore.Overwrite(Path.Combine(spare, CheckpointLayout.TaskInfoName), info);
+            if (CheckpointFileStore.TryMove(spare, directory))
+            {
+                return;
+            }
         }
 
-        // First, so that no crash leaves the new task with the updates of the former.
-        CheckpointFileStore.Empty(Path.Combine(spare, CheckpointLayout.UpdatesName));
-        CheckpointFileStore.Overwrite(Path.Combine(spare, CheckpointLayout.TaskInfoName), info);
-        CheckpointFileStore.Move(spare, directory);
+        Directory.CreateDirectory(directory);
+        CheckpointFileStore.Replace(Path.Combine(directory, CheckpointLayout.TaskInfoName), info);
     }
 
     /// <summary>A task is over: nothing reads its directory any more.</summary>
@@ -45,7 +47,7 @@ internal sealed class TaskDirectoryStore
     {
         var known = RunOf(run);
         // The run of a command ends with its only task.
-        if (known.Tasks < 2 || !Directory.Exists(directory))
+        if (known.Tasks < 2)
         {
             CheckpointFileStore.Remove(directory);
             return;
@@ -58,8 +60,11 @@ internal sealed class TaskDirectoryStore
         }
 
         var spare = Path.Combine(folder, (known.Next++).ToString(CultureInfo.InvariantCulture));
-        CheckpointFileStore.Move(directory, spare);
-        known.Spares.Enqueue(spare);
+        // One that ends in the group that it began in has none.
+        if (CheckpointFileStore.TryMove(directory, spare))
+        {
+            known.Spares.Enqueue(spare);
+        }
     }
 
     /// <summary>Whatever lies below a directory is gone.</summary>

@@ -25,8 +25,7 @@ internal static class AgentCoreHosting
                 Secrets = given.GetRequiredService<ExecutorSecrets>(),
             })
             .AddSingleton(new RecoverySettings(flags.Get(AgentFlags.Strict), flags.Get(AgentFlags.Recover) == "cleanup", bootId))
-            .AddSingleton<CheckpointCodecStore>()
-            .AddSingleton(given => new CheckpointStore(new CheckpointLayout(workDirectory), given.GetRequiredService<CheckpointCodecStore>(), bootId))
+            .AddSingleton(new CheckpointStore(new CheckpointLayout(workDirectory), bootId))
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()
             .AddSingleton<EffectsService>()

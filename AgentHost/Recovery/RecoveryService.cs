@@ -18,7 +18,7 @@ internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId
 /// The first thing that an agent does: reads what a former process left, and carries the plan out. Afterwards every container of this work directory is either known to the machine or gone (invariant 6).
 /// </summary>
 internal sealed partial class RecoveryService(
-    CheckpointStore checkpoints, CheckpointCodecStore codec, IContainerizer containerizer, ContainerRunsService containers, ContainerSettings settings,
+    CheckpointStore checkpoints, IContainerizer containerizer, ContainerRunsService containers, ContainerSettings settings,
     ExecutorService executors, IGarbageCollector collector, RecoverySettings recovery, ILogger<RecoveryService> log)
 {
     // Of a run that is only to end nothing else is known.
@@ -34,7 +34,7 @@ internal sealed partial class RecoveryService(
     public async Task<RecoveryPlan> Recover(SlaveInfo info, Action<SlaveInfo> takes, CancellationToken cancel)
     {
         var begin = Stopwatch.GetTimestamp();
-        var state = new CheckpointReaderStore(checkpoints.Layout, codec, recovery.Strict).Read();
+        var state = new CheckpointReaderStore(checkpoints.Layout, recovery.Strict).Read();
         foreach (var note in state.Notes)
         {
             LogNote(log, note);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -23,6 +24,8 @@ internal sealed record SandboxPath(string Runs, ContainerId Container)
     private const int NameMax = 200;
     private const int KeptOfLong = 120;
     private const int HashLength = 32;
+
+    private static readonly SearchValues<char> Harmless = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.,=@+");
 
     /// <summary>The directory that a task starts in.</summary>
     public string Directory => Path.Combine(Runs, Container.Value);
@@ -58,10 +61,15 @@ internal sealed record SandboxPath(string Runs, ContainerId Container)
             return id.Length == 0 ? "%" : id.Replace(".", "%2E", StringComparison.Ordinal);
         }
 
+        if (id.Length <= NameMax && !id.AsSpan().ContainsAnyExcept(Harmless))
+        {
+            return id;
+        }
+
         var name = new StringBuilder(id.Length);
         foreach (var b in Encoding.UTF8.GetBytes(id))
         {
-            if (char.IsAsciiLetterOrDigit((char)b) || "-_.,=@+".Contains((char)b, StringComparison.Ordinal))
+            if (Harmless.Contains((char)b))
             {
                 name.Append((char)b);
             }

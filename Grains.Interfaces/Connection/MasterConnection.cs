@@ -9,7 +9,7 @@ namespace MesosOrleans.Connection;
 /// <summary>How a program reaches the masters.</summary>
 public sealed record MasterConnectionOptions
 {
-    /// <summary>True: wait until a silo answers. False: fail at once.</summary>
+    /// <summary>True: wait until a silo answers, and say so once in the log. False: fail at once.</summary>
     public bool Wait { get; init; }
 
     /// <summary>Who the program is, and the secret that shows it; null: it authenticates as nobody.</summary>
@@ -29,7 +29,7 @@ public sealed record MasterConnectionOptions
 }
 
 /// <summary>A connection to the cluster, found by the HTTP address of its silos. It heals by itself when silos come and go.</summary>
-public sealed class MasterConnection : IAsyncDisposable
+public sealed partial class MasterConnection : IAsyncDisposable
 {
     private readonly IHost _host;
     private readonly GatewayDirectory _directory;
@@ -115,16 +115,24 @@ public sealed class MasterConnection : IAsyncDisposable
 
     private static async Task<GatewayDocument> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)
     {
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
             try
             {
                 return await directory.Fetch(cancel);
             }
-            catch (MasterUnreachableException) when (options.Wait)
+            catch (MasterUnreachableException e) when (options.Wait)
             {
+                if (isFirst)
+                {
+                    LogWaiting(options.Logging.CreateLogger<MasterConnection>(), e.Message);
+                }
+
                 await Task.Delay(ClientHost.RetryPause, cancel);
             }
         }
     }
+
+    [LoggerMessage(100, LogLevel.Warning, "Waiting for a master: {Reason}")]
+    private static partial void LogWaiting(ILogger log, string reason);
 }

@@ -19,7 +19,6 @@ public sealed class ReleasedFormsTests : IDisposable
     private static readonly string Folder = Path.Combine(Repository.Root, "tests/Unit/Released");
 
     private readonly ServiceProvider _services = new ServiceCollection().AddSerializer().BuildServiceProvider();
-    private readonly CheckpointCodecStore _checkpoints = new();
     private readonly Dictionary<string, Form> _forms;
 
     public ReleasedFormsTests()
@@ -51,11 +50,7 @@ public sealed class ReleasedFormsTests : IDisposable
 
     private static string Current => typeof(SlaveInfo).Assembly.GetName().Version!.ToString(3);
 
-    public void Dispose()
-    {
-        _checkpoints.Dispose();
-        _services.Dispose();
-    }
+    public void Dispose() => _services.Dispose();
 
     [Theory, MemberData(nameof(Versions))]
     public void What_a_version_has_written_is_read_with_everything_in_it(string version)
@@ -84,11 +79,11 @@ public sealed class ReleasedFormsTests : IDisposable
     private static IEnumerable<(string Name, byte[] Bytes)> Kept(string version) =>
         File.ReadLines(Path.Combine(Folder, $"{version}.txt")).Select(line => line.Split(' ')).Select(words => (words[0], Convert.FromBase64String(words[1])));
 
-    private Form Framed<T>(CheckpointKind kind, T sample) => Form.Of(
+    private static Form Framed<T>(CheckpointKind kind, T sample) => Form.Of(
         sample,
-        message => _checkpoints.Frame(kind, message),
+        message => CheckpointCodecStore.Frame(kind, message),
         bytes => CheckpointFrame.Read(bytes) is CheckpointReading.Whole whole && whole.Kind == kind
-            ? _checkpoints.Message<T>(whole.Payload)
+            ? CheckpointCodecStore.Message<T>(whole.Payload)
             : throw new InvalidDataException($"it is no whole frame of kind {kind}"));
 
     /// <param name="Sample">What each version has written.</param>

@@ -20,10 +20,9 @@ public sealed class CheckpointStoreTests : IDisposable
     private static readonly StatusUpdate Running = AnAgent.UpdateOf("a/b", TaskState.Running, 1);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("mesos-meta").FullName;
-    private readonly CheckpointCodecStore _codec = new();
     private readonly CheckpointStore _store;
 
-    public CheckpointStoreTests() => _store = new CheckpointStore(new CheckpointLayout(_directory), _codec, "boot-1");
+    public CheckpointStoreTests() => _store = new CheckpointStore(new CheckpointLayout(_directory), "boot-1");
 
     private string RunDirectory => _store.RunDirectory(Slave.Id!.Value, Run);
 
@@ -31,11 +30,7 @@ public sealed class CheckpointStoreTests : IDisposable
 
     private string Updates => Path.Combine(RunDirectory, "tasks/a%2Fb/task.updates");
 
-    public void Dispose()
-    {
-        _codec.Dispose();
-        Directory.Delete(_directory, recursive: true);
-    }
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
     public void The_layout_is_that_of_mesos()
@@ -102,13 +97,48 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     [Fact]
+    public void A_task_that_is_written_anew_while_a_directory_waits_keeps_its_updates()
+    {
+        Write(new CheckpointChange.Task(Run, ATask.With("second")));
+        _store.Write(Slave, [new CheckpointChange.TaskDone(Run, new TaskId("second"))]);
+
+        _store.Write(Slave, [new CheckpointChange.Task(Run, Task with { Name = "anew" })]);
+
+        var task = Assert.Single(Tasks(Read()));
+        Assert.Equal(("anew", Running.Uuid), (task.Info.Name, Assert.Single(task.Updates).Uuid));
+    }
+
+    [Fact]
+    public void A_task_that_was_never_written_leaves_no_directory_to_the_next()
+    {
+        Write(new CheckpointChange.Task(Run, ATask.With("second")));
+        _store.Write(Slave, [new CheckpointChange.Task(Run, ATask.With("brief")), new CheckpointChange.TaskDone(Run, new TaskId("brief"))]);
+
+        _store.Write(Slave, [new CheckpointChange.Task(Run, ATask.With("third"))]);
+
+        Assert.Equal(["a/b", "second", "third"], Tasks(Read()).Select(task => task.Info.TaskId.Value).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void A_full_disk_is_an_error_that_names_the_file()
+    {
+        Write();
+        File.Delete(Updates);
+        File.CreateSymbolicLink(Updates, "/dev/full");
+
+        var error = Assert.Throws<IOException>(() => _store.Write(Slave, [new CheckpointChange.Update(Run, Running)]));
+
+        Assert.StartsWith($"{Updates} cannot be written: No space", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_restarted_agent_uses_what_waits_for_the_next_task_too()
     {
         Write();
         _store.Write(Slave, [new CheckpointChange.Task(Run, ATask.With("second"))]);
         _store.Write(Slave, [new CheckpointChange.TaskDone(Run, Task.TaskId)]);
 
-        new CheckpointStore(_store.Layout, _codec, "boot-1").Write(Slave, [new CheckpointChange.Task(Run, ATask.With("third"))]);
+        new CheckpointStore(_store.Layout, "boot-1").Write(Slave, [new CheckpointChange.Task(Run, ATask.With("third"))]);
 
         Assert.Empty(Directory.GetDirectories(Path.Combine(RunDirectory, "spare")));
         Assert.Equal(2, Assert.Single(Assert.Single(Read().Frameworks).Executors).Tasks.Length);
@@ -275,7 +305,7 @@ public sealed class CheckpointStoreTests : IDisposable
         new CheckpointChange.Update(Run, Running), .. more,
     ]);
 
-    private RecoveredState Read(bool strict = true) => new CheckpointReaderStore(_store.Layout, _codec, strict).Read();
+    private RecoveredState Read(bool strict = true) => new CheckpointReaderStore(_store.Layout, strict).Read();
 
     private static IEnumerable<RecoveredTask> Tasks(RecoveredState state) => state.Frameworks.SelectMany(framework => framework.Executors).SelectMany(executor => executor.Tasks);
 }

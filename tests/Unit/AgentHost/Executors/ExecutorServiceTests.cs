@@ -22,7 +22,6 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("mesos-executors").FullName;
     private readonly FakeContainerizer _containers = new();
-    private readonly CheckpointCodecStore _codec = new();
     private readonly Reports _reports = new();
     private readonly CancellationTokenSource _over = new();
     private readonly HealthCheckService _checker = new(new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance), TimeProvider.System);
@@ -44,7 +43,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         };
         _checks = new TaskChecksService(_checker);
         _runs = new ContainerRunsService(_containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance);
-        _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), _codec, "boot");
+        _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), "boot");
         _effects = new EffectsService(_checkpoints, _runs, _checks, settings, new KeptSandboxes(), TimeProvider.System, NullLogger<EffectsService>.Instance)
         {
             Slave = () => AnAgent.Slave,
@@ -67,7 +66,6 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         await _checks.DisposeAsync();
         _checker.Dispose();
         _runs.Dispose();
-        _codec.Dispose();
         _over.Dispose();
         Directory.Delete(_directory, recursive: true);
     }
@@ -273,7 +271,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         }
     }
 
-    private MesosOrleans.AgentHost.Recovery.RecoveredTask Read() => new CheckpointReaderStore(_checkpoints.Layout, _codec, strict: true).Read()
+    private MesosOrleans.AgentHost.Recovery.RecoveredTask Read() => new CheckpointReaderStore(_checkpoints.Layout, strict: true).Read()
         .Frameworks.Single().Executors.Single().Tasks.Single();
 
     private sealed class Reports : IMasterReports

@@ -21,7 +21,6 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("mesos-recovery").FullName;
     private readonly FakeContainerizer _containers = new();
-    private readonly CheckpointCodecStore _codec = new();
     private readonly CheckpointStore _checkpoints;
     private readonly ContainerRunsService _runs;
     private readonly TaskChecksService _checks;
@@ -42,7 +41,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
             AgentPid = "slave(1)@127.0.0.1:5051",
             AgentUser = Environment.UserName,
         };
-        _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), _codec, "boot");
+        _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), "boot");
         _runs = new ContainerRunsService(_containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance);
         _checks = new TaskChecksService(_checker);
         _effects = new EffectsService(_checkpoints, _runs, _checks, _settings, new KeptSandboxes(), TimeProvider.System, NullLogger<EffectsService>.Instance) { Slave = () => AnAgent.Slave };
@@ -57,7 +56,6 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         await _checks.DisposeAsync();
         _checker.Dispose();
         _runs.Dispose();
-        _codec.Dispose();
         _over.Dispose();
         Directory.Delete(_directory, recursive: true);
     }
@@ -76,7 +74,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         container.End(3);
         await _end.Task.WaitAsync(TestContext.Current.CancellationToken);
 
-        var kept = new CheckpointReaderStore(_checkpoints.Layout, _codec, strict: true).Read().Frameworks.Single().Executors.Single();
+        var kept = new CheckpointReaderStore(_checkpoints.Layout, strict: true).Read().Frameworks.Single().Executors.Single();
         Assert.Equal("runs", kept.Info.ExecutorId.Value);
         Assert.Equal([TaskState.Running, TaskState.Failed], kept.Tasks.Single().Updates.Select(update => update.Status.State));
     }
@@ -91,7 +89,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         await Recover();
         await Carried();
 
-        Assert.Empty(new CheckpointReaderStore(_checkpoints.Layout, _codec, strict: true).Read().Frameworks);
+        Assert.Empty(new CheckpointReaderStore(_checkpoints.Layout, strict: true).Read().Frameworks);
         Assert.Empty(Directory.EnumerateDirectories(Path.Combine(_checkpoints.Layout.Slave(Slave), "frameworks")));
     }
 
@@ -111,7 +109,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
     {
         _running = _executors.Run(_over.Token);
         var recovery = new RecoveryService(
-            _checkpoints, _codec, _containers, _runs, _settings, _executors, new KeptSandboxes(), new RecoverySettings(Strict: true, Cleanup: false, "boot"),
+            _checkpoints, _containers, _runs, _settings, _executors, new KeptSandboxes(), new RecoverySettings(Strict: true, Cleanup: false, "boot"),
             NullLogger<RecoveryService>.Instance);
         Assert.IsType<RecoveryPlan.TakeOver>(await recovery.Recover(AnAgent.Slave with { Id = null }, _ => { }, TestContext.Current.CancellationToken));
     }
