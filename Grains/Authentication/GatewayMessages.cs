@@ -74,7 +74,13 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
                 }
 
                 waiting = waiting.Slice(size.Total);
-                messages++;
+                if (++messages % Turnstile.MessagesMax == 0)
+                {
+                    // The time that the others take is not this client's.
+                    patience.CancelAfter(Timeout.InfiniteTimeSpan);
+                    await turnstile.Pass();
+                    await to.FlushAsync();
+                }
             }
 
             hold(waiting.Length);

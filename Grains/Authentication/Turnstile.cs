@@ -11,6 +11,9 @@ internal sealed class Turnstile(Func<long> pending, TimeProvider time)
     /// <summary>Some tens of milliseconds of work.</summary>
     public const int PendingMax = 500;
 
+    /// <summary>So many go on for one <see cref="Pass"/>. One read of a connection that many share may bring thousands, and all that they begin would live through several collections.</summary>
+    public const int MessagesMax = 64;
+
     /// <summary>A silo that is busy with work of its own must still hear that its agents live.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
 

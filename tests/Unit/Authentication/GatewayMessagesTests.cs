@@ -84,7 +84,27 @@ public sealed class GatewayMessagesTests
         await passing;
     }
 
-    private Task Pass() => new GatewayMessages(new Turnstile(() => _pending, _time), _time).Pass(_client.Reader, _silo.Writer);
+    [Fact]
+    public async Task The_rest_of_a_long_read_waits_once_the_silo_is_behind_and_that_time_is_not_held_against_the_client()
+    {
+        var looks = 0;
+        _pending = Turnstile.PendingMax + 1;
+        var passing = Pass(() => looks++ == 0 ? 0 : _pending);
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(3 * Turnstile.MessagesMax), .. Message[..^1]], TestContext.Current.CancellationToken);
+        var early = Passed();
+
+        _time.Advance(GatewayMessages.Patience);
+        _pending = 0;
+        await _client.Writer.WriteAsync(Message.AsMemory(^1), TestContext.Current.CancellationToken);
+        await _client.Writer.CompleteAsync();
+        await passing;
+
+        // The preamble counts as one.
+        Assert.Equal(Preamble.Length + ((Turnstile.MessagesMax - 1) * Message.Length), early);
+        Assert.Equal(((2 * Turnstile.MessagesMax) + 2) * Message.Length, Passed());
+    }
+
+    private Task Pass(Func<long>? pending = null) => new GatewayMessages(new Turnstile(pending ?? (() => _pending), _time), _time).Pass(_client.Reader, _silo.Writer);
 
     /// <summary>How many bytes have come through since it was last asked.</summary>
     private long Passed()
