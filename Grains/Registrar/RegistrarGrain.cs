@@ -31,6 +31,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     private MasterInfo _master = null!;
     private ImmutableArray<FrameworkId> _frameworks = [];
     private (Registry? Of, ImmutableArray<SlaveInfo> Slaves) _view = (null, []);
+    private bool _hasGivenUp;
 
     public RegistrarGrain(
         [PersistentState("frameworks", GrainStorageNames.Frameworks)] IPersistentState<FrameworkIndexState> index,
@@ -277,8 +278,14 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
 
     private InvalidOperationException GiveUp(RegistrarAbortedException reason)
     {
-        LogAborted(_log, reason);
-        DeactivateOnIdle();
+        // Thousands of calls may have waited for the same append.
+        if (!_hasGivenUp)
+        {
+            _hasGivenUp = true;
+            LogAborted(_log, reason);
+            DeactivateOnIdle();
+        }
+
         return new InvalidOperationException($"the registrar failed and is recovering; ask again: {reason.Message}");
     }
 }

@@ -1,3 +1,5 @@
+using MesosOrleans.Connection;
+using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Postgres;
 using Xunit;
@@ -110,6 +112,27 @@ public sealed class LogReplicasTests
         await Eventually.Holds("the new slave is admitted", async () => await Admitted(cluster) == 3);
         await framework.KillAll(ids);
         Assert.False(cluster.Silo.HasExited);
+    }
+
+    [Fact]
+    public async Task A_log_that_fails_is_told_of_once_and_not_for_each_call_that_waited_for_it()
+    {
+        const string Told = "The registrar's log failed";
+        await using var server = await PostgresServer.Start();
+        await using var cluster = await TestCluster.Start(0, Flag([server.ConnectionString()]));
+        await using var connection = await MasterConnection.Connect(cluster.Master, cancel: TestContext.Current.CancellationToken);
+        Task Admit() => connection.Client.Registrar().Admit(Guid.NewGuid(), new SlaveInfo { Hostname = "one-of-many" });
+        await Admit();
+
+        server.Pause();
+        var all = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => Admit()));
+        await cluster.Silo.Says(Told);
+        server.Resume();
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => all);
+        cluster.Silo.Signal("TERM");
+        await cluster.Silo.Exit();
+        Assert.Equal(1, cluster.Silo.Output.AsSpan().Count(Told));
     }
 
     [Fact]
