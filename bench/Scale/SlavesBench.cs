@@ -10,6 +10,9 @@ namespace MesosOrleans.Bench.Scale;
 /// <summary><c>mesos bench slaves</c>: all agents of a cluster register at once, each with a session of its own.</summary>
 internal static class SlavesBench
 {
+    // What this process allocates until all have registered, and a quarter more.
+    private const long ConnectionsBytes = 32 << 20, AgentBytes = 20 << 10, TakenBytesMax = 2L << 30;
+
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
         var (count, replicas) = (flags.Get(BenchFlags.AgentCount), flags.Get(BenchFlags.Replicas));
@@ -20,6 +23,7 @@ internal static class SlavesBench
         var paused = await SiloMetrics.PausedSeconds(silos.First, cancel);
         var (cpu, first) = (silos.CpuSeconds, await SiloMetrics.Messages(silos.First, cancel));
         var begin = TimeProvider.System.GetTimestamp();
+        PutOffCollections(count);
         var isFloor = flags.Get(BenchFlags.FloorOfSlaves);
         var connecting = isFloor ? await CallOnce(silos.Masters, count, cancel) : (await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel)).Connecting;
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
@@ -42,6 +46,12 @@ internal static class SlavesBench
             ["allocated_kb_per_slave"] = Math.Round((after.Allocated - before.Allocated) / 1024.0 / count, 2),
         };
     }
+
+    /// <summary>
+    /// A real agent has a heap of its own, and registers without a collection. The emulated ones share one, whose collections took about as much of the machine as the silo's own.
+    /// So their memory is taken at once, within the measured time. Where it is not there or not enough, they are collected as ever.
+    /// </summary>
+    private static void PutOffCollections(int count) => _ = GC.TryStartNoGCRegion(Math.Min(ConnectionsBytes + ((long)count * AgentBytes), TakenBytesMax));
 
     /// <summary>What no registration can do without: connections, and for each slave one call that makes its grain. Answers how long the connecting took.</summary>
     private static async Task<TimeSpan> CallOnce(string masters, int count, CancellationToken cancel)
