@@ -16,6 +16,12 @@ internal sealed partial class WarmUpService(SiloFacts silo, WebOptions web, Time
         await using var registration = lifetime.ApplicationStarted.Register(started.SetResult);
         await started.Task.WaitAsync(stoppingToken);
         await Calm(stoppingToken);
+        if (lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            // This service hears of it only after Orleans has stopped.
+            return;
+        }
+
         StartProfile.Rest();
         try
         {

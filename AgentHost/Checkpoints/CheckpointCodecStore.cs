@@ -20,9 +20,11 @@ internal static class CheckpointCodecStore
     /// <exception cref="InvalidDataException">It is no such message.</exception>
     public static T Message<T>(ReadOnlyMemory<byte> payload)
     {
+        // If there can be none, that is no fault of the file.
+        var serializer = Serializer.Value;
         try
         {
-            return Serializer.Value.Deserialize<T>(payload) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");
+            return serializer.Deserialize<T>(payload) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");
         }
         catch (Exception e) when (e is not InvalidDataException)
         {

@@ -50,7 +50,7 @@ internal static partial class CheckpointFileStore
     }
 
     /// <summary>Empties a file, which is made if there is none.</summary>
-    public static void Empty(string path) => Open(path, Truncate).Dispose();
+    public static void Empty(string path) => Open(path, Truncate, makesDirectory: true).Dispose();
 
     /// <summary>Gives a directory another name, at once. False: it is not there, or one with files has that name.</summary>
     public static bool TryMove(string from, string to) =>

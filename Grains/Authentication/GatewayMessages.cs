@@ -59,7 +59,7 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
         while (true)
         {
             var read = await from.ReadAsync(isPartial ? patience.Token : CancellationToken.None);
-            var (waiting, messages) = (read.Buffer, 0);
+            var (waiting, messages, readAt, takesTurns) = (read.Buffer, 0, time.GetTimestamp(), true);
             while (Size(waiting, hasPreamble) is { } size && waiting.Length >= size.Total)
             {
                 if (hasPreamble && FrameHead.Judge(InOnePiece(waiting.Slice(size.Prefix, size.Head)), ref client) is { } refusal)
@@ -74,12 +74,15 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
                 }
 
                 waiting = waiting.Slice(size.Total);
-                if (++messages % Turnstile.MessagesMax == 0)
+                if (++messages % Turnstile.MessagesMax == 0 && takesTurns)
                 {
                     // The time that the others take is not this client's.
                     patience.CancelAfter(Timeout.InfiniteTimeSpan);
-                    await turnstile.Pass();
-                    await to.FlushAsync();
+                    takesTurns = await turnstile.PassPart(readAt);
+                    if ((await to.FlushAsync()).IsCompleted)
+                    {
+                        return;
+                    }
                 }
             }
 
@@ -91,7 +94,11 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
             }
 
             from.AdvanceTo(waiting.Start, read.Buffer.End);
-            await turnstile.Pass();
+            if (takesTurns)
+            {
+                await turnstile.Pass();
+            }
+
             var flushed = await to.FlushAsync();
             pace.Spend(messages);
             await Task.Delay(pace.Wait, time);

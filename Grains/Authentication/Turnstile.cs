@@ -5,17 +5,20 @@ namespace MesosOrleans.Authentication;
 /// everything, an append to the log too, would queue behind all that was read, and run out of time. One for all connections of a silo.
 /// </summary>
 /// <param name="pending">How many work items wait for a thread.</param>
-/// <param name="time">Times <see cref="WaitMax"/>.</param>
+/// <param name="time">Times <see cref="WaitMax"/> and <see cref="PartsMax"/>.</param>
 internal sealed class Turnstile(Func<long> pending, TimeProvider time)
 {
     /// <summary>Some tens of milliseconds of work.</summary>
     public const int PendingMax = 500;
 
-    /// <summary>So many go on for one <see cref="Pass"/>. One read of a connection that many share may bring thousands, and all that they begin would live through several collections.</summary>
+    /// <summary>So many go on for one <see cref="PassPart"/>. One read of a connection that many share may bring thousands, and all that they begin would live through several collections.</summary>
     public const int MessagesMax = 64;
 
     /// <summary>A silo that is busy with work of its own must still hear that its agents live.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>No part of a read begins to wait later after it: so all of it is on its way after ten seconds.</summary>
+    public static readonly TimeSpan PartsMax = TimeSpan.FromSeconds(8);
 
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
@@ -27,6 +30,15 @@ internal sealed class Turnstile(Func<long> pending, TimeProvider time)
         {
             return _last.IsCompleted && pending() <= PendingMax ? Task.CompletedTask : _last = Wait(_last, time.GetTimestamp());
         }
+    }
+
+    /// <summary>The same for a part of a long read. False: the rest is not to wait, since waiting did not help the silo, or has lasted long enough.</summary>
+    /// <param name="readAt">Timestamp of the read.</param>
+    public async ValueTask<bool> PassPart(long readAt)
+    {
+        var since = time.GetTimestamp();
+        await Pass();
+        return time.GetElapsedTime(since) < WaitMax && time.GetElapsedTime(readAt) < PartsMax;
     }
 
     private async Task Wait(Task before, long since)

@@ -19,15 +19,15 @@ public sealed class StartProfileTests : IDisposable
     /// <summary>It records 16,384 of both together and silently no more; a few of those it does not write.</summary>
     private const int RecordsMax = 16_000;
 
-    private const string StartAndEnd =
+    private const string Start =
         """
         coproc dotnet "$1/Silo/MesosOrleans.Silo.dll" --port=0 --work_dir="$1/work"
         silo="$COPROC_PID"
         while read -r line <&"${COPROC[0]}" && [[ "$line" != "silo ready"* ]]; do :; done
         dotnet "$1/Cli/MesosOrleans.Cli.dll" state --master="${line##*/}"
-        kill -TERM "$silo"
-        wait "$silo"
         """;
+
+    private const string End = """kill -TERM "$silo"; wait "$silo" """;
 
     private readonly TemporaryFolder _folder = new();
 
@@ -47,14 +47,24 @@ public sealed class StartProfileTests : IDisposable
         Assert.All(recorded, profile => Assert.InRange(Count(profile, Methods) + Count(profile, Loads), 1_000, RecordsMax));
 
         // In a new one .NET writes how it went with the one that was there.
-        await Run($"mkdir \"$1/new\"; export MESOS_RECORD_START=\"$1/new\"; {StartAndEnd}");
+        await Run($"mkdir \"$1/new\"; export MESOS_RECORD_START=\"$1/new\"; {Start}; {End}");
         Assert.InRange(Counter(Read("new/MesosOrleans.Silo/start.profile"), CompiledInTime), 500, ushort.MaxValue);
         Assert.InRange(Counter(Read("new/MesosOrleans.Silo/serve.profile"), Played), 1, Count(recorded[1], Methods));
 
         // Without that wish they stay as they are, and no copy is ever where others could take its place.
         var temporary = Directory.CreateDirectory(Path.Combine(_folder.Path, "temporary")).FullName;
         Directory.SetLastWriteTimeUtc(temporary, DateTime.UnixEpoch);
-        await Run($"export TMPDIR=\"$1/temporary\" DOTNET_EnableDiagnostics=0; {StartAndEnd}");
+        // The silo ends only when it has come to rest and read the second one.
+        using var watcher = new FileSystemWatcher(Path.Combine(_folder.Path, "Silo"), "serve.profile") { NotifyFilter = NotifyFilters.LastAccess };
+        var played = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        watcher.Changed += (_, _) => played.TrySetResult();
+        watcher.EnableRaisingEvents = true;
+        await Run("mkfifo \"$1/end\"");
+        await using var end = new FileStream(Path.Combine(_folder.Path, "end"), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+        var running = Run($"export TMPDIR=\"$1/temporary\" DOTNET_EnableDiagnostics=0; {Start}; read -r < \"$1/end\"; {End}");
+        await await Task.WhenAny(played.Task, running);
+        end.WriteByte((byte)'\n');
+        await running;
         Assert.Equal(DateTime.UnixEpoch, Directory.GetLastWriteTimeUtc(temporary));
         Assert.Equal(recorded, Recorded());
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using MesosOrleans.Authentication;
+using MesosOrleans.Tests.Unit.Sessions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -85,23 +86,38 @@ public sealed class GatewayMessagesTests
     }
 
     [Fact]
-    public async Task The_rest_of_a_long_read_waits_once_the_silo_is_behind_and_that_time_is_not_held_against_the_client()
+    public async Task The_rest_of_a_long_read_waits_once_for_a_silo_that_stays_behind_and_that_time_is_not_held_against_the_client()
     {
+        const int Rest = (2 * Turnstile.MessagesMax) + 1;
+        var cancel = TestContext.Current.CancellationToken;
         var looks = 0;
         _pending = Turnstile.PendingMax + 1;
         var passing = Pass(() => looks++ == 0 ? 0 : _pending);
-        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(3 * Turnstile.MessagesMax), .. Message[..^1]], TestContext.Current.CancellationToken);
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(3 * Turnstile.MessagesMax), .. Message[..^1]], cancel);
         var early = Passed();
 
         _time.Advance(GatewayMessages.Patience);
+        var rest = (await _silo.Reader.ReadAtLeastAsync(Rest * Message.Length, cancel).AsTask().Soon()).Buffer.Length;
         _pending = 0;
-        await _client.Writer.WriteAsync(Message.AsMemory(^1), TestContext.Current.CancellationToken);
+        await _client.Writer.WriteAsync(Message.AsMemory(^1), cancel);
         await _client.Writer.CompleteAsync();
         await passing;
 
         // The preamble counts as one.
-        Assert.Equal(Preamble.Length + ((Turnstile.MessagesMax - 1) * Message.Length), early);
-        Assert.Equal(((2 * Turnstile.MessagesMax) + 2) * Message.Length, Passed());
+        Assert.Equal((Preamble.Length + ((Turnstile.MessagesMax - 1) * Message.Length), Rest * Message.Length), (early, rest));
+    }
+
+    [Fact]
+    public async Task A_connection_that_the_silo_has_ended_takes_no_further_turns()
+    {
+        var looks = 0;
+        var passing = Pass(() => ++looks);
+        await _silo.Reader.CompleteAsync();
+
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(3 * Turnstile.MessagesMax)], TestContext.Current.CancellationToken);
+
+        await passing;
+        Assert.Equal(1, looks);
     }
 
     private Task Pass(Func<long>? pending = null) => new GatewayMessages(new Turnstile(pending ?? (() => _pending), _time), _time).Pass(_client.Reader, _silo.Writer);

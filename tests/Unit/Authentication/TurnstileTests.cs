@@ -64,6 +64,29 @@ public sealed class TurnstileTests : IDisposable
         Assert.InRange(Volatile.Read(ref _count) - before, 0, 2);
     }
 
+    [Fact]
+    public async Task The_parts_of_one_read_take_turns_for_a_limited_time()
+    {
+        _pending = 0;
+        var readAt = _time.GetTimestamp();
+        _time.Advance(Turnstile.PartsMax - TimeSpan.FromTicks(1));
+        Assert.True(await _turnstile.PassPart(readAt));
+
+        _time.Advance(TimeSpan.FromTicks(1));
+
+        Assert.False(await _turnstile.PassPart(readAt));
+    }
+
+    [Fact]
+    public async Task A_part_that_has_waited_in_vain_is_the_last_to_wait()
+    {
+        var part = _turnstile.PassPart(_time.GetTimestamp()).AsTask();
+
+        _time.Advance(Turnstile.WaitMax);
+
+        Assert.False(await part.Soon());
+    }
+
     private async Task LooksAgainAndAgain()
     {
         for (var look = 0; look < 5; look++)
