@@ -69,11 +69,7 @@ try
     _ = app.Services.GetRequiredService<AuthorizationService>();
     await app.Services.GetRequiredService<RegistrarLogHomeStore>().Check(CancellationToken.None);
     ParentWatch.Start(app.Lifetime.StopApplication);
-    await ProcessHost.Run(app, () =>
-    {
-        StartProfile.Serve();
-        Console.WriteLine($"silo ready: {address}");
-    });
+    await ProcessHost.Run(app, () => Console.WriteLine($"silo ready: {address}"));
     return app.Services.GetRequiredService<SiloEnd>().ExitCode;
 }
 catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or ClusterDatabaseException or StoreException

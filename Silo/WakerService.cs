@@ -1,3 +1,4 @@
+using MesosOrleans.Hosting;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Telemetry;
@@ -18,9 +19,16 @@ internal sealed partial class WakerService(
     {
         await Started(stoppingToken);
         await Task.WhenAll(
-            Wake("registrar", () => Timed("registrar", grains.Registrar().Wake()), stoppingToken),
+            Wake("registrar", WakeRegistrar, stoppingToken),
             Wake("allocator", () => Timed("allocator", grains.Allocator().Wake()), stoppingToken),
             Wake("metrics", metrics.Push, stoppingToken));
+    }
+
+    private async Task WakeRegistrar()
+    {
+        await Timed("registrar", grains.Registrar().Wake());
+        // Every first caller waits for the registrar, so its recovery is part of the start.
+        StartProfile.Serve();
     }
 
     private Task<bool> Timed(string grain, Task call) => instruments.Latency.Call(grain, Answered(call));

@@ -16,6 +16,7 @@ public static class StartProfile
     private const string Serving = "serve.profile";
 
     private static string? _record;
+    private static bool _serves;
 
     /// <summary>To be called once, early in <c>Main</c>.</summary>
     public static void Begin()
@@ -28,17 +29,17 @@ public static class StartProfile
     }
 
     /// <summary>
-    /// To be called once after <see cref="Begin"/>, when the program is ready: what its first callers need is recorded apart. A profile holds 16,384 methods, of which a silo's start alone takes 12,700.
+    /// The program serves: from the first call of this on, what its first callers need is recorded apart. A profile holds 16,384 methods, of which a silo's start alone takes most.
     /// </summary>
     public static void Serve()
     {
-        if (_record is not null)
+        if (_record is not null && !Interlocked.Exchange(ref _serves, true))
         {
             Play(Serving);
         }
     }
 
-    /// <summary>To be called once after <see cref="Serve"/>, when the program has nothing to do: prepares that. Sooner it would take a processor from callers that are there already.</summary>
+    /// <summary>To be called once, when the program has started and has nothing to do: prepares what its first callers need. Sooner it would take a processor from callers that are there already.</summary>
     public static void Rest()
     {
         if (_record is null)

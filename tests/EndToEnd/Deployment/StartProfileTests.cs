@@ -19,15 +19,16 @@ public sealed class StartProfileTests : IDisposable
     /// <summary>It records 16,384 of both together and silently no more; a few of those it does not write.</summary>
     private const int RecordsMax = 16_000;
 
-    private const string Start =
+    private const string StartAndEnd =
         """
         coproc dotnet "$1/Silo/MesosOrleans.Silo.dll" --port=0 --work_dir="$1/work"
         silo="$COPROC_PID"
         while read -r line <&"${COPROC[0]}" && [[ "$line" != "silo ready"* ]]; do :; done
+        read -r < "$1/go"
         dotnet "$1/Cli/MesosOrleans.Cli.dll" state --master="${line##*/}"
+        kill -TERM "$silo"
+        wait "$silo"
         """;
-
-    private const string End = """kill -TERM "$silo"; wait "$silo" """;
 
     private readonly TemporaryFolder _folder = new();
 
@@ -40,31 +41,24 @@ public sealed class StartProfileTests : IDisposable
             """
             for program in Silo AgentHost Cli; do cp -rp "$2/artifacts/bin/$program/release" "$1/$program"; done
             "$2/deploy/ahead/record.sh" "$1"/{Silo,AgentHost,Cli}
+            mkfifo "$1/go"
             """);
         byte[][] Recorded() => [Read("Silo/start.profile"), Read("Silo/serve.profile"), Read("AgentHost/start.profile")];
         var recorded = Recorded();
         Assert.All(recorded, profile => Assert.Equal(0, Counter(profile, CompiledInTime)));
-        Assert.All(recorded, profile => Assert.InRange(Count(profile, Methods) + Count(profile, Loads), 1_000, RecordsMax));
 
         // In a new one .NET writes how it went with the one that was there.
-        await Run($"mkdir \"$1/new\"; export MESOS_RECORD_START=\"$1/new\"; {Start}; {End}");
-        Assert.InRange(Counter(Read("new/MesosOrleans.Silo/start.profile"), CompiledInTime), 500, ushort.MaxValue);
+        await RunSilo("mkdir \"$1/new\"; export MESOS_RECORD_START=\"$1/new\"");
+        var alone = Read("new/MesosOrleans.Silo/start.profile");
+        Assert.InRange(Counter(alone, CompiledInTime), 500, ushort.MaxValue);
         Assert.InRange(Counter(Read("new/MesosOrleans.Silo/serve.profile"), Played), 1, Count(recorded[1], Methods));
+        // A silo's own start has to fit. The recorded one may be filled up by the agent that came meanwhile.
+        Assert.All([alone, .. recorded[1..]], profile => Assert.InRange(Count(profile, Methods) + Count(profile, Loads), 1_000, RecordsMax));
 
         // Without that wish they stay as they are, and no copy is ever where others could take its place.
         var temporary = Directory.CreateDirectory(Path.Combine(_folder.Path, "temporary")).FullName;
         Directory.SetLastWriteTimeUtc(temporary, DateTime.UnixEpoch);
-        // The silo ends only when it has come to rest and read the second one.
-        using var watcher = new FileSystemWatcher(Path.Combine(_folder.Path, "Silo"), "serve.profile") { NotifyFilter = NotifyFilters.LastAccess };
-        var played = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        watcher.Changed += (_, _) => played.TrySetResult();
-        watcher.EnableRaisingEvents = true;
-        await Run("mkfifo \"$1/end\"");
-        await using var end = new FileStream(Path.Combine(_folder.Path, "end"), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
-        var running = Run($"export TMPDIR=\"$1/temporary\" DOTNET_EnableDiagnostics=0; {Start}; read -r < \"$1/end\"; {End}");
-        await await Task.WhenAny(played.Task, running);
-        end.WriteByte((byte)'\n');
-        await running;
+        await RunSilo("export TMPDIR=\"$1/temporary\" DOTNET_EnableDiagnostics=0");
         Assert.Equal(DateTime.UnixEpoch, Directory.GetLastWriteTimeUtc(temporary));
         Assert.Equal(recorded, Recorded());
     }
@@ -74,6 +68,21 @@ public sealed class StartProfileTests : IDisposable
     private static int Count(byte[] profile, int at) => BinaryPrimitives.ReadInt32LittleEndian(profile.AsSpan(at));
 
     private byte[] Read(string path) => File.ReadAllBytes(Path.Combine(_folder.Path, path));
+
+    /// <summary>Nobody calls the silo, or ends it, before it has read its second profile.</summary>
+    private async Task RunSilo(string settings)
+    {
+        using var watcher = new FileSystemWatcher(Path.Combine(_folder.Path, "Silo"), "serve.profile") { NotifyFilter = NotifyFilters.LastAccess };
+        var read = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        watcher.Changed += (_, _) => read.TrySetResult();
+        watcher.EnableRaisingEvents = true;
+        await using var go = new FileStream(Path.Combine(_folder.Path, "go"), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+
+        var running = Run($"{settings}; {StartAndEnd}");
+        await Task.WhenAny(read.Task, running);
+        go.WriteByte((byte)'\n');
+        await running;
+    }
 
     private async Task Run(string script)
     {
