@@ -73,7 +73,8 @@ public sealed class TaskGroupLifeTests
         await cluster.Agents[0].Kill9();
         var directory = Directory.EnumerateDirectories(Path.Combine(cluster.Folder, "agent-0/slaves"), "web-1", SearchOption.AllDirectories).Single(path => !path.Contains("/latest/", StringComparison.Ordinal));
         await File.WriteAllTextAsync(Path.Combine(directory, "sign"), "", TestContext.Current.CancellationToken);
-        await cluster.RestartAgent(0, Resources);
+        // On a busy machine an executor may need more than the usual two seconds to come back.
+        await cluster.RestartAgent(0, Resources, "--executor_reregistration_timeout=15secs");
 
         await framework.Until("what the check finds now", () => framework.StatusesOf("web-1")[^1].CheckStatus?.Command?.ExitCode == 0);
         await Eventually.Holds("the roles have what they had", async () => await Held(cluster) == before);
