@@ -118,6 +118,8 @@ internal sealed partial class AgentService(
 
         var former = plan as RecoveryPlan.TakeOver;
         executors.Open(() => Info);
+        // The web server starts after this service.
+        await using var listening = lifetime.ApplicationStarted.Register(() => executors.Step((machine, now, _) => machine.AwaitExecutors(now)));
         await using var connection = await MasterConnection.Connect(
             master.Address, new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = master.Credential, Tls = master.Tls }, stop);
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration());

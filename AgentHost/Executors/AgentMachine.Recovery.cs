@@ -8,9 +8,11 @@ namespace MesosOrleans.AgentHost.Executors;
 /// <summary>What a former process of this agent left (rules 13.6 to 13.10).</summary>
 internal sealed partial class AgentMachine
 {
+    private readonly List<AgentExecutor> _awaited = [];
+
     /// <summary>
     /// Takes a run over, before anything else happens. Its container is attached to; that it has ended, <see cref="Ended"/> says afterwards. A task that was not told of yet is RUNNING if its command runs. An
-    /// executor has some time to subscribe again.
+    /// executor is waited for (<see cref="AwaitExecutors"/>).
     /// </summary>
     /// <param name="slave">Whose work it was, and is.</param>
     /// <param name="info">Its framework.</param>
@@ -49,7 +51,7 @@ internal sealed partial class AgentMachine
         if (!executor.IsCommand)
         {
             executor.EndReason = $"Executor did not re-register within {DurationText.Format(rules.ReregistrationTimeout)} of the restart of the agent";
-            Wait(executor, now + rules.ReregistrationTimeout);
+            _awaited.Add(executor);
             return;
         }
 
@@ -67,6 +69,17 @@ internal sealed partial class AgentMachine
                 Change(executor, task, TaskState.Running, null, null, now, effects);
             }
         }
+    }
+
+    /// <summary>The agent answers executors from now on: the time that restored ones have to subscribe again begins (rule 13.8). Its own start is not held against them.</summary>
+    public void AwaitExecutors(DateTimeOffset now)
+    {
+        foreach (var executor in _awaited.Where(executor => executor.State == ExecutorState.Registering))
+        {
+            Wait(executor, now + rules.ReregistrationTimeout);
+        }
+
+        _awaited.Clear();
     }
 
     private static void Restore(AgentExecutor executor, RecoveredTask recovered)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using Xunit;
@@ -63,6 +64,24 @@ public sealed class ExecutorRestartTests
         Assert.Equal(process, tasks.Pids);
         framework.Scheduler.Kill(new TaskId("long"));
         Assert.Equal(TaskState.Killed, (await framework.Reaches("long", TaskState.Killed)).State);
+    }
+
+    [Fact, Trait("Invariant", "6 no orphan")]
+    public async Task An_executor_that_does_not_come_back_to_the_next_agent_is_ended_and_its_task_is_lost()
+    {
+        await using var tasks = new MarkedTasks();
+        await using var cluster = await TestCluster.Start(1, "--allocation_interval=200ms");
+        await using var framework = await TestFramework.Subscribe(cluster.Master, new FrameworkInfo { Name = "test", Checkpoint = true });
+        await framework.Launch(TestFramework.OfExecutor("long", $"{ExecutorTests.Foreign("python3 executor.py --socket")} {tasks.Mark}", "run"));
+        await framework.Reaches("long", TaskState.Running);
+
+        await cluster.Agents[0].Kill9();
+        using var stopping = Process.Start("sh", ["-c", $"kill -STOP {string.Join(' ', tasks.Pids)}"]);
+        await stopping.WaitForExitAsync(TestContext.Current.CancellationToken);
+        await cluster.RestartAgent(0, "--executor_reregistration_timeout=100ms");
+
+        Assert.StartsWith("Executor did not re-register within 100ms", (await framework.Reaches("long", TaskState.Lost)).Message, StringComparison.Ordinal);
+        await Eventually.Holds("its process is gone", () => tasks.Count == 0);
     }
 
     private static string Output(TestCluster cluster) => File.ReadAllText(

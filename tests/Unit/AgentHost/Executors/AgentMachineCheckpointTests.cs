@@ -121,6 +121,7 @@ public sealed class AgentMachineCheckpointTests
     public void An_executor_has_some_time_to_come_back_and_its_updates_are_taken()
     {
         var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
+        agent.Machine.AwaitExecutors(agent.Now);
         var connection = new AConnection();
         Assert.Equal(
             ExecutorAnswer.Accepted,
@@ -144,10 +145,27 @@ public sealed class AgentMachineCheckpointTests
     }
 
     [Fact]
-    public void An_executor_that_does_not_come_back_in_time_is_ended()
+    public void An_executor_that_is_back_before_its_time_begins_is_not_ended()
     {
         var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
-        agent.Now += TimeSpan.FromSeconds(2);
+        agent.Subscribe(new AConnection());
+        agent.Machine.AwaitExecutors(agent.Now);
+
+        agent.Now += TimeSpan.FromHours(1);
+        Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
+    }
+
+    [Fact]
+    public void An_executor_that_does_not_come_back_in_time_is_ended_and_the_agents_own_start_does_not_count()
+    {
+        var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
+        agent.Now += TimeSpan.FromMinutes(1);
+        Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
+        agent.Machine.AwaitExecutors(agent.Now);
+        agent.Now += TimeSpan.FromSeconds(1.9);
+        Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
+
+        agent.Now += TimeSpan.FromSeconds(0.1);
         agent.Step((machine, now, effects) => machine.Tick(now, effects));
 
         Assert.Equal(new AgentAction.Kill(AnAgent.Container(1), TimeSpan.Zero), Assert.Single(agent.Effects.Actions));
