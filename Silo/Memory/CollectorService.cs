@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace MesosOrleans.Silo.Memory;
 
 /// <summary>
-/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, and on Linux the threads that collect old garbage in the background give way to the others.
+/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, old at the <see cref="OldGarbagePace"/>, and on Linux the threads that collect old garbage in the background give way to the others.
 /// A server has up to one of them for each processor, and as equals they take half of the machine while they work.
 /// </summary>
 internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
@@ -20,6 +20,7 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     private const int OneThread = 0;
 
     private readonly CollectorPace _pace = new();
+    private readonly OldGarbagePace _oldPace = new();
     private int _fullCollections;
 
     /// <summary>Once a collection leaves so many bytes they give way, for good. With a small heap on a busy machine that made the silo stand still for longer (docs/performance.md).</summary>
@@ -30,7 +31,14 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     {
         if (_pace.IsDue(GC.CollectionCount(0), GC.GetTotalAllocatedBytes()))
         {
-            GC.Collect(1);
+            // Else this thread, one of the few that serve calls, would wait for the end of a background collection.
+            GC.Collect(1, GCCollectionMode.Forced, blocking: false);
+        }
+
+        var (background, blocking) = (Old(GCKind.Background), Old(GCKind.FullBlocking));
+        if (_oldPace.Due(background.Number > blocking.Number ? background : blocking, Old(GCKind.Any).Used) is var due and not FullCollection.None)
+        {
+            GC.Collect(2, GCCollectionMode.Forced, blocking: due == FullCollection.Compacting, compacting: due == FullCollection.Compacting);
         }
 
         // The threads are made when a full collection needs them.
@@ -51,6 +59,14 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         {
             Look();
         }
+    }
+
+    /// <summary>After the last collection of this kind; with the large objects, which are old from the start.</summary>
+    private static OldHeap Old(GCKind kind)
+    {
+        var after = GC.GetGCMemoryInfo(kind);
+        var (old, large) = (after.GenerationInfo[2], after.GenerationInfo[3]);
+        return new OldHeap(after.Index, old.SizeAfterBytes - old.FragmentationAfterBytes + large.SizeAfterBytes - large.FragmentationAfterBytes, old.FragmentationAfterBytes);
     }
 
     private void GiveWay()
