@@ -1,5 +1,6 @@
 using MesosOrleans.Sessions;
 using Orleans.Runtime.Placement;
+using Polly.Registry;
 
 namespace MesosOrleans.Silo.Gateway;
 
@@ -10,7 +11,9 @@ namespace MesosOrleans.Silo.Gateway;
 internal sealed class GatewayPlacement : PlacementStrategy
 {
     public static void Use(ISiloBuilder silo) =>
-        silo.AddPlacementDirector<GatewayPlacement, Director>().Services.AddSingleton<PlacementStrategy, GatewayPlacement>();
+        silo.AddPlacementDirector<GatewayPlacement, Director>().Services
+            .AddSingleton<PlacementStrategy, GatewayPlacement>()
+            .AddSingleton<ResiliencePipelineProvider<string>, PlacementPipelines>();
 
     private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
     {
