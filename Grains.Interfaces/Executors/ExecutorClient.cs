@@ -30,7 +30,8 @@ internal sealed class ExecutorClient : IDisposable
     {
         _address = new Uri($"http://{environment.AgentEndpoint}/api/v1/executor");
         var socket = environment.SocketPath(Directory.GetCurrentDirectory());
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false };
+        // An agent neither redirects nor sets cookies, and each of these is a step for every update.
+        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
         if (socket is not null)
             handler.ConnectCallback = (context, cancel) => Connect(socket, context.DnsEndPoint, cancel);
         _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };

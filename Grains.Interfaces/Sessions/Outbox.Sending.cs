@@ -86,7 +86,7 @@ public sealed partial class Outbox<T>
                 items.Add(item);
             }
 
-            return new Batch<T>(_stream ??= Guid.NewGuid(), _first, items.DrainToImmutable());
+            return new Batch<T>(_stream ??= Unique.Next(), _first, items.DrainToImmutable());
         }
     }
 

@@ -14,13 +14,13 @@ public sealed partial class GrainDoorService(AuthenticationSettings settings, Au
     private readonly ConcurrentDictionary<MethodInfo, Callers?> _rules = new();
 
     /// <inheritdoc/>
-    public async Task Invoke(IIncomingGrainCallContext context)
+    public Task Invoke(IIncomingGrainCallContext context)
     {
+        // Not async, which would cost each call that waits a turn more. What is set here ends with the call all the same: Orleans's method around this one is.
         if (!IsOutside(context))
         {
             Caller.Principal = null;
-            await context.Invoke();
-            return;
+            return context.Invoke();
         }
 
         var principal = authentication.PrincipalOf(RequestContext.Get(SessionHeader.Name) as string);
@@ -40,8 +40,7 @@ public sealed partial class GrainDoorService(AuthenticationSettings settings, Au
                 LogRefused(log, principal!, $"{context.InterfaceName}.{context.MethodName}", $"{context.TargetId}", "of another principal");
                 throw new NotAuthorizedException($"{context.TargetId} belongs to another principal than {principal}");
             default:
-                await context.Invoke();
-                break;
+                return context.Invoke();
         }
     }
 

@@ -175,7 +175,7 @@ public sealed partial class SlaveGrain
         }
     }
 
-    private Task<AdmitAnswer> Readmit(SlaveInfo info, long number) => _pool.Readmit(new Readmission(Guid.NewGuid(), info, new Epoch(_activation, number)));
+    private Task<AdmitAnswer> Readmit(SlaveInfo info, long number) => _pool.Readmit(new Readmission(Unique.Next(), info, new Epoch(_activation, number)));
 
     private async Task Remove()
     {

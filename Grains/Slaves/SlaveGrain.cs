@@ -19,7 +19,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly ILogger<SlaveGrain> _log;
     private readonly MasterIdentity _identity;
     private readonly PoolClient _pool;
-    private readonly Guid _activation = Guid.NewGuid();
+    private readonly Guid _activation = Unique.Next();
     private readonly SlaveEffects _effects = new();
     private readonly SlaveGauges _gauges;
     private readonly Outboxes<FrameworkId, SlaveFact> _frameworks;
