@@ -90,11 +90,14 @@ internal sealed class BenchProgram : IAsyncDisposable
     /// <summary>Ends when the program does next to nothing: what was begun before is not to be measured with what comes.</summary>
     /// <param name="cancel">Ends the waiting.</param>
     /// <param name="idle">So many processor seconds in half a second are next to nothing.</param>
-    public Task Calm(CancellationToken cancel, double idle = 0.05) => Calm(() => CpuSeconds, idle, TimeSpan.FromSeconds(0.5), TimeSpan.MaxValue, cancel);
+    public Task Calm(CancellationToken cancel, double idle = 0.05) => Calm(() => CpuSeconds, idle, TimeSpan.FromSeconds(0.5), 1, TimeSpan.MaxValue, cancel);
 
     /// <summary>Ends when these programs and this process together use less than a third of a processor, so that none of their compilers is at work; after a minute too, since many idle slaves may use more.</summary>
-    public static Task AtRest(BenchProgram[] programs, CancellationToken cancel) =>
-        Calm(() => programs.Sum(program => program.CpuSeconds) + Environment.CpuUsage.TotalTime.TotalSeconds, 0.33, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), cancel);
+    /// <param name="programs">Which.</param>
+    /// <param name="seconds">In each of so many in a row.</param>
+    /// <param name="cancel">Ends the waiting.</param>
+    public static Task AtRest(BenchProgram[] programs, int seconds, CancellationToken cancel) =>
+        Calm(() => programs.Sum(program => program.CpuSeconds) + Environment.CpuUsage.TotalTime.TotalSeconds, 0.33, TimeSpan.FromSeconds(1), seconds, TimeSpan.FromMinutes(1), cancel);
 
     public async ValueTask DisposeAsync()
     {
@@ -108,13 +111,14 @@ internal sealed class BenchProgram : IAsyncDisposable
         Directory.Delete(_workDir, recursive: true);
     }
 
-    private static async Task Calm(Func<double> cpuSeconds, double idle, TimeSpan look, TimeSpan longest, CancellationToken cancel)
+    private static async Task Calm(Func<double> cpuSeconds, double idle, TimeSpan look, int looks, TimeSpan longest, CancellationToken cancel)
     {
         var begin = Stopwatch.GetTimestamp();
-        for (double before = -1, now = cpuSeconds(); now - before > idle && Stopwatch.GetElapsedTime(begin) < longest; now = cpuSeconds())
+        for (var calm = 0; calm < looks && Stopwatch.GetElapsedTime(begin) < longest;)
         {
-            before = now;
+            var before = cpuSeconds();
             await Task.Delay(look, cancel);
+            calm = cpuSeconds() - before > idle ? 0 : calm + 1;
         }
     }
 

@@ -4,13 +4,13 @@ using MesosOrleans.Flags;
 
 namespace MesosOrleans.Bench.Scale;
 
-/// <summary><c>mesos bench start</c>: from the start of a silo's process to its first answer, and from the start of an agent's to its registration.</summary>
+/// <summary><c>mesos bench start</c>: from the start of a silo's process to its first answer, and from the start of an agent's to its registration: of the silo's first agent, and of the next.</summary>
 internal static class StartBench
 {
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
         var rounds = flags.Get(BenchFlags.Starts);
-        var (silos, agents) = (new Percentiles(), new Percentiles());
+        var (silos, agents, nextAgents) = (new Percentiles(), new Percentiles(), new Percentiles());
         using var http = new HttpClient();
         for (var round = 0; round < rounds; round++)
         {
@@ -21,10 +21,14 @@ internal static class StartBench
             answer.EnsureSuccessStatusCode();
             silos.Add(Stopwatch.GetElapsedTime(begin).TotalSeconds);
 
-            begin = Stopwatch.GetTimestamp();
-            // Without the random wait that spreads the agents of a cluster.
-            await using var agent = await BenchProgram.Agent(silo.Master, "--registration_backoff_factor=0ns");
-            agents.Add(Stopwatch.GetElapsedTime(begin).TotalSeconds);
+            // The first also waits for code that the silo has never run.
+            foreach (var times in new[] { agents, nextAgents })
+            {
+                begin = Stopwatch.GetTimestamp();
+                // Without the random wait that spreads the agents of a cluster.
+                await using var agent = await BenchProgram.Agent(silo.Master, "--registration_backoff_factor=0ns");
+                times.Add(Stopwatch.GetElapsedTime(begin).TotalSeconds);
+            }
         }
 
         return new JsonObject
@@ -35,6 +39,7 @@ internal static class StartBench
             ["silo_max_s"] = silos.At(1),
             ["agent_p50_s"] = agents.At(0.5),
             ["agent_max_s"] = agents.At(1),
+            ["next_agent_p50_s"] = nextAgents.At(0.5),
         };
     }
 }

@@ -11,6 +11,9 @@ internal static class TasksCommand
 
     private const int WarmUpOfAgent = 2_000;
 
+    /// <summary>A silo prepares its web UI, once, within four seconds of calm: after a shorter rest that may come in the measured run.</summary>
+    private const int SiloRestSeconds = 5;
+
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
         var (agents, kind, isReal) = (flags.Get(BenchFlags.Agents), flags.Get(BenchFlags.Kind), flags.Get(BenchFlags.Kind) != "noop");
@@ -83,14 +86,14 @@ internal static class TasksCommand
     /// </summary>
     private static async Task<TasksResult> WarmUp(Func<int, int, TasksBench> bench, int count, int inFlight, BenchProgram[] programs, CancellationToken cancel)
     {
-        async Task<TasksResult> Half(int tasks, int atOnce)
+        async Task<TasksResult> Half(int tasks, int atOnce, int restSeconds)
         {
             var result = await bench(tasks, atOnce).Run(cancel);
-            await BenchProgram.AtRest(programs, cancel);
+            await BenchProgram.AtRest(programs, restSeconds, cancel);
             return result;
         }
 
-        var (first, second) = (await Half(count / 2, WarmUpInFlight), await Half(count - (count / 2), Math.Max(WarmUpInFlight, inFlight)));
+        var (first, second) = (await Half(count / 2, WarmUpInFlight, SiloRestSeconds), await Half(count - (count / 2), Math.Max(WarmUpInFlight, inFlight), 1));
         return second with { Seconds = first.Seconds + second.Seconds, Failed = first.Failed + second.Failed };
     }
 
