@@ -13,7 +13,7 @@ internal static class MonitorEndpoint
         Map("/slave(1)/containers", MonitorDocument.WithContainer);
 
         void Map(string path, Func<ContainerUsage, MonitorDocument> document) =>
-            app.Map(path, async (string? jsonp) => JsonResult.ProblemOf(jsonp)
+            app.Map(path, async Task<IResult> (string? jsonp) => JsonResult.ProblemOf(jsonp)
                 ?? JsonResult.Of([.. (await monitor.Sample()).Select(document)], MonitorJson.Readable.MonitorDocumentArray, jsonp)).WithHelp(
                 path, "What every container uses and may use, measured no longer ago than --resource_monitoring_interval.", "jsonp=NAME: the answer as the script NAME(document);");
     }

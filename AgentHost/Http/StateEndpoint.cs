@@ -12,7 +12,7 @@ internal static class StateEndpoint
         Map("/slave(1)/state", document => StateView.Later(document, agent.Identity.Info.Resources));
 
         void Map(string path, Func<StateDocument, StateDocument> shown) =>
-            app.Map(path, (string? jsonp) => JsonResult.ProblemOf(jsonp)
+            app.Map(path, IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
                 ?? JsonResult.Of(shown(executors.Read(machine => StateView.Of(machine, agent.Identity))), AgentJson.Readable.StateDocument, jsonp)).WithHelp(
                 path, "The slave with its flags, and its frameworks, executors and tasks, as one JSON document.", "jsonp=NAME: the answer as the script NAME(document);");
     }

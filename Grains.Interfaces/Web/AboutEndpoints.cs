@@ -21,9 +21,9 @@ internal static class AboutEndpoints
         var git = BuildText.Git;
         var built = new VersionDocument(BuildText.Date(about.BuiltAt), about.BuiltAt.ToUnixTimeSeconds(), "", git.Branch, git.Sha, git.Tag, MesosRelease.OfApis);
         var given = new FlagsDocument(new SortedDictionary<string, string>(about.Flags.ToDictionary(), StringComparer.Ordinal));
-        app.Map(version, (string? jsonp) => JsonResult.Of(built, Json.VersionDocument, jsonp))
+        app.Map(version, IResult (string? jsonp) => JsonResult.Of(built, Json.VersionDocument, jsonp))
             .WithHelp(version, "The release of Mesos whose APIs are spoken here, and when this program was built.", Jsonp);
-        app.Map(flags, (string? jsonp) => JsonResult.Of(given, Json.FlagsDocument, jsonp))
+        app.Map(flags, IResult (string? jsonp) => JsonResult.Of(given, Json.FlagsDocument, jsonp))
             .WithHelp(flags, "The flags that have a value; secrets are masked.", Jsonp);
     }
 }

@@ -10,7 +10,7 @@ internal static class AccessEndpoint
     public static void MapAccess(this WebApplication app, MesosPath paths)
     {
         var path = $"/{paths.Actors[0]}/access.json";
-        app.Map(path, static (EndpointDataSource endpoints, RouteRules rules, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
+        app.Map(path, static IResult (EndpointDataSource endpoints, RouteRules rules, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
             endpoints.Endpoints.OfType<RouteEndpoint>().Select(endpoint => Of(endpoint, rules)).DistinctBy(one => (one.Route, string.Join(' ', one.Methods))).ToArray(),
             AccessJson.Default.AccessDocumentArray, jsonp)).WithHelp(
             path, "Every endpoint, and who may ask it where HTTP is authenticated: open, read, change, known (somebody; the endpoint asks further), or nobody.");

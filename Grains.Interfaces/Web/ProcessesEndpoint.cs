@@ -10,7 +10,7 @@ internal static class ProcessesEndpoint
     public static void MapProcesses(this WebApplication app, MesosPath paths)
     {
         ProcessDocument[] all = [.. paths.Actors.Select(actor => new ProcessDocument([], actor))];
-        app.Map("/__processes__", () => JsonResult.Of(all, ProcessesJson.Default.ProcessDocumentArray, jsonp: null)).WithHelp(
+        app.Map("/__processes__", IResult () => JsonResult.Of(all, ProcessesJson.Default.ProcessDocumentArray, jsonp: null)).WithHelp(
             "/__processes__", "What answers in this process, each with the events that wait for it.");
     }
 }

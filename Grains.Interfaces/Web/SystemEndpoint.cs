@@ -6,7 +6,7 @@ namespace MesosOrleans.Web;
 internal static class SystemEndpoint
 {
     public static void MapSystem(this WebApplication app) =>
-        app.Map("/system/stats.json", (string? jsonp) => JsonResult.ProblemOf(jsonp)
+        app.Map("/system/stats.json", IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
             ?? JsonResult.Of(MachineReadings.Stats(), NumbersJson.Default.SortedDictionaryStringDouble, jsonp)).WithHelp(
             "/system/stats.json",
             "The load, processors and memory of the machine; what it does not say is left out.",

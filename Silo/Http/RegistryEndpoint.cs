@@ -11,7 +11,7 @@ internal static partial class RegistryEndpoint
     private static readonly RegistryJson Json = new(new(RegistryJson.Default.Options) { Encoder = JsonAnswer.Options().Encoder });
 
     public static void MapRegistry(this WebApplication app) =>
-        app.Map("/registrar(1)/registry", static async (IGrainFactory grains, TimeProvider time, ILogger<RegistryDocument> log, string? jsonp) =>
+        app.Map("/registrar(1)/registry", static async Task<IResult> (IGrainFactory grains, TimeProvider time, ILogger<RegistryDocument> log, string? jsonp) =>
             JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(await Read(grains, time, log), Json.RegistryDocument, jsonp))
             .WithHelp(
                 "/registrar(1)/registry",

@@ -20,7 +20,7 @@ internal static class RolesEndpoint
         RoleView.Of(await cluster.ReadWeights(cancelled), await cluster.ReadRegistry(cancelled) is { } registry ? await cluster.FirstPages(registry, cancelled) : []);
 
     private static void Map(WebApplication app, string path) =>
-        app.Map(path, async (ClusterReader cluster, string? jsonp, CancellationToken cancelled) =>
+        app.Map(path, async Task<IResult> (ClusterReader cluster, string? jsonp, CancellationToken cancelled) =>
             JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(new RolesDocument([.. (await Read(cluster, cancelled)).Select(Document)]), Json.RolesDocument, jsonp)).WithHelp(
             path,
             "The roles with their weights, whose frameworks there are, and what they hold together.",

@@ -16,6 +16,9 @@ internal static class WebHosting
     private const string OwnOnly =
         "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; font-src 'self'; connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'self'";
 
+    /// <summary>Who may ask what, the silo's own door says. Without this ASP.NET adds its middleware for Blazor, which finds no policy to check and makes all endpoints a second time at the start.</summary>
+    private const string HasAuthorization = "__AuthorizationMiddlewareSet";
+
     private static readonly TimeSpan AgentPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>The files of the UI lie beside the program, wherever it is started; a build leaves those of its libraries where they are and says where.</summary>
@@ -51,6 +54,7 @@ internal static class WebHosting
     /// <summary>After routing, before the endpoints.</summary>
     public static void MapWebUi(this WebApplication app)
     {
+        ((IApplicationBuilder)app).Properties[HasAuthorization] = true;
         app.UseWhen(static http => http.GetEndpoint()?.Metadata.GetMetadata<IAntiforgeryMetadata>() is not null, static pages => pages.UseAntiforgery());
         app.Use(static (HttpContext http, RequestDelegate next) =>
         {

@@ -10,7 +10,7 @@ internal static class SessionEndpoints
 {
     public static void MapSessions(this WebApplication app)
     {
-        app.Map("/master/session", static (HttpContext http, AuthenticationService authentication) =>
+        app.Map("/master/session", static IResult (HttpContext http, AuthenticationService authentication) =>
         {
             http.Response.Headers.CacheControl = "no-store";
             var session = authentication.Give(http.Features.Get<Login>()!);
