@@ -111,6 +111,8 @@ internal sealed class LogProvider(IReadOnlyList<TextWriter> writers, TimeProvide
 
     private sealed class Logger(LogProvider provider, string category) : ILogger
     {
+        private readonly LogFlood _flood = new(category, provider._time);
+
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
@@ -119,7 +121,17 @@ internal sealed class LogProvider(IReadOnlyList<TextWriter> writers, TimeProvide
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
+            if (_flood.Admit(logLevel, eventId, exception) is not { } leftOut)
+            {
+                return;
+            }
+
             var text = formatter(state, exception);
+            if (leftOut > 0)
+            {
+                text = string.Create(CultureInfo.InvariantCulture, $"{text} [{leftOut} like this were left out]");
+            }
+
             if (Activity.Current is { Recorded: true } span)
             {
                 // As the collector of traces shows them.
