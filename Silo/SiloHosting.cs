@@ -33,6 +33,7 @@ internal static class SiloHosting
         services.AddSingleton(SlottedTime.Shared);
         services.AddSingleton(Settings(flags));
         services.AddSingleton<PoolClient>();
+        services.AddSingleton(new Turnstile(static () => ThreadPool.PendingWorkItemCount, SlottedTime.Shared));
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();
         services.AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<RegistrarInstruments>());

@@ -39,6 +39,12 @@ public sealed partial class AllocatorGrain
             return;
         }
 
+        if (_turnstile.IsJammed)
+        {
+            // Offers bring calls. Made ahead of those that wait in the connections, they would make them wait until they are given up. Not on this grain's scheduler: others queue behind it.
+            await Task.Run(_turnstile.JamEnd);
+        }
+
         var (since, began) = (_since ?? _time.GetTimestamp(), _time.GetTimestamp());
         _since = null;
         var proposals = _allocator.Allocate(_time.GetUtcNow(), WaveSize);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
@@ -20,6 +21,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
 
     private readonly IPersistentState<AllocationOrdersState> _orders;
     private readonly MasterSettings _settings;
+    private readonly Turnstile _turnstile;
     private readonly TimeProvider _time;
     private readonly ILogger<AllocatorGrain> _log;
     private readonly HierarchicalAllocator _allocator;
@@ -36,12 +38,14 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         [PersistentState("orders", GrainStorageNames.Frameworks)] IPersistentState<AllocationOrdersState> orders,
         MasterSettings settings,
         MasterInstruments instruments,
+        Turnstile turnstile,
         TimeProvider time,
         ILogger<AllocatorGrain> log)
     {
         _orders = orders;
         _latency = instruments.Latency;
         _settings = settings;
+        _turnstile = turnstile;
         _time = time;
         _log = log;
         _allocator = new HierarchicalAllocator(new AllocatorSettings(settings.Roles, settings.AllocationInterval) { ImplicitRoles = settings.ImplicitRoles });
@@ -66,7 +70,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
     public async Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report)
     {
         await Order(_orders.State.Orders.After(report));
-        var mayGrant = _ready && _intake.MayGrant(report);
+        var mayGrant = _ready && _intake.MayGrant(report) && !_turnstile.IsJammed;
         Take(report);
         var grants = mayGrant ? Grant(report.SlaveId) : [];
         if (_allocator.HasMore)

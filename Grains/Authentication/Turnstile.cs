@@ -6,7 +6,7 @@ namespace MesosOrleans.Authentication;
 /// </summary>
 /// <param name="pending">How many work items wait for a thread.</param>
 /// <param name="time">Times <see cref="WaitMax"/> and <see cref="PartsMax"/>.</param>
-internal sealed class Turnstile(Func<long> pending, TimeProvider time)
+public sealed class Turnstile(Func<long> pending, TimeProvider time)
 {
     /// <summary>Some tens of milliseconds of work.</summary>
     public const int PendingMax = 500;
@@ -20,15 +20,41 @@ internal sealed class Turnstile(Func<long> pending, TimeProvider time)
     /// <summary>No part of a read begins to wait later after it: so all of it is on its way after ten seconds.</summary>
     public static readonly TimeSpan PartsMax = TimeSpan.FromSeconds(8);
 
+    /// <summary>Longer than it takes to catch up after a collection.</summary>
+    public static readonly TimeSpan JamAfter = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A jam that new work does not cause must not stop that for good.</summary>
+    public static readonly TimeSpan JamWaitMax = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
+    private long? _closedAt;
+
+    /// <summary>Some wait, and none has gone on at once for <see cref="JamAfter"/>: more comes than the silo can do. Who is about to ask clients for more work should wait for <see cref="JamEnd"/>.</summary>
+    public bool IsJammed
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return !_last.IsCompleted && _closedAt is { } since && time.GetElapsedTime(since) >= JamAfter;
+            }
+        }
+    }
 
     /// <summary>Ends when what was read of a connection may go on: at once, unless the silo is behind or others wait already.</summary>
     public Task Pass()
     {
         lock (_gate)
         {
-            return _last.IsCompleted && pending() <= PendingMax ? Task.CompletedTask : _last = Wait(_last, time.GetTimestamp());
+            if (_last.IsCompleted && pending() <= PendingMax)
+            {
+                _closedAt = null;
+                return Task.CompletedTask;
+            }
+
+            _closedAt ??= time.GetTimestamp();
+            return _last = Wait(_last, time.GetTimestamp());
         }
     }
 
@@ -39,6 +65,16 @@ internal sealed class Turnstile(Func<long> pending, TimeProvider time)
         var since = time.GetTimestamp();
         await Pass();
         return time.GetElapsedTime(since) < WaitMax && time.GetElapsedTime(readAt) < PartsMax;
+    }
+
+    /// <summary>Ends when it is not jammed; else with the caller's first turn after <see cref="JamWaitMax"/>.</summary>
+    public async Task JamEnd()
+    {
+        var since = time.GetTimestamp();
+        while (IsJammed && time.GetElapsedTime(since) < JamWaitMax)
+        {
+            await Pass();
+        }
     }
 
     private async Task Wait(Task before, long since)

@@ -10,9 +10,9 @@ namespace MesosOrleans.Silo.Gateway;
 /// and which target it may be, system targets included. Here a connection has one client's name for all of its messages, and reaches nothing but the grains that are meant for clients. A message that is
 /// anything else ends the connection.
 /// </summary>
-internal sealed partial class GatewayGuard(TimeProvider time, ILogger<GatewayGuard> log)
+internal sealed partial class GatewayGuard(Turnstile turnstile, TimeProvider time, ILogger<GatewayGuard> log)
 {
-    private readonly GatewayMessages _messages = new(new Turnstile(static () => ThreadPool.PendingWorkItemCount, time), time);
+    private readonly GatewayMessages _messages = new(turnstile, time);
 
     public static void Stand(ISiloBuilder silo)
     {

@@ -39,6 +39,42 @@ public sealed class TurnstileTests : IDisposable
     }
 
     [Fact]
+    public async Task It_is_jammed_once_none_has_gone_on_at_once_for_a_while_and_no_longer_when_the_silo_has_caught_up()
+    {
+        var waiting = _turnstile.Pass();
+        _time.Advance(Turnstile.JamAfter - TimeSpan.FromMilliseconds(1));
+        Assert.False(_turnstile.IsJammed);
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.True(_turnstile.IsJammed);
+        var end = _turnstile.JamEnd();
+        await LooksAgainAndAgain();
+        Assert.False(end.IsCompleted);
+
+        _pending = 0;
+        await Task.WhenAll(waiting, end).Soon();
+        Assert.False(_turnstile.IsJammed);
+
+        await _turnstile.Pass();
+        _pending = Turnstile.PendingMax + 1;
+        _ = _turnstile.Pass();
+        Assert.False(_turnstile.IsJammed);
+    }
+
+    [Fact]
+    public async Task A_jam_that_goes_on_is_not_waited_out()
+    {
+        _ = _turnstile.Pass();
+        _time.Advance(Turnstile.JamAfter);
+        var end = _turnstile.JamEnd();
+        _time.Advance(Turnstile.WaitMax / 2);
+        _ = _turnstile.Pass();
+        _time.Advance(Turnstile.WaitMax / 2);
+
+        await end.Soon();
+        Assert.True(_turnstile.IsJammed);
+    }
+
+    [Fact]
     public async Task A_silo_that_stays_behind_holds_none_for_longer_than_the_limit()
     {
         var (first, second) = (_turnstile.Pass(), _turnstile.Pass());

@@ -38,7 +38,7 @@ public sealed class OneSilo : IAsyncDisposable
     /// <summary>Where frameworks are kept.</summary>
     public IGrainStorage FrameworkRecords => _host.Services.GetRequiredKeyedService<IGrainStorage>(GrainStorageNames.Frameworks);
 
-    public static async Task<OneSilo> Start(MasterSettings settings, IIncomingGrainCallFilter? filter = null)
+    public static async Task<OneSilo> Start(MasterSettings settings, IIncomingGrainCallFilter? filter = null, Turnstile? turnstile = null)
     {
         var (states, time, gate, end) = (new TemporaryFile("grains.db"), new FakeTimeProvider(), new RegistrarGate(), new RefusedEnd());
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -47,6 +47,7 @@ public sealed class OneSilo : IAsyncDisposable
         builder.Services.AddSingleton<TimeProvider>(time);
         builder.Services.AddSingleton(settings);
         builder.Services.AddSingleton<PoolClient>();
+        builder.Services.AddSingleton(turnstile ?? new Turnstile(static () => 0, time));
         builder.Services.AddSingleton<MasterInstruments>();
         builder.Services.AddSingleton<RegistrarInstruments>();
         builder.Services.AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<RegistrarInstruments>());
