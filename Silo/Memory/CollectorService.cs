@@ -36,7 +36,7 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         }
 
         var (background, blocking) = (Old(GCKind.Background), Old(GCKind.FullBlocking));
-        if (_oldPace.Due(background.Number > blocking.Number ? background : blocking, Old(GCKind.Any).Used) is var due and not FullCollection.None)
+        if (_oldPace.Due(background.Number > blocking.Number ? background : blocking, Old(GCKind.Any)) is var due and not FullCollection.None)
         {
             GC.Collect(2, GCCollectionMode.Forced, blocking: due == FullCollection.Compacting, compacting: due == FullCollection.Compacting);
         }

@@ -13,8 +13,8 @@ internal enum FullCollection
     Compacting,
 }
 
-/// <summary>What the last full collection has left.</summary>
-/// <param name="Number">Tells it from the others.</param>
+/// <summary>What a collection has left.</summary>
+/// <param name="Number">Tells it from the others; 0: there was none.</param>
 /// <param name="Used">Bytes of old objects.</param>
 /// <param name="Gaps">Bytes between them.</param>
 internal readonly record struct OldHeap(long Number, long Used, long Gaps);
@@ -28,6 +28,9 @@ internal sealed class OldGarbagePace
     /// <summary>So many bytes in use ask for a second of rest: marking them takes about a hundredth of that.</summary>
     public const long BytesPerSecond = 4 << 20;
 
+    /// <summary>In a larger heap the gaps are left to .NET, which closes them from six tenths on: a silo that stands still for seconds is taken for dead.</summary>
+    public const long CompactedMax = 256 << 20;
+
     private const double Growth = 1.2, GapsMax = 0.3;
 
     private long _last;
@@ -35,16 +38,16 @@ internal sealed class OldGarbagePace
 
     /// <summary>Asked once in each <see cref="CollectorPace.Period"/>; the caller does what is answered.</summary>
     /// <param name="left">By the last full collection, whoever began it.</param>
-    /// <param name="used">Bytes of old objects now.</param>
-    public FullCollection Due(OldHeap left, long used)
+    /// <param name="now">By the last one of any kind.</param>
+    public FullCollection Due(OldHeap left, OldHeap now)
     {
         (_rested, _last) = (left.Number == _last ? _rested + CollectorPace.Period : TimeSpan.Zero, left.Number);
-        if (used < left.Used * Growth || _rested.TotalSeconds < (double)used / BytesPerSecond)
+        if (left.Number == 0 || now.Used < left.Used * Growth || _rested.TotalSeconds < (double)now.Used / BytesPerSecond)
         {
             return FullCollection.None;
         }
 
         _rested = TimeSpan.Zero;
-        return left.Gaps > (left.Used + left.Gaps) * GapsMax ? FullCollection.Compacting : FullCollection.Background;
+        return now.Used <= CompactedMax && now.Gaps > (now.Used + now.Gaps) * GapsMax ? FullCollection.Compacting : FullCollection.Background;
     }
 }
