@@ -60,7 +60,7 @@ public static class AgentFlags
 
     /// <summary>How long an executor may take to subscribe at a restarted agent.</summary>
     public static readonly Flag<TimeSpan> ExecutorReregistrationTimeout = Flag.Duration("executor_reregistration_timeout", "2secs",
-        "An executor that has not subscribed again within this time after a restart of the agent is ended.");
+        "An executor that has not subscribed again within this time after a restarted agent has begun to answer is ended.");
 
     /// <summary>How long an executor may take to end.</summary>
     public static readonly Flag<TimeSpan> ExecutorShutdownGracePeriod = Flag.Duration("executor_shutdown_grace_period", "5secs",

@@ -38,7 +38,9 @@ internal static class MesosPipeline
         app.MapAccess(paths);
         app.MapHelp();
         app.MapFallback(static (HttpContext http) => TypedResults.Text(
-            $"There is no endpoint {Asked(http).Split('?')[0]}; GET /help lists those that there are.\n", statusCode: StatusCodes.Status404NotFound));
+            $"There is no endpoint {Asked(http).Split('?')[0]}; GET /help lists those that there are.\n", statusCode: StatusCodes.Status404NotFound))
+            // The generated form of this call forgets that it comes last.
+            .WithOrder(int.MaxValue);
     }
 
     private static Task FindRoute(HttpContext http, MesosPath paths, RequestDelegate next)

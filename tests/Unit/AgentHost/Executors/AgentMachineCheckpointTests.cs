@@ -145,14 +145,13 @@ public sealed class AgentMachineCheckpointTests
     }
 
     [Fact]
-    public void An_executor_that_is_back_before_its_time_begins_is_not_ended()
+    public void An_executor_that_is_back_before_its_time_begins_is_not_waited_for()
     {
         var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
         agent.Subscribe(new AConnection());
         agent.Machine.AwaitExecutors(agent.Now);
 
-        agent.Now += TimeSpan.FromHours(1);
-        Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
+        Assert.Null(agent.Machine.NextDeadline);
     }
 
     [Fact]
