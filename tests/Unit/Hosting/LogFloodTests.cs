@@ -51,7 +51,8 @@ public sealed class LogFloodTests : IDisposable
 
     private static void Say(ILogger log, int times, LogLevel level = LogLevel.Warning, int kind = 1, Exception? exception = null)
     {
+        var (id, said) = (new EventId(kind), $"said {kind}");
         for (var i = 0; i < times; i++)
-            log.Log(level, kind, $"said {kind}", exception, static (text, _) => text);
+            log.Log(level, id, said, exception, static (text, _) => text);
     }
 }
