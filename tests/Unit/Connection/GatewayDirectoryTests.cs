@@ -16,9 +16,12 @@ public sealed class GatewayDirectoryTests
         using var stale = new Silo(1, "10.0.0.1:30000");
         using var newer = new Silo(2, "10.0.0.2:30000");
         using var directory = new GatewayDirectory([stale.Address, newer.Address]);
+        // The second is asked too if the first is slow, as on a busy machine.
+        stale.Open();
         await directory.Fetch(TestContext.Current.CancellationToken);
         Assert.Equal("10.0.0.1", Assert.Single(await directory.GetGateways()).Host);
 
+        newer.Open();
         var moved = new TaskCompletionSource();
         directory.Watch(() => moved.TrySetResult());
         await moved.Task.WaitAsync(TestContext.Current.CancellationToken);
@@ -44,10 +47,12 @@ public sealed class GatewayDirectoryTests
 
             _listener.Prefixes.Add(Address.ToString());
             _listener.Start();
-            _ = Serve();
         }
 
         public Uri Address { get; }
+
+        /// <summary>Until then who asks waits.</summary>
+        public void Open() => _ = Serve();
 
         public void Dispose() => _listener.Close();
 
@@ -61,7 +66,7 @@ public sealed class GatewayDirectoryTests
                     asked.Response.ContentType = "application/json";
                     asked.Response.Close(_document, willBlock: false);
                 }
-                catch (Exception e) when (e is HttpListenerException or ObjectDisposedException)
+                catch (Exception e) when (e is HttpListenerException or ObjectDisposedException or IOException)
                 {
                     // Who asked has given up, or this ends.
                 }
