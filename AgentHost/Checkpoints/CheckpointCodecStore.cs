@@ -34,7 +34,10 @@ internal static class CheckpointCodecStore
     }
 
     /// <exception cref="InvalidDataException">It is no such record.</exception>
-    public static UpdateRecord Record(CheckpointReading.Whole frame) => frame.Kind == CheckpointKind.Update
-        ? new UpdateRecord(Message<StatusUpdate>(frame.Payload), null)
-        : new UpdateRecord(null, frame.Payload.Length == 16 ? new Guid(frame.Payload.Span) : throw new InvalidDataException("an acknowledgement has 16 bytes"));
+    public static UpdateRecord Record(CheckpointReading.Whole frame) => frame.Kind switch
+    {
+        CheckpointKind.Update => new UpdateRecord(Message<StatusUpdate>(frame.Payload), null),
+        CheckpointKind.Acknowledgement => new UpdateRecord(null, frame.Payload.Length == 16 ? new Guid(frame.Payload.Span) : throw new InvalidDataException("an acknowledgement has 16 bytes")),
+        _ => throw new InvalidDataException($"a record is of kind {frame.Kind}"),
+    };
 }

@@ -15,7 +15,7 @@ internal static partial class CheckpointFileStore
 
     // Of open(2) and errno(3), the same on x64 and arm64.
     private const int WriteOnly = 0x1, Create = 0x40, Truncate = 0x200, AtTheEnd = 0x400, CloseOnExec = 0x80000, AsUmaskAllows = 0x1B6;
-    private const int NoEntry = 2, Interrupted = 4, Exists = 17, NotEmpty = 39;
+    private const int NoEntry = 2, Interrupted = 4;
 
     /// <summary>Makes a directory that nobody but the agent's own user comes into, whatever the files in it allow.</summary>
     public static void MakePrivate(string directory)
@@ -28,39 +28,24 @@ internal static partial class CheckpointFileStore
     public static void Replace(string path, ReadOnlySpan<byte> content, bool flushes = false)
     {
         var temporary = path + NewSuffix;
-        Overwrite(temporary, content, flushes);
+        using (var handle = Open(temporary, Truncate, makesDirectory: true))
+        {
+            Write(handle, content, temporary);
+            if (flushes)
+            {
+                RandomAccess.FlushToDisk(handle);
+            }
+        }
+
         Rename(temporary, path);
     }
-
-    /// <summary>Writes a file that nobody reads yet.</summary>
-    public static void Overwrite(string path, ReadOnlySpan<byte> content, bool flushes = false)
-    {
-        using var handle = Open(path, makesDirectory: true);
-        Write(handle, content, path);
-        if (RandomAccess.GetLength(handle) > content.Length)
-        {
-            // Only then: a file system gives up its blocks and looks for others if a file is emptied first.
-            RandomAccess.SetLength(handle, content.Length);
-        }
-
-        if (flushes)
-        {
-            RandomAccess.FlushToDisk(handle);
-        }
-    }
-
-    /// <summary>Empties a file, which is made if there is none.</summary>
-    public static void Empty(string path) => Open(path, Truncate, makesDirectory: true).Dispose();
-
-    /// <summary>Gives a directory another name, at once. False: it is not there, or one with files has that name.</summary>
-    public static bool TryMove(string from, string to) =>
-        Rename2(from, to) == 0 || (Marshal.GetLastPInvokeError() is NoEntry or Exists or NotEmpty ? false : throw Failure(from, "renamed"));
 
     /// <summary>Adds to the end of a file, which is made if there is none.</summary>
     /// <param name="path">The file.</param>
     /// <param name="content">Whole records.</param>
     /// <param name="from">Where the good part of the file ends; null: all of it is good.</param>
-    public static void Append(string path, ReadOnlySpan<byte> content, long? from = null)
+    /// <returns>How long it is now.</returns>
+    public static long Append(string path, ReadOnlySpan<byte> content, long? from = null)
     {
         using var handle = Open(path, AtTheEnd);
         if (from is { } good)
@@ -69,6 +54,7 @@ internal static partial class CheckpointFileStore
         }
 
         Write(handle, content, path);
+        return RandomAccess.GetLength(handle);
     }
 
     /// <summary>Points a link at a name beside it, at once: nobody sees none.</summary>
@@ -101,7 +87,7 @@ internal static partial class CheckpointFileStore
         path.EndsWith(NewSuffix, StringComparison.Ordinal) || path.EndsWith(GoneSuffix, StringComparison.Ordinal);
 
     /// <summary>To write; made if there is none. By the bare system call: .NET would lock, examine and unlock each, and throw where a directory is missing.</summary>
-    private static SafeFileHandle Open(string path, int how = 0, bool makesDirectory = false)
+    private static SafeFileHandle Open(string path, int how, bool makesDirectory = false)
     {
         var file = OpenFile(path, WriteOnly | Create | CloseOnExec | how, AsUmaskAllows);
         if (file >= 0)

@@ -13,6 +13,7 @@ internal enum CheckpointKind : byte
     Task = 5,
     Update = 6,
     Acknowledgement = 7,
+    JournalEntry = 8,
 }
 
 /// <summary>What stands at some place of a file.</summary>
@@ -36,8 +37,8 @@ internal abstract record CheckpointReading
 }
 
 /// <summary>
-/// How a message lies on disk: the letters <c>MOC</c>, the version of this form (1), the kind, three zeros, the length and the CRC-32 of the message (little endian, 4 bytes each), the message. Small files hold one
-/// frame, <c>task.updates</c> holds many. So a file that was cut, changed or is not ours is known as such.
+/// How a message lies on disk: the letters <c>MOC</c>, the version of this form, the kind, three zeros, the length and the CRC-32 of the message (little endian, 4 bytes each), the message. Small files hold one
+/// frame, a <see cref="TaskJournal"/> many. So a file that was cut, changed or is not ours is known as such.
 /// </summary>
 internal static class CheckpointFrame
 {
@@ -46,7 +47,9 @@ internal static class CheckpointFrame
     /// <summary>No message is that long; a longer length is none of ours.</summary>
     public const int PayloadMax = 64 * 1024 * 1024;
 
-    private const byte Version = 1;
+    /// <summary>Only executors are written in it, and differ in nothing else: a program that would look for their tasks in directories, and find none, refuses them.</summary>
+    private const byte Version = 2;
+    private const byte FirstVersion = 1;
     private const int VersionAt = 3, KindAt = 4, LengthAt = 8, ChecksumAt = 12;
 
     private static ReadOnlySpan<byte> Magic => "MOC"u8;
@@ -54,13 +57,20 @@ internal static class CheckpointFrame
     public static byte[] Of(CheckpointKind kind, ReadOnlySpan<byte> payload)
     {
         var frame = new byte[HeaderLength + payload.Length];
-        Magic.CopyTo(frame);
-        frame[VersionAt] = Version;
-        frame[KindAt] = (byte)kind;
-        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(LengthAt), payload.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(frame.AsSpan(ChecksumAt), Crc32.HashToUInt32(payload));
         payload.CopyTo(frame.AsSpan(HeaderLength));
+        Seal(kind, frame);
         return frame;
+    }
+
+    /// <summary>Writes the head of a frame whose message is in its place.</summary>
+    public static void Seal(CheckpointKind kind, Span<byte> frame)
+    {
+        frame[..HeaderLength].Clear();
+        Magic.CopyTo(frame);
+        frame[VersionAt] = kind is CheckpointKind.Executor or CheckpointKind.CommandExecutor ? Version : FirstVersion;
+        frame[KindAt] = (byte)kind;
+        BinaryPrimitives.WriteInt32LittleEndian(frame[LengthAt..], frame.Length - HeaderLength);
+        BinaryPrimitives.WriteUInt32LittleEndian(frame[ChecksumAt..], Crc32.HashToUInt32(frame[HeaderLength..]));
     }
 
     public static CheckpointReading Read(ReadOnlyMemory<byte> bytes)
@@ -81,9 +91,9 @@ internal static class CheckpointFrame
             return new CheckpointReading.Torn();
         }
 
-        if (span[VersionAt] != Version)
+        if (span[VersionAt] is < FirstVersion or > Version)
         {
-            return new CheckpointReading.Bad($"it is of version {span[VersionAt]}, and this program reads version {Version}");
+            return new CheckpointReading.Bad($"it is of version {span[VersionAt]}, and this program reads up to version {Version}");
         }
 
         var length = BinaryPrimitives.ReadInt32LittleEndian(span[LengthAt..]);

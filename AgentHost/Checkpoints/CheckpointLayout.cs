@@ -6,7 +6,7 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// <summary>
 /// Where everything lies that the next process of an agent needs: <c>meta/</c> under the work directory (rule 13.2; Mesos 0.19 <c>src/slave/paths.hpp</c>). Deviation: an ID becomes one harmless path
 /// name, as in the sandboxes; the ID itself is in the file. <c>framework.pid</c> and <c>libprocess.pid</c> have no meaning here, and what
-/// is history is deleted at once, or moved aside and written over by the next task, so there is no <c>executor.sentinel</c>.
+/// is history is deleted at once, so there is no <c>executor.sentinel</c>. The tasks of a run share one <see cref="TaskJournal"/>.
 /// </summary>
 internal sealed record CheckpointLayout(string WorkDirectory)
 {
@@ -14,8 +14,7 @@ internal sealed record CheckpointLayout(string WorkDirectory)
     public const string SlaveInfoName = "slave.info";
     public const string FrameworkInfoName = "framework.info";
     public const string ExecutorInfoName = "executor.info";
-    public const string TaskInfoName = "task.info";
-    public const string UpdatesName = "task.updates";
+    public const string JournalName = "tasks.journal";
 
     public string Meta => Path.Combine(WorkDirectory, "meta");
 
@@ -46,10 +45,4 @@ internal sealed record CheckpointLayout(string WorkDirectory)
     public string Run(SlaveId slave, RunKey run) => Path.Combine(Runs(slave, run), run.Container.Value);
 
     public string ExecutorInfo(SlaveId slave, RunKey run) => Path.Combine(Executor(slave, run.Framework, run.Executor), ExecutorInfoName);
-
-    /// <summary>Below what <see cref="Run"/> gave.</summary>
-    public static string Task(string run, TaskId task) => Path.Combine(run, "tasks", SandboxPath.NameOf(task.Value));
-
-    /// <inheritdoc cref="Task"/>
-    public static string Updates(string run, TaskId task) => Path.Combine(run, "tasks", SandboxPath.NameOf(task.Value), UpdatesName);
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.Protocol;
 
@@ -5,11 +6,14 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 
 /// <summary>
 /// Reads everything under <c>meta/</c> (rule 13.4). A file that is missing or empty makes its object incomplete, in every mode; one that cannot be read is an error, and what it stood for is not recovered. Every
-/// run that is found is either recovered or among the leftovers, so no container is forgotten. It deletes what a process that was stopped left half-way, and cuts <c>task.updates</c> after its last good record, unless a
+/// run that is found is either recovered or among the leftovers, so no container is forgotten. It deletes what a process that was stopped left half-way, and cuts a journal after its last good record, unless a
 /// strict start is refused because of it.
 /// </summary>
 internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict)
 {
+    // As former versions and Mesos keep tasks: a directory for each.
+    private const string FormerTasksName = "tasks", FormerInfoName = "task.info", FormerUpdatesName = "task.updates";
+
     private readonly List<string> _errors = [];
     private readonly List<string> _notes = [];
     private readonly List<LeftoverRun> _leftovers = [];
@@ -79,37 +83,103 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
             return null;
         }
 
-        var tasks = Children(Path.Combine(latest, "tasks")).Select(Task).OfType<RecoveredTask>();
+        if (Directory.Exists(Path.Combine(latest, FormerTasksName)))
+        {
+            Convert(latest, (Path.Combine(directory, CheckpointLayout.ExecutorInfoName), CheckpointCodecStore.Frame(kind, info)));
+        }
+
+        var tasks = Tasks(Path.Combine(latest, CheckpointLayout.JournalName));
         return new RecoveredExecutor(info, kind == CheckpointKind.CommandExecutor, new ContainerId(Path.GetFileName(latest)), latest, [.. tasks]);
     }
 
-    private RecoveredTask? Task(string directory)
+    private List<RecoveredTask> Tasks(string journal)
     {
-        var info = Message<TaskInfo>(Path.Combine(directory, CheckpointLayout.TaskInfoName), out _, CheckpointKind.Task);
-        return info is null ? null : RecoveredTask.Replay(info, Updates(Path.Combine(directory, CheckpointLayout.UpdatesName)));
-    }
-
-    private List<UpdateRecord> Updates(string path)
-    {
-        var records = new List<UpdateRecord>();
-        if (!File.Exists(path) || Bytes(path) is not { } bytes)
+        var tasks = new List<RecoveredTask>();
+        if (Bytes(journal) is not { } bytes)
         {
-            return records;
+            return tasks;
         }
 
-        var frames = UpdateFrames.Of(bytes);
+        var entries = Told(journal, bytes, TaskJournal.Entries(bytes));
+        if (entries.Length < bytes.Length && (entries.Error is null || !strict))
+        {
+            CheckpointFileStore.Append(journal, [], entries.Length);
+        }
+
+        foreach (var (id, records) in TaskJournal.Tasks(entries))
+        {
+            if (Task($"{journal}, task {id}", records) is { } task)
+            {
+                tasks.Add(task);
+            }
+        }
+
+        return tasks;
+    }
+
+    /// <summary>As far as its records can be read; null if they do not say what it is.</summary>
+    private RecoveredTask? Task(string name, List<ReadOnlyMemory<byte>> records)
+    {
+        TaskInfo? info = null;
+        var updates = new List<UpdateRecord>();
         try
         {
-            foreach (var frame in frames.Frames)
+            foreach (var record in records)
             {
-                records.Add(CheckpointCodecStore.Record(frame));
+                var frame = CheckpointFrame.Read(record) as CheckpointReading.Whole ?? throw new InvalidDataException("a record is not whole");
+                if (frame.Kind == CheckpointKind.Task)
+                {
+                    info = CheckpointCodecStore.Message<TaskInfo>(frame.Payload);
+                }
+                else
+                {
+                    updates.Add(CheckpointCodecStore.Record(frame));
+                }
             }
         }
         catch (InvalidDataException e)
         {
-            _errors.Add($"{path}: {e.Message}");
+            _errors.Add($"{name}: {e.Message}");
         }
 
+        return info is null ? null : RecoveredTask.Replay(info, updates);
+    }
+
+    /// <summary>
+    /// Moves the tasks of a former version into a journal. The directories go last, so who is stopped does it again; if a strict start is refused because of them, all stays as that version can read it.
+    /// </summary>
+    /// <param name="run">Directory of the run.</param>
+    /// <param name="executor">Path and new content of its <c>executor.info</c>.</param>
+    private void Convert(string run, (string Path, byte[] Frame) executor)
+    {
+        var journal = new ArrayBufferWriter<byte>();
+        foreach (var directory in Children(Path.Combine(run, FormerTasksName)))
+        {
+            if (Message<TaskInfo>(Path.Combine(directory, FormerInfoName), out _, CheckpointKind.Task) is not { } info)
+            {
+                continue;
+            }
+
+            TaskJournal.Add(journal, info.TaskId, CheckpointCodecStore.Frame(CheckpointKind.Task, info));
+            var updates = Path.Combine(directory, FormerUpdatesName);
+            var bytes = (File.Exists(updates) ? Bytes(updates) : null) ?? [];
+            foreach (var frame in Told(updates, bytes, CheckpointFrames.Of(bytes, static frame => frame.Kind is CheckpointKind.Update or CheckpointKind.Acknowledgement)).Frames)
+            {
+                TaskJournal.Add(journal, info.TaskId, CheckpointFrame.Of(frame.Kind, frame.Payload.Span));
+            }
+        }
+
+        CheckpointFileStore.Replace(Path.Combine(run, CheckpointLayout.JournalName), journal.WrittenSpan);
+        if (!strict || _errors.Count == 0)
+        {
+            CheckpointFileStore.Replace(executor.Path, executor.Frame);
+            CheckpointFileStore.Remove(Path.Combine(run, FormerTasksName));
+        }
+    }
+
+    /// <summary>The whole frames of a file, once what follows them is told.</summary>
+    private CheckpointFrames Told(string path, byte[] bytes, CheckpointFrames frames)
+    {
         if (frames.Error is not null)
         {
             _errors.Add($"{path}, from byte {frames.Length} on: {frames.Error}");
@@ -119,12 +189,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
             _notes.Add($"{path}: its last record was half written, and is cut off");
         }
 
-        if (frames.Length < bytes.Length && (frames.Error is null || !strict))
-        {
-            CheckpointFileStore.Append(path, [], frames.Length);
-        }
-
-        return records;
+        return frames;
     }
 
     private T? Message<T>(string path, out CheckpointKind kind, params ReadOnlySpan<CheckpointKind> expected)

@@ -4,19 +4,17 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Checkpoints;
 
 /// <summary>
-/// Keeps what the next process of this agent needs. Changes come in groups; a group is in its files when <see cref="Write"/> returns, and what ends in the group that it began in is never written. One group at a time.
+/// Keeps what the next process of this agent needs. Changes come in groups; a group is in its files when <see cref="Write"/> returns, and a run that ends in the group that it began in is never written. One group at a time.
 /// </summary>
 internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
 {
-    private readonly Dictionary<string, List<byte[]>> _appends = [];
     private readonly List<(string Path, byte[] Content)> _files = [];
-    private readonly Dictionary<string, (string Run, byte[] Info)> _tasks = [];
-    private readonly TaskDirectoryStore _directories = new();
+    private readonly TaskJournalStore _journals = new();
     private readonly List<(string Path, string Target)> _links = [];
     private readonly Lock _gate = new();
     private SlaveInfo? _kept;
     private SlaveId? _forgotten;
-    private (SlaveId Slave, RunKey Run, string Directory) _lastRun;
+    private (SlaveId Slave, RunKey Run, string Path) _lastJournal;
 
     public CheckpointLayout Layout => layout;
 
@@ -53,7 +51,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
     {
         lock (_gate)
         {
-            _directories.Forget(directory + "/");
+            _journals.Forget(directory + "/");
             CheckpointFileStore.Remove(directory);
             var runs = Path.GetDirectoryName(directory)!;
             var executor = Path.GetDirectoryName(runs)!;
@@ -105,24 +103,13 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
             CheckpointFileStore.Replace(path, content);
         }
 
-        foreach (var (directory, (run, task)) in _tasks)
-        {
-            TaskDirectoryStore.Write(directory, task, _directories.Take(run));
-        }
-
-        foreach (var (path, frames) in _appends)
-        {
-            CheckpointFileStore.Append(path, frames.Count == 1 ? frames[0] : [.. frames.SelectMany(frame => frame)]);
-        }
-
+        _journals.Write();
         foreach (var (path, target) in _links)
         {
             CheckpointFileStore.Link(path, target);
         }
 
         _files.Clear();
-        _tasks.Clear();
-        _appends.Clear();
         _links.Clear();
     }
 
@@ -150,16 +137,16 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
                 _links.Add((Path.Combine(layout.Runs(slave, executor.Run), CheckpointLayout.LatestName), executor.Run.Container.Value));
                 break;
             case CheckpointChange.Task task:
-                _tasks[CheckpointLayout.Task(Run(slave, task.Run), task.Info.TaskId)] = (Run(slave, task.Run), CheckpointCodecStore.Frame(CheckpointKind.Task, task.Info));
+                _journals.Add(Journal(slave, task.Run), task.Info.TaskId, CheckpointCodecStore.Frame(CheckpointKind.Task, task.Info));
                 break;
             case CheckpointChange.Update update:
-                Append(CheckpointLayout.Updates(Run(slave, update.Run), update.Status.Status.TaskId), CheckpointCodecStore.Frame(CheckpointKind.Update, update.Status));
+                _journals.Add(Journal(slave, update.Run), update.Status.Status.TaskId, CheckpointCodecStore.Frame(CheckpointKind.Update, update.Status));
                 break;
             case CheckpointChange.Acknowledged acknowledged:
-                Append(CheckpointLayout.Updates(Run(slave, acknowledged.Run), acknowledged.TaskId), CheckpointCodecStore.Frame(acknowledged.Uuid));
+                _journals.Add(Journal(slave, acknowledged.Run), acknowledged.TaskId, CheckpointCodecStore.Frame(acknowledged.Uuid));
                 break;
             case CheckpointChange.TaskDone done:
-                Retire(Run(slave, done.Run), done.TaskId);
+                _journals.Add(Journal(slave, done.Run), done.TaskId, []);
                 break;
             case CheckpointChange.ExecutorDone done:
                 Remove(layout.Executor(slave, done.Run.Framework, done.Run.Executor));
@@ -171,33 +158,14 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
     }
 
     /// <summary>Changes mostly come in rows of one run.</summary>
-    private string Run(SlaveId slave, RunKey run)
+    private string Journal(SlaveId slave, RunKey run)
     {
-        if (_lastRun.Slave != slave || _lastRun.Run != run)
+        if (_lastJournal.Slave != slave || _lastJournal.Run != run)
         {
-            _lastRun = (slave, run, layout.Run(slave, run));
+            _lastJournal = (slave, run, Path.Combine(layout.Run(slave, run), CheckpointLayout.JournalName));
         }
 
-        return _lastRun.Directory;
-    }
-
-    private void Append(string path, byte[] frame)
-    {
-        if (!_appends.TryGetValue(path, out var parts))
-        {
-            _appends.Add(path, parts = []);
-        }
-
-        parts.Add(frame);
-    }
-
-    /// <summary>As <see cref="Remove"/>, of one task.</summary>
-    private void Retire(string run, TaskId task)
-    {
-        var directory = CheckpointLayout.Task(run, task);
-        _appends.Remove(CheckpointLayout.Updates(run, task));
-        _tasks.Remove(directory);
-        _directories.Retire(run, directory);
+        return _lastJournal.Path;
     }
 
     /// <summary>At once, before what comes later in the group; what came earlier in it need not be written.</summary>
@@ -206,17 +174,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
         var below = directory + "/";
         _files.RemoveAll(file => file.Path.StartsWith(below, StringComparison.Ordinal));
         _links.RemoveAll(link => link.Path.StartsWith(below, StringComparison.Ordinal));
-        foreach (var task in _tasks.Keys.Where(task => task.StartsWith(below, StringComparison.Ordinal)).ToArray())
-        {
-            _tasks.Remove(task);
-        }
-
-        foreach (var path in _appends.Keys.Where(path => path.StartsWith(below, StringComparison.Ordinal)).ToArray())
-        {
-            _appends.Remove(path);
-        }
-
-        _directories.Forget(below);
+        _journals.Forget(below);
         CheckpointFileStore.Remove(directory);
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.Log;
 using MesosOrleans.Protocol;
@@ -39,6 +40,8 @@ public sealed class ReleasedFormsTests : IDisposable
             ["checkpoint.executor"] = Framed(CheckpointKind.Executor, ReleasedSamples.Executor),
             ["checkpoint.task"] = Framed(CheckpointKind.Task, ReleasedSamples.Task),
             ["checkpoint.update"] = Framed(CheckpointKind.Update, ReleasedSamples.Update),
+            ["checkpoint.journal"] = Form.Of(ReleasedSamples.Update, Journal, bytes => CheckpointCodecStore.Record(
+                (CheckpointReading.Whole)CheckpointFrame.Read(TaskJournal.Tasks(TaskJournal.Entries(bytes)).Single().Records.Single())).Update!),
             ["message.registration"] = Serialized(ReleasedSamples.Registration),
             ["message.facts"] = Serialized(ReleasedSamples.Facts),
         };
@@ -78,6 +81,16 @@ public sealed class ReleasedFormsTests : IDisposable
 
     private static IEnumerable<(string Name, byte[] Bytes)> Kept(string version) =>
         File.ReadLines(Path.Combine(Folder, $"{version}.txt")).Select(line => line.Split(' ')).Select(words => (words[0], Convert.FromBase64String(words[1])));
+
+    /// <summary>Of a task that is history, and one that is not.</summary>
+    private static byte[] Journal(StatusUpdate update)
+    {
+        var journal = new ArrayBufferWriter<byte>();
+        TaskJournal.Add(journal, new TaskId("över"), CheckpointCodecStore.Frame(update.Uuid));
+        TaskJournal.Add(journal, update.Status.TaskId, CheckpointCodecStore.Frame(CheckpointKind.Update, update));
+        TaskJournal.Add(journal, new TaskId("över"), []);
+        return journal.WrittenSpan.ToArray();
+    }
 
     private static Form Framed<T>(CheckpointKind kind, T sample) => Form.Of(
         sample,

@@ -37,7 +37,7 @@ public sealed class CheckpointFrameTests
 
     [Theory]
     [InlineData("hello, I am a text file", "no checkpoint")]
-    [InlineData("MOC\u0002aaaaaaaaaaaaaaaaaaaaaaa", "version 2")]
+    [InlineData("MOC\u0003aaaaaaaaaaaaaaaaaaaaaaa", "version 3")]
     public void What_another_program_or_version_wrote_is_named(string content, string reason) => Assert.Contains(
         reason, Assert.IsType<CheckpointReading.Bad>(CheckpointFrame.Read(System.Text.Encoding.Latin1.GetBytes(content))).Reason, StringComparison.Ordinal);
 
@@ -47,11 +47,11 @@ public sealed class CheckpointFrameTests
         byte[] first = CheckpointFrame.Of(CheckpointKind.Update, [1, 2]), second = CheckpointFrame.Of(CheckpointKind.Acknowledgement, [3]);
         for (var cut = 0; cut < second.Length; cut++)
         {
-            var frames = UpdateFrames.Of((byte[])[.. first, .. second[..cut]]);
+            var frames = Frames([.. first, .. second[..cut]]);
             Assert.Equal((1, first.Length, null), (frames.Frames.Length, frames.Length, frames.Error));
         }
 
-        Assert.Equal(2, UpdateFrames.Of((byte[])[.. first, .. second]).Frames.Length);
+        Assert.Equal(2, Frames([.. first, .. second]).Frames.Length);
     }
 
     [Fact]
@@ -59,9 +59,11 @@ public sealed class CheckpointFrameTests
     {
         byte[] good = CheckpointFrame.Of(CheckpointKind.Update, [1, 2]), bad = CheckpointFrame.Of(CheckpointKind.Update, [3, 4]);
         bad[^1] ^= 1;
-        var frames = UpdateFrames.Of((byte[])[.. good, .. bad, .. good]);
+        var frames = Frames([.. good, .. bad, .. good]);
 
         Assert.Equal((1, good.Length), (frames.Frames.Length, frames.Length));
         Assert.Contains("checksum", frames.Error, StringComparison.Ordinal);
     }
+
+    private static CheckpointFrames Frames(byte[] file) => CheckpointFrames.Of(file, _ => true);
 }

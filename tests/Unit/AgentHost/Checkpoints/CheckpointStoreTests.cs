@@ -10,7 +10,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Unit.AgentHost.Checkpoints;
 
 /// <summary>Real files: what is written, and what is read when they are as they should be, or not.</summary>
-public sealed class CheckpointStoreTests : IDisposable
+public sealed partial class CheckpointStoreTests : IDisposable
 {
     private static readonly SlaveInfo Slave = AnAgent.Slave with { Checkpoint = true, Attributes = Attributes.Parse("rack:r1") };
     private static readonly FrameworkInfo Framework = ATask.Framework(checkpoint: true);
@@ -26,22 +26,19 @@ public sealed class CheckpointStoreTests : IDisposable
 
     private string RunDirectory => _store.RunDirectory(Slave.Id!.Value, Run);
 
-    private string TaskInfo => Path.Combine(RunDirectory, "tasks/a%2Fb/task.info");
-
-    private string Updates => Path.Combine(RunDirectory, "tasks/a%2Fb/task.updates");
+    private string Journal => Path.Combine(RunDirectory, "tasks.journal");
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    public void The_layout_is_that_of_mesos()
+    public void The_layout_is_that_of_mesos_but_for_one_journal_of_tasks()
     {
         Write();
 
         Assert.Equal(
             [
                 "boot_id", "slaves/S-0/frameworks/F-0000/executors/a%2Fb/executor.info",
-                "slaves/S-0/frameworks/F-0000/executors/a%2Fb/runs/c1/tasks/a%2Fb/task.info",
-                "slaves/S-0/frameworks/F-0000/executors/a%2Fb/runs/c1/tasks/a%2Fb/task.updates", "slaves/S-0/frameworks/F-0000/framework.info",
+                "slaves/S-0/frameworks/F-0000/executors/a%2Fb/runs/c1/tasks.journal", "slaves/S-0/frameworks/F-0000/framework.info",
                 "slaves/S-0/slave.info",
             ],
             Directory.EnumerateFiles(Path.Combine(_directory, "meta"), "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint })
@@ -70,20 +67,13 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     [Fact]
-    public void The_directory_of_a_task_that_is_over_serves_the_next_one_and_says_nothing_of_the_former()
+    public void A_task_with_the_name_of_one_that_is_over_has_nothing_of_it()
     {
         Write();
-        var (second, third) = (ATask.With("second"), ATask.With("third"));
-        _store.Write(Slave, [new CheckpointChange.Task(Run, second)]);
-        _store.Write(Slave, [new CheckpointChange.TaskDone(Run, Task.TaskId)]);
-        Assert.Equal([second.TaskId], Tasks());
 
-        _store.Write(Slave, [new CheckpointChange.Task(Run, third)]);
+        _store.Write(Slave, [new CheckpointChange.TaskDone(Run, Task.TaskId), new CheckpointChange.Task(Run, Task)]);
 
-        Assert.Empty(Directory.GetDirectories(Path.Combine(RunDirectory, "spare")));
-        Assert.Equal([second.TaskId, third.TaskId], Tasks());
-        Assert.All(Assert.Single(Assert.Single(Read().Frameworks).Executors).Tasks, task => Assert.Empty(task.Updates));
-        IEnumerable<TaskId> Tasks() => Assert.Single(Assert.Single(Read().Frameworks).Executors).Tasks.Select(task => task.Info.TaskId);
+        Assert.Empty(Assert.Single(Tasks(Read())).Updates);
     }
 
     [Fact]
@@ -97,10 +87,9 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_task_that_is_written_anew_while_a_directory_waits_keeps_its_updates()
+    public void A_task_that_is_written_anew_keeps_its_updates()
     {
-        Write(new CheckpointChange.Task(Run, ATask.With("second")));
-        _store.Write(Slave, [new CheckpointChange.TaskDone(Run, new TaskId("second"))]);
+        Write();
 
         _store.Write(Slave, [new CheckpointChange.Task(Run, Task with { Name = "anew" })]);
 
@@ -109,39 +98,53 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_task_that_was_never_written_leaves_no_directory_to_the_next()
+    public void A_journal_stays_small_however_many_tasks_pass_and_keeps_those_that_are_not_over()
     {
-        Write(new CheckpointChange.Task(Run, ATask.With("second")));
-        _store.Write(Slave, [new CheckpointChange.Task(Run, ATask.With("brief")), new CheckpointChange.TaskDone(Run, new TaskId("brief"))]);
+        Write();
+        for (var i = 0; i < 40; i++)
+        {
+            _store.Write(Slave, [new CheckpointChange.Task(Run, Large($"t{i}")), new CheckpointChange.TaskDone(Run, new TaskId($"t{i - 1}"))]);
+            Assert.InRange(new FileInfo(Journal).Length, 1, TaskJournalStore.CompactedFrom);
+        }
 
-        _store.Write(Slave, [new CheckpointChange.Task(Run, ATask.With("third"))]);
+        var state = Read();
+        Assert.Empty(state.Errors.Concat(state.Notes));
+        Assert.Equal([("a/b", 1), ("t39", 0)], Tasks(state).Select(task => (task.Info.TaskId.Value, task.Updates.Length)));
+    }
 
-        Assert.Equal(["a/b", "second", "third"], Tasks(Read()).Select(task => task.Info.TaskId.Value).Order(StringComparer.Ordinal));
+    [Fact]
+    public void A_journal_of_tasks_that_go_on_is_not_written_anew_for_each_change()
+    {
+        Write([.. Enumerable.Range(0, 11).Select(i => new CheckpointChange.Task(Run, Large($"t{i}")))]);
+        var length = new FileInfo(Journal).Length;
+
+        _store.Write(Slave, [new CheckpointChange.TaskDone(Run, new TaskId("t0"))]);
+
+        Assert.True(new FileInfo(Journal).Length > length);
+    }
+
+    [Fact]
+    public void A_journal_that_somebody_has_changed_is_named_and_not_written_anew()
+    {
+        Write();
+        File.AppendAllText(Journal, "this is no record at all");
+
+        var error = Assert.Throws<IOException>(() => _store.Write(Slave, [.. Enumerable.Range(0, 11).Select(i => new CheckpointChange.Task(Run, Large($"t{i}")))]));
+
+        Assert.StartsWith($"{Journal} is not as it was written", error.Message, StringComparison.Ordinal);
+        Assert.True(new FileInfo(Journal).Length > TaskJournalStore.CompactedFrom);
     }
 
     [Fact]
     public void A_full_disk_is_an_error_that_names_the_file()
     {
         Write();
-        File.Delete(Updates);
-        File.CreateSymbolicLink(Updates, "/dev/full");
+        File.Delete(Journal);
+        File.CreateSymbolicLink(Journal, "/dev/full");
 
         var error = Assert.Throws<IOException>(() => _store.Write(Slave, [new CheckpointChange.Update(Run, Running)]));
 
-        Assert.StartsWith($"{Updates} cannot be written: No space", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_restarted_agent_uses_what_waits_for_the_next_task_too()
-    {
-        Write();
-        _store.Write(Slave, [new CheckpointChange.Task(Run, ATask.With("second"))]);
-        _store.Write(Slave, [new CheckpointChange.TaskDone(Run, Task.TaskId)]);
-
-        new CheckpointStore(_store.Layout, "boot-1").Write(Slave, [new CheckpointChange.Task(Run, ATask.With("third"))]);
-
-        Assert.Empty(Directory.GetDirectories(Path.Combine(RunDirectory, "spare")));
-        Assert.Equal(2, Assert.Single(Assert.Single(Read().Frameworks).Executors).Tasks.Length);
+        Assert.StartsWith($"{Journal} cannot be written: No space", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -173,7 +176,7 @@ public sealed class CheckpointStoreTests : IDisposable
     public void A_half_written_record_is_cut_off_and_the_next_one_is_read_after_it()
     {
         Write();
-        File.AppendAllText(Updates, "MOC\u0001half");
+        File.AppendAllText(Journal, "MOC\u0001half");
         Assert.Single(Tasks(Read()).Single().Updates);
         _store.Write(Slave, [new CheckpointChange.Update(Run, AnAgent.UpdateOf("a/b", TaskState.Finished, 2))]);
         var state = Read();
@@ -186,10 +189,10 @@ public sealed class CheckpointStoreTests : IDisposable
     public void A_bad_record_is_an_error_that_names_the_file_and_if_it_is_passed_over_the_file_can_be_used_again()
     {
         Write();
-        File.AppendAllText(Updates, "this is no record at all");
-        var length = new FileInfo(Updates).Length;
-        Assert.Contains(Updates, Assert.Single(Read(strict: true).Errors), StringComparison.Ordinal);
-        Assert.Equal(length, new FileInfo(Updates).Length);
+        File.AppendAllText(Journal, "this is no record at all");
+        var length = new FileInfo(Journal).Length;
+        Assert.Contains(Journal, Assert.Single(Read(strict: true).Errors), StringComparison.Ordinal);
+        Assert.Equal(length, new FileInfo(Journal).Length);
 
         var state = Read(strict: false);
         Assert.Single(state.Errors);
@@ -199,17 +202,18 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     [Theory, InlineData(0, false), InlineData(10, true), InlineData(20, true)]
-    public void A_truncated_task_is_not_recovered_and_is_an_error_unless_it_is_empty(int length, bool isError)
+    public void A_truncated_executor_is_not_recovered_and_is_an_error_unless_it_is_empty(int length, bool isError)
     {
         Write();
-        using (var file = File.OpenWrite(TaskInfo))
+        var path = _store.Layout.ExecutorInfo(Slave.Id!.Value, Run);
+        using (var file = File.OpenWrite(path))
         {
             file.SetLength(length);
         }
 
         var state = Read();
         Assert.Empty(Tasks(state));
-        Assert.Contains(TaskInfo, Assert.Single(isError ? state.Errors : state.Notes), StringComparison.Ordinal);
+        Assert.Contains(path, Assert.Single(isError ? state.Errors : state.Notes), StringComparison.Ordinal);
         Assert.Empty(isError ? state.Notes : state.Errors);
     }
 
@@ -217,7 +221,7 @@ public sealed class CheckpointStoreTests : IDisposable
     public void A_message_of_another_kind_is_an_error()
     {
         Write();
-        File.Copy(Path.Combine(_directory, "meta/slaves/S-0/slave.info"), TaskInfo, overwrite: true);
+        File.Copy(Path.Combine(_directory, "meta/slaves/S-0/slave.info"), Journal, overwrite: true);
 
         Assert.Contains("kind Slave", Assert.Single(Read().Errors), StringComparison.Ordinal);
     }
@@ -264,7 +268,7 @@ public sealed class CheckpointStoreTests : IDisposable
         Write();
         var foreign = Path.Combine(_directory, "meta/slaves/S-0/frameworks/notes.txt");
         File.WriteAllText(foreign, "mine");
-        File.WriteAllText(TaskInfo + "~new", "half");
+        File.WriteAllText(Journal + "~new", "half");
         Directory.CreateDirectory(RunDirectory + "~gone/tasks");
         var state = Read();
 
@@ -298,6 +302,8 @@ public sealed class CheckpointStoreTests : IDisposable
 
         Assert.Null(Read().Slave);
     }
+
+    private static TaskInfo Large(string id) => ATask.With(id) with { Data = [.. new byte[TaskJournalStore.CompactedFrom / 10]] };
 
     private void Write(params CheckpointChange[] more) => _store.Write(Slave,
     [

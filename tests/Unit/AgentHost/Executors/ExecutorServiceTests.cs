@@ -96,7 +96,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         var stored = Read();
         Assert.Equal(("t1", 0), (stored.Info.TaskId.Value, stored.Updates.Length));
         Assert.True(container.Spec.Checkpoint);
-        Assert.True(File.Exists(Path.Combine(container.Spec.RunDirectory!, "tasks/t1/task.info")));
+        Assert.True(File.Exists(Path.Combine(container.Spec.RunDirectory!, "tasks.journal")));
         container.Start();
         await _reports.Next();
         Assert.Equal([TaskState.Running], Read().Updates.Select(update => update.Status.State));
