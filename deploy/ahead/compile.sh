@@ -12,7 +12,7 @@ bin=artifacts/bin ahead=artifacts/ahead
 generics=(System.{Private.CoreLib,Collections,Collections.Concurrent,Collections.Immutable,Linq,Text.Json,Threading.Channels})
 programs=("$@") places=("$@")
 if [ "$#" = 0 ]; then
-    programs=("$bin"/{Silo,AgentHost,Cli}/release) places=("$bin"/*/release)
+    programs=("$bin"/{Silo,AgentHost,Cli,Bench}/release) places=("$bin"/*/release)
 fi
 
 same() { [ -e "$2" ] && ! [ "$1" -nt "$2" ] && ! [ "$1" -ot "$2" ]; }
@@ -50,7 +50,10 @@ if [ "${#fresh[@]}" -gt 0 ]; then
     # What is interrupted or fails leaves nothing that looks whole: that assembly stays as it is.
     mkdir -p "$ahead/next"
     printf '%s\n' "${fresh[@]}" | sort -u | xargs -P "$(nproc)" -I '{}' sh -c '
-        compiler="$1" ahead="$2"; shift 2
+        compiler="$1" ahead="$2" name="{}"; shift 2
+        name="${name#MesosOrleans.}"
+        # A program also gets the generic code that it is known to need, whoever defines it (generics.sh).
+        [ ! -s "deploy/ahead/${name%.dll}.mibc" ] || set -- "$@" "--opt-cross-module:*" --mibc "deploy/ahead/${name%.dll}.mibc"
         "$compiler" "$ahead/il/{}" -o "$ahead/next/{}" "$@" && mv "$ahead/next/{}" "$ahead/{}"' \
         compile "$compiler" "$ahead" "${options[@]}" "${references[@]}" || failed=true
 fi

@@ -20,6 +20,7 @@ public sealed class LayerTests
         { "Cli/Cli.csproj", ["Grains.Interfaces"] },
         { "bench/Bench.csproj", ["Grains", "Grains.Interfaces"] },
         { "Grains.Interfaces/Generators/Generators.csproj", [] },
+        { "deploy/ahead/Generics/Generics.csproj", [] },
         { "examples/CrashSafe/CrashSafe.csproj", ["Grains.Interfaces"] },
         { "examples/HelloFramework/HelloFramework.csproj", ["Grains.Interfaces"] },
         { "examples/JobQueue/JobQueue.csproj", ["CrashSafe"] },
