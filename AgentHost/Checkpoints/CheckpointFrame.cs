@@ -44,8 +44,8 @@ internal static class CheckpointFrame
 {
     public const int HeaderLength = 16;
 
-    /// <summary>No message is that long; a longer length is none of ours.</summary>
-    public const int PayloadMax = 64 * 1024 * 1024;
+    /// <summary>No message is that long, for a gateway takes 100 MB; a longer length is none of ours.</summary>
+    public const int PayloadMax = 128 * 1024 * 1024;
 
     /// <summary>Only executors are written in it, and differ in nothing else: a program that would look for their tasks in directories, and find none, refuses them.</summary>
     private const byte Version = 2;

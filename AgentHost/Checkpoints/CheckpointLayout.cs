@@ -16,6 +16,9 @@ internal sealed record CheckpointLayout(string WorkDirectory)
     public const string ExecutorInfoName = "executor.info";
     public const string JournalName = "tasks.journal";
 
+    /// <summary>Where versions before the journal, and Mesos, have a directory for each task of a run.</summary>
+    public const string FormerTasksName = "tasks";
+
     public string Meta => Path.Combine(WorkDirectory, "meta");
 
     public string BootId => Path.Combine(Meta, "boot_id");

@@ -11,12 +11,10 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// </summary>
 internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict)
 {
-    // As former versions and Mesos keep tasks: a directory for each.
-    private const string FormerTasksName = "tasks", FormerInfoName = "task.info", FormerUpdatesName = "task.updates";
-
     private readonly List<string> _errors = [];
     private readonly List<string> _notes = [];
     private readonly List<LeftoverRun> _leftovers = [];
+    private readonly List<FormerRun> _former = [];
 
     public RecoveredState Read()
     {
@@ -34,6 +32,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
             Slave = info?.Id is null ? null : info,
             Frameworks = [.. frameworks],
             Leftovers = [.. _leftovers],
+            FormerRuns = [.. _former],
             Errors = [.. _errors],
             Notes = [.. _notes],
         };
@@ -83,38 +82,32 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
             return null;
         }
 
-        if (Directory.Exists(Path.Combine(latest, FormerTasksName)))
+        // Only ours: the run's launcher writes here too.
+        foreach (var remnant in new DirectoryInfo(latest).GetFileSystemInfos(CheckpointLayout.FormerTasksName + "*").Where(entry => CheckpointFileStore.IsRemnant(entry.Name)))
         {
-            Convert(latest, (Path.Combine(directory, CheckpointLayout.ExecutorInfoName), CheckpointCodecStore.Frame(kind, info)));
+            Discard(remnant);
         }
 
-        var tasks = Tasks(Path.Combine(latest, CheckpointLayout.JournalName));
-        return new RecoveredExecutor(info, kind == CheckpointKind.CommandExecutor, new ContainerId(Path.GetFileName(latest)), latest, [.. tasks]);
+        var (source, former) = (Path.Combine(latest, CheckpointLayout.JournalName), Path.Combine(latest, CheckpointLayout.FormerTasksName));
+        var bytes = Directory.Exists(former) ? null : Bytes(source);
+        if (bytes is null && (Directory.Exists(former) || !File.Exists(source)))
+        {
+            (source, bytes) = (former, AsJournal(former));
+            _former.Add(new FormerRun(latest, bytes, Path.Combine(directory, CheckpointLayout.ExecutorInfoName), CheckpointCodecStore.Frame(kind, info)));
+        }
+
+        return new RecoveredExecutor(info, kind == CheckpointKind.CommandExecutor, new ContainerId(Path.GetFileName(latest)), latest, [.. Tasks(source, bytes ?? [])]);
     }
 
-    private List<RecoveredTask> Tasks(string journal)
+    private IEnumerable<RecoveredTask> Tasks(string journal, byte[] bytes)
     {
-        var tasks = new List<RecoveredTask>();
-        if (Bytes(journal) is not { } bytes)
-        {
-            return tasks;
-        }
-
         var entries = Told(journal, bytes, TaskJournal.Entries(bytes));
         if (entries.Length < bytes.Length && (entries.Error is null || !strict))
         {
             CheckpointFileStore.Append(journal, [], entries.Length);
         }
 
-        foreach (var (id, records) in TaskJournal.Tasks(entries))
-        {
-            if (Task($"{journal}, task {id}", records) is { } task)
-            {
-                tasks.Add(task);
-            }
-        }
-
-        return tasks;
+        return TaskJournal.Tasks(entries).Select(task => Task($"{journal}, task {task.Task}", task.Records)).OfType<RecoveredTask>();
     }
 
     /// <summary>As far as its records can be read; null if they do not say what it is.</summary>
@@ -145,23 +138,19 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
         return info is null ? null : RecoveredTask.Replay(info, updates);
     }
 
-    /// <summary>
-    /// Moves the tasks of a former version into a journal. The directories go last, so who is stopped does it again; if a strict start is refused because of them, all stays as that version can read it.
-    /// </summary>
-    /// <param name="run">Directory of the run.</param>
-    /// <param name="executor">Path and new content of its <c>executor.info</c>.</param>
-    private void Convert(string run, (string Path, byte[] Frame) executor)
+    /// <summary>Tasks as former versions and Mesos keep them, in a directory each. Nothing of it is changed.</summary>
+    private byte[] AsJournal(string tasks)
     {
         var journal = new ArrayBufferWriter<byte>();
-        foreach (var directory in Children(Path.Combine(run, FormerTasksName)))
+        foreach (var directory in Children(tasks))
         {
-            if (Message<TaskInfo>(Path.Combine(directory, FormerInfoName), out _, CheckpointKind.Task) is not { } info)
+            if (Message<TaskInfo>(Path.Combine(directory, "task.info"), out _, CheckpointKind.Task) is not { } info)
             {
                 continue;
             }
 
             TaskJournal.Add(journal, info.TaskId, CheckpointCodecStore.Frame(CheckpointKind.Task, info));
-            var updates = Path.Combine(directory, FormerUpdatesName);
+            var updates = Path.Combine(directory, "task.updates");
             var bytes = (File.Exists(updates) ? Bytes(updates) : null) ?? [];
             foreach (var frame in Told(updates, bytes, CheckpointFrames.Of(bytes, static frame => frame.Kind is CheckpointKind.Update or CheckpointKind.Acknowledgement)).Frames)
             {
@@ -169,12 +158,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
             }
         }
 
-        CheckpointFileStore.Replace(Path.Combine(run, CheckpointLayout.JournalName), journal.WrittenSpan);
-        if (!strict || _errors.Count == 0)
-        {
-            CheckpointFileStore.Replace(executor.Path, executor.Frame);
-            CheckpointFileStore.Remove(Path.Combine(run, FormerTasksName));
-        }
+        return journal.WrittenSpan.ToArray();
     }
 
     /// <summary>The whole frames of a file, once what follows them is told.</summary>

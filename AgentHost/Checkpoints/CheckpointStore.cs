@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Protocol;
 
@@ -66,6 +67,14 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
                 CheckpointFileStore.Remove(Path.GetDirectoryName(executors)!);
             }
         }
+    }
+
+    /// <summary>Gives a run of a former version its journal; that version cannot take it back afterwards. The directories go last, so who is stopped does it again.</summary>
+    public static void Convert(FormerRun run)
+    {
+        CheckpointFileStore.Replace(Path.Combine(run.Directory, CheckpointLayout.JournalName), run.Journal);
+        CheckpointFileStore.Replace(run.ExecutorPath, run.Executor);
+        CheckpointFileStore.Remove(Path.Combine(run.Directory, CheckpointLayout.FormerTasksName));
     }
 
     /// <summary>Where the launcher of a run keeps what a restarted agent needs; there once the run is written.</summary>

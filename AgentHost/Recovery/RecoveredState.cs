@@ -18,6 +18,9 @@ internal sealed record RecoveredState
     /// <summary>Runs that nothing can be made of: older ones, and those of other slaves. Full paths; what they started must end.</summary>
     public ImmutableArray<LeftoverRun> Leftovers { get; init; } = [];
 
+    /// <summary>Runs that have no journal yet. They get it only when they are taken over: after a refused start the former version can go on.</summary>
+    public ImmutableArray<FormerRun> FormerRuns { get; init; } = [];
+
     /// <summary>Files that could not be read, each in words. With <c>--strict</c> there is no start with these.</summary>
     public ImmutableArray<string> Errors { get; init; } = [];
 
@@ -33,6 +36,9 @@ internal sealed record RecoveredExecutor(ExecutorInfo Info, bool IsCommand, Cont
 
 /// <summary>A run that nothing can be made of but to end it.</summary>
 internal sealed record LeftoverRun(ContainerId Container, string RunDirectory);
+
+/// <summary>A run of a version that kept a directory for each task, with the new content of its journal and of its executor's file.</summary>
+internal sealed record FormerRun(string Directory, byte[] Journal, string ExecutorPath, byte[] Executor);
 
 /// <summary>A task, with what its stream of updates has been (rule 12.8).</summary>
 internal sealed record RecoveredTask(TaskInfo Info, ImmutableArray<StatusUpdate> Updates, ImmutableArray<Guid> Acknowledged)

@@ -69,7 +69,7 @@ internal abstract record RecoveryPlan
         if (strict && !state.Errors.IsEmpty)
         {
             return new Refuse(
-                $"cannot recover: {string.Join("; ", state.Errors)}. Remove what is named, or start with --strict=false: then it is passed over, and what it stood for ends");
+                $"cannot recover: {string.Join("; ", state.Errors)}. Start with --strict=false: then what cannot be read is passed over, and what it stood for ends");
         }
 
         if (state.Slave is not { } former)

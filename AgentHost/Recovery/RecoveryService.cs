@@ -53,6 +53,11 @@ internal sealed partial class RecoveryService(
                 await BeginAnew(anew, cancel);
                 break;
             case RecoveryPlan.TakeOver over:
+                foreach (var run in state.FormerRuns)
+                {
+                    CheckpointStore.Convert(run);
+                }
+
                 takes(over.Slave);
                 await TakeOver(over, cancel);
                 var tasks = over.Frameworks.Sum(framework => framework.Executors.Sum(executor => executor.Tasks.Length));

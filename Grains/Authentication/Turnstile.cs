@@ -29,6 +29,7 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
     private long? _closedAt;
+    private long _passedAt;
 
     /// <summary>Some wait, and none has gone on at once for <see cref="JamAfter"/>: more comes than the silo can do. Who is about to ask clients for more work should wait for <see cref="JamEnd"/>.</summary>
     public bool IsJammed
@@ -53,7 +54,12 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
                 return Task.CompletedTask;
             }
 
-            _closedAt ??= time.GetTimestamp();
+            // A silence ends a jam too.
+            if (_closedAt is null || (_last.IsCompleted && time.GetElapsedTime(Volatile.Read(ref _passedAt)) >= JamAfter))
+            {
+                _closedAt = time.GetTimestamp();
+            }
+
             return _last = Wait(_last, time.GetTimestamp());
         }
     }
@@ -85,5 +91,7 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
             // To the end of the threads' queue, behind what the one before has brought.
             await Task.Yield();
         }
+
+        Volatile.Write(ref _passedAt, time.GetTimestamp());
     }
 }

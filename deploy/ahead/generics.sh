@@ -17,6 +17,8 @@ trap 'cp "$scratch"/lists/*.mibc deploy/ahead; rm -rf "$scratch"' EXIT
 # What is compiled ahead is not recorded.
 truncate --size=0 deploy/ahead/*.mibc
 mesos_build_product
+# A build goes on without it; then everything would be recorded.
+deploy/ahead/compile.sh
 mesos_compile deploy/ahead/Generics
 
 recorded() { MESOS_RECORD_GENERICS="$scratch" DOTNET_STARTUP_HOOKS="$tool" "$@" > /dev/null; }

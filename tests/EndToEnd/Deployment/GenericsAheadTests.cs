@@ -29,6 +29,6 @@ public sealed class GenericsAheadTests
 
         var compiled = File.ReadLines(Assert.Single(Directory.GetFiles(folder.Path, "*.txt"))).Distinct().Count();
 
-        Assert.True(compiled is > 0 and < CompiledMax, $"a silo compiled {compiled} generic methods: run deploy/ahead/generics.sh, and commit its lists");
+        Assert.True(compiled is > 0 and < CompiledMax, $"a silo compiled {compiled} generic methods: unless the build said that it has no code ahead of time, run deploy/ahead/generics.sh, and commit its lists");
     }
 }

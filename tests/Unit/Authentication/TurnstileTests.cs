@@ -60,6 +60,21 @@ public sealed class TurnstileTests : IDisposable
         Assert.False(_turnstile.IsJammed);
     }
 
+    [Theory, InlineData(-1, true), InlineData(0, false)]
+    public async Task A_jam_is_over_when_nobody_has_come_for_as_long_as_it_takes_to_begin(int milliseconds, bool isJammed)
+    {
+        var waiting = _turnstile.Pass();
+        _time.Advance(Turnstile.JamAfter);
+        _pending = 0;
+        await waiting.Soon();
+
+        _time.Advance(Turnstile.JamAfter + TimeSpan.FromMilliseconds(milliseconds));
+        _pending = Turnstile.PendingMax + 1;
+        _ = _turnstile.Pass();
+
+        Assert.Equal(isJammed, _turnstile.IsJammed);
+    }
+
     [Fact]
     public async Task A_jam_that_goes_on_is_not_waited_out()
     {

@@ -22,24 +22,36 @@ public sealed partial class CheckpointStoreTests
         Assert.Empty(state.Errors.Concat(state.Notes));
         Assert.Equal([Running.Uuid], Assert.Single(Tasks(state)).Acknowledged);
 
+        CheckpointStore.Convert(Assert.Single(state.FormerRuns));
         _store.Write(Slave, [new CheckpointChange.Update(Run, AnAgent.UpdateOf("a/b", TaskState.Finished, 2))]);
 
         Assert.Equal([TaskState.Running, TaskState.Finished], Assert.Single(Tasks(Read())).Updates.Select(update => update.Status.State));
         Assert.Equal(2, File.ReadAllBytes(ExecutorFile)[VersionAt]);
+        Assert.Empty(Read().FormerRuns);
     }
 
     [Fact]
-    public void What_a_strict_start_refuses_stays_as_the_former_version_wrote_it_and_another_start_passes_it_over()
+    public void Reading_leaves_them_as_the_former_version_wrote_them_and_what_is_damaged_does_not_come_into_the_journal()
     {
         WriteAsBefore();
         File.AppendAllText(Path.Combine(FormerTask, "task.updates"), "this is no record at all");
 
-        Assert.Contains("task.updates", Assert.Single(Read(strict: true).Errors), StringComparison.Ordinal);
-        Assert.True(Directory.Exists(FormerTask));
-        Assert.Equal(1, File.ReadAllBytes(ExecutorFile)[VersionAt]);
+        var state = Read(strict: false);
+        Assert.Contains("task.updates", Assert.Single(state.Errors), StringComparison.Ordinal);
+        Assert.Equal((true, false, 1), (Directory.Exists(FormerTask), File.Exists(Journal), (int)File.ReadAllBytes(ExecutorFile)[VersionAt]));
 
-        Assert.Single(Assert.Single(Tasks(Read(strict: false))).Updates);
+        CheckpointStore.Convert(Assert.Single(state.FormerRuns));
         Assert.Empty(Read().Errors);
+        Assert.Single(Assert.Single(Tasks(Read())).Updates);
+    }
+
+    [Fact]
+    public void A_run_without_any_task_is_given_a_journal_too()
+    {
+        WriteAsBefore();
+        Directory.Delete(Path.GetDirectoryName(FormerTask)!, recursive: true);
+
+        Assert.Empty(Assert.Single(Read().FormerRuns).Journal);
     }
 
     private void WriteAsBefore()

@@ -275,6 +275,7 @@ public sealed partial class CheckpointStoreTests : IDisposable
         Assert.Contains(foreign, Assert.Single(state.Notes), StringComparison.Ordinal);
         Assert.True(File.Exists(foreign));
         Assert.False(Directory.Exists(RunDirectory + "~gone"));
+        Assert.False(File.Exists(Journal + "~new"));
         Assert.Empty(state.Leftovers);
         Assert.Single(Tasks(state));
     }
