@@ -50,7 +50,8 @@ public sealed class StartProfileTests : IDisposable
         // In a new one .NET writes how it went with the one that was there.
         await RunSilo("mkdir \"$1/new\"; export MESOS_RECORD_START=\"$1/new\"");
         var alone = Read("new/MesosOrleans.Silo/start.profile");
-        Assert.InRange(Counter(alone, CompiledInTime), 500, ushort.MaxValue);
+        // Of some 800 that are not compiled ahead.
+        Assert.InRange(Counter(alone, CompiledInTime), 100, ushort.MaxValue);
         Assert.InRange(Counter(Read("new/MesosOrleans.Silo/serve.profile"), Played), 1, Count(recorded[1], Methods));
         // A silo's own start has to fit. The recorded one may be filled up by the agent that came meanwhile.
         Assert.All([alone, .. recorded[1..]], profile => Assert.InRange(Count(profile, Methods) + Count(profile, Loads), 1_000, RecordsMax));

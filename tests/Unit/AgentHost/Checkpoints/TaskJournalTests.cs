@@ -8,8 +8,10 @@ namespace MesosOrleans.Tests.Unit.AgentHost.Checkpoints;
 
 public sealed class TaskJournalTests
 {
+    private static readonly string[] Names = ["a", "ab", "ü/☃", ""];
+
     /// <summary>A record without bytes ends its task.</summary>
-    private static readonly Gen<(string Task, byte[] Record)[]> Histories = Gen.Select(Gen.OneOfConst("a", "ab", "ü/☃", ""), Gen.Byte.Array[0, 3]).Array[0, 30];
+    private static readonly Gen<(string Task, byte[] Record)[]> Histories = Gen.Select(Gen.Int[0, Names.Length - 1].Select(i => Names[i]), Gen.Byte.Array[0, 3]).Array[0, 30];
 
     [Fact]
     public void Wherever_its_writer_was_stopped_it_tells_what_the_whole_entries_say() => Gen.Select(Histories, Gen.Double.Unit).Sample((history, part) =>
