@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# deploy/ahead/generics.sh: makes the lists *.mibc beside it anew, which are committed. Some ten minutes; needs PostgreSQL, as the benches do.
+# deploy/ahead/generics.sh: makes the lists *.mibc beside it anew, which are committed. Five to ten minutes; needs PostgreSQL, as the benches do.
 # They name the generic methods that each program compiles while it runs: those that are called through a delegate or an interface the compiler does not find by itself, and compile.sh gives it the lists.
 # A list that is behind the code costs only time, so run this before a release, and after a change of .NET or Orleans.
 set -euo pipefail
