@@ -21,6 +21,11 @@ namespace MesosOrleans.Silo;
 /// <summary>Puts the silo together: what the grains ask for, Orleans on a cluster database or on the embedded default, logging.</summary>
 internal static class SiloHosting
 {
+    /// <summary>
+    /// Of so many grains a silo remembers the place; for others it asks the directory. Orleans makes the table at once: with its own million each new grain touches another page of 8 MB, which every collection then searches.
+    /// </summary>
+    private const int PlacesMax = 150_000;
+
     /// <summary>After this a call counts as unanswered, its outcome unknown.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -91,6 +96,7 @@ internal static class SiloHosting
                     options.ClusterId = cluster.Id;
                     options.ServiceId = cluster.ServiceId;
                 })
+                .Configure<GrainDirectoryOptions>(options => options.CacheSize = PlacesMax)
                 .Configure<SiloMessagingOptions>(options =>
                 {
                     options.ResponseTimeout = ResponseTimeout;

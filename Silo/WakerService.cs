@@ -1,6 +1,7 @@
 using MesosOrleans.Hosting;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
+using MesosOrleans.Silo.Memory;
 using MesosOrleans.Silo.Telemetry;
 
 namespace MesosOrleans.Silo;
@@ -28,7 +29,7 @@ internal sealed partial class WakerService(
     {
         await Timed("registrar", grains.Registrar().Wake());
         // Every first caller waits for the registrar, so its recovery is part of the start.
-        StartProfile.Serve();
+        StartProfile.Serve(() => Niceness.GiveWay(Niceness.ThisThread));
     }
 
     private Task<bool> Timed(string grain, Task call) => instruments.Latency.Call(grain, Answered(call));

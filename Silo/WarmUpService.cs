@@ -1,10 +1,9 @@
-using MesosOrleans.Hosting;
 using MesosOrleans.Http;
 using MesosOrleans.Silo.Web;
 
 namespace MesosOrleans.Silo;
 
-/// <summary>As soon as the silo is calm, prepares the code for its first agents and frameworks and looks at the overview once: so that they, and the first person, need not wait for code that never ran.</summary>
+/// <summary>As soon as the silo is calm, looks at the overview once: so that the first person need not wait for code that never ran.</summary>
 internal sealed partial class WarmUpService(SiloFacts silo, WebOptions web, TimeProvider time, IHostApplicationLifetime lifetime, ILogger<WarmUpService> log) : BackgroundService
 {
     /// <summary>Agents and frameworks that have waited for this silo come first.</summary>
@@ -22,7 +21,6 @@ internal sealed partial class WarmUpService(SiloFacts silo, WebOptions web, Time
             return;
         }
 
-        StartProfile.Rest();
         try
         {
             using var client = new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler());

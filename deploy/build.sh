@@ -73,7 +73,7 @@ mesos_build() {
             exit 0
         fi
 
-        mesos_say "building (a minute or two the first time, packages are fetched then)…"
+        mesos_say "building (four to nine minutes the first time, packages are fetched then)…"
         # Files that change while it builds must be newer than the stamp.
         touch "$stamp.next"
         if ! mesos_compile "$@" > "$log" 2>&1; then

@@ -4,49 +4,59 @@ namespace MesosOrleans.Launcher;
 /// The descendants of this process. As it adopts orphans, everything that the command has ever started is among them,
 /// whatever session, group or parent it chose.
 /// </summary>
-internal sealed unsafe class ProcessTree
+internal sealed class ProcessTree
 {
-    private const int NameOffset = 19; // of d_name in struct dirent, on every 64-bit Linux
-    private const int MostPasses = 16;
+    private const int MostPasses = 16, MostNew = 32_768;
 
-    private readonly HashSet<int> _members = [];
+    /// <summary>A list of children may pass over one while another ends (proc_tid_children(5)), so one pass without news is not enough.</summary>
+    private const int QuietPasses = 2;
+
+    /// <summary>Each after its parent.</summary>
+    private readonly List<int> _members = [];
+    private readonly HashSet<int> _known = [];
     private readonly int _self = Native.getpid();
 
     /// <summary>
     /// Sends a signal to every descendant. Each is signalled as soon as it is seen, and /proc is read again while that finds new ones:
-    /// a process may fork while we look. Passes are bounded, for a tree that forks without end must not hold up its own deadline.
+    /// a process may fork while we look. Passes are bounded, and what each finds, for a tree that forks without end must not hold up its own deadline.
     /// </summary>
     public void Signal(int signal)
     {
         _members.Clear();
+        _known.Clear();
         _members.Add(_self);
-        for (var pass = 0; pass < MostPasses; pass++)
-            if (!SignalNew(signal)) return;
-    }
-
-    private bool SignalNew(int signal)
-    {
-        var found = false;
-        nint directory;
-        fixed (byte* proc = "/proc\0"u8) directory = Native.opendir(proc);
-        if (directory == 0) return false;
-        for (var entry = Native.readdir(directory); entry is not null; entry = Native.readdir(directory))
+        _known.Add(_self);
+        var hasLists = ProcessLists.NamesChildren(_self);
+        for (int pass = 0, quiet = 0; pass < MostPasses && quiet < (hasLists ? QuietPasses : 1); pass++)
         {
-            var pid = Number(entry + NameOffset);
-            if (pid == 0 || _members.Contains(pid) || !_members.Contains(ProcessStat.ParentOf(pid))) continue;
-            _members.Add(pid);
-            Native.kill(pid, signal);
-            found = true;
+            var before = _members.Count;
+            if (hasLists) AskMembers(signal);
+            else AskAll(signal);
+            quiet = _members.Count == before ? quiet + 1 : 0;
         }
-
-        Native.closedir(directory);
-        return found;
     }
 
-    private static int Number(byte* text)
+    /// <summary>Ancestors last: who loses its parent meanwhile goes to one of them. Then the new ones, and theirs.</summary>
+    private void AskMembers(int signal)
     {
-        var number = 0;
-        for (; *text is >= (byte)'0' and <= (byte)'9'; text++) number = number * 10 + (*text - '0');
-        return *text == 0 ? number : 0;
+        var former = _members.Count;
+        for (var i = former - 1; i >= 0; i--)
+            foreach (var child in ProcessLists.ChildrenOf(_members[i])) Take(child, signal);
+        for (var i = former; i < Math.Min(_members.Count, former + MostNew); i++)
+            foreach (var child in ProcessLists.ChildrenOf(_members[i])) Take(child, signal);
+    }
+
+    /// <summary>This reads of each process of the machine: a thousand launchers that do it at once keep two cores busy for half a minute.</summary>
+    private void AskAll(int signal)
+    {
+        foreach (var pid in ProcessLists.All())
+            if (!_known.Contains(pid) && _known.Contains(ProcessStat.ParentOf(pid))) Take(pid, signal);
+    }
+
+    private void Take(int pid, int signal)
+    {
+        if (!_known.Add(pid)) return;
+        _members.Add(pid);
+        Native.kill(pid, signal);
     }
 }

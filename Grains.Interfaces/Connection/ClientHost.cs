@@ -21,6 +21,7 @@ internal static class ClientHost
     public static IHost Prepare(
         MasterConnectionOptions options, GatewayDirectory directory, IOutgoingGrainCallFilter? authentication, Func<GatewayDocument> document, Action changed)
     {
+        TravellingTypes.Prepare();
         var host = new HostBuilder()
             .ConfigureServices(services => services.AddSingleton(options.Logging).AddSingleton<IHostLifetime, CallersLifetime>())
             .UseOrleansClient(client => client
@@ -53,6 +54,8 @@ internal static class ClientHost
                 .Services.AddSingleton<IGatewayListProvider>(directory))
             .ConfigureServices(services =>
             {
+                TravellingTypes.Use(services);
+                InterfaceNames.Use(services);
                 // With any filter Orleans takes a longer way for each call.
                 if (authentication is not null)
                 {

@@ -13,8 +13,6 @@ public static class StartProfile
     /// <summary>The variable with a directory, in which the program leaves new ones, the last when it is told to end. They are in a folder that is named after the program's assembly.</summary>
     public const string Variable = "MESOS_RECORD_START";
 
-    private const string Serving = "serve.profile";
-
     private static string? _record;
     private static bool _serves;
 
@@ -29,29 +27,21 @@ public static class StartProfile
     }
 
     /// <summary>
-    /// The program serves: from the first call of this on, what its first callers need is recorded apart. A profile holds 16,384 methods, of which a silo's start alone takes most.
+    /// The program serves: with the first call of this, what its first callers need is prepared, or from then on recorded. That is a profile apart: one holds 16,384 methods, of which a silo's start alone takes most.
     /// </summary>
-    public static void Serve()
+    /// <param name="giveWay">Makes the thread that calls it, and those that it starts, give way to others: callers may be there already.</param>
+    public static void Serve(Action giveWay)
     {
-        if (_record is not null && !Interlocked.Exchange(ref _serves, true))
+        if (!Interlocked.Exchange(ref _serves, true))
         {
-            Play(Serving);
-        }
-    }
-
-    /// <summary>To be called once, when the program has started and has nothing to do: prepares what its first callers need. Sooner it would take a processor from callers that are there already.</summary>
-    public static void Rest()
-    {
-        if (_record is null)
-        {
-            Play(Serving);
+            Play("serve.profile", giveWay);
         }
     }
 
     /// <summary>The program is told to end: what it needs for that is not worth preparing.</summary>
     public static void End() => ProfileOptimization.StartProfile(null);
 
-    private static void Play(string name)
+    private static void Play(string name, Action? first = null)
     {
         var file = new FileInfo(Path.Combine(AppContext.BaseDirectory, name));
         if (_record is not null)
@@ -66,7 +56,11 @@ public static class StartProfile
         }
         else if (file.Exists)
         {
-            var reader = new Thread(() => PlayOnly(file));
+            var reader = new Thread(() =>
+            {
+                first?.Invoke();
+                PlayOnly(file);
+            });
             reader.Start();
             reader.Join();
         }

@@ -25,13 +25,13 @@ public sealed class MesosScheduler : IAsyncDisposable
     private readonly Task _running;
     private bool _ended;
 
-    private MesosScheduler(MasterConnection connection, bool ownsConnection, SchedulerSession session, SchedulerOptions options)
+    private MesosScheduler(MasterConnection connection, bool ownsConnection, SchedulerSession session, FrameworkId id, SchedulerOptions options)
     {
         _connection = connection;
         _ownsConnection = ownsConnection;
         _session = session;
         _options = options;
-        _running = session.Run(_ending.Token);
+        _running = session.Run(id, _ending.Token);
     }
 
     /// <summary>Names the framework; with it, in <see cref="FrameworkInfo.Id"/>, another scheduler can take it over.</summary>
@@ -191,12 +191,14 @@ public sealed class MesosScheduler : IAsyncDisposable
     private static async Task<MesosScheduler> Subscribe(
         MasterConnection connection, bool ownsConnection, FrameworkInfo framework, SchedulerOptions options, CancellationToken cancel)
     {
+        // While the registrar writes, all else is made ready.
+        var id = framework.Id is { } given ? Task.FromResult(given) : NewFramework.Draw(() => connection.Client.Registrar().AddFramework(), options.WaitForMaster, options.Time, cancel);
         var info = framework with
         {
-            Id = framework.Id ?? await NewFramework.Draw(() => connection.Client.Registrar().AddFramework(), options.WaitForMaster, options.Time, cancel),
             User = framework.User.Length > 0 ? framework.User : Environment.UserName,
             Hostname = framework.Hostname.Length > 0 ? framework.Hostname : Environment.MachineName,
         };
-        return new MesosScheduler(connection, ownsConnection, new SchedulerSession(connection, info, options), options);
+        var session = new SchedulerSession(connection, info, options);
+        return new MesosScheduler(connection, ownsConnection, session, await id, options);
     }
 }

@@ -73,7 +73,7 @@ public sealed class SqliteLogStore : IReplicaStore
     }
 
     public Task<ReplicaState> Load(long first, int count, CancellationToken cancellation) =>
-        _file.Run(connection => Snapshot(connection, first, count), cancellation);
+        _file.Run(connection => Snapshot(connection, first, count), isBrief: count == 0, cancellation);
 
     public Task<CommitResult> Commit(ReplicaState decidedUpon, ReplicaChange change, CancellationToken cancellation) =>
         _file.Run(connection => Commit(connection, decidedUpon, change), cancellation);
@@ -104,7 +104,7 @@ public sealed class SqliteLogStore : IReplicaStore
         _durable = change.Durable;
 
         using var transaction = connection.BeginTransaction();
-        var actual = Snapshot(connection, decidedUpon.First, decidedUpon.Rows.Length);
+        var actual = Snapshot(connection, decidedUpon.First, decidedUpon.Rows.Length, transaction);
         if (!change.Holds(decidedUpon, actual))
             return new CommitResult(false, actual);
 
@@ -124,7 +124,7 @@ public sealed class SqliteLogStore : IReplicaStore
         return new CommitResult(true, after);
     }
 
-    private ReplicaState Snapshot(SqliteConnection connection, long first, int count)
+    private ReplicaState Snapshot(SqliteConnection connection, long first, int count, SqliteTransaction? within = null)
     {
         var rows = new PositionRow?[count];
         if (count > 0)
@@ -133,8 +133,9 @@ public sealed class SqliteLogStore : IReplicaStore
                 rows[row.Position - first] = row;
         }
 
-        using var command = connection.Statement(
+        var command = _file.Prepared(
             "SELECT number, incarnation, members, status, promised, begin_position, end_position, changes, known FROM log_replica WHERE id = $id", ("$id", _id));
+        command.Transaction = within;
         using var reader = command.ExecuteReader();
         if (!reader.Read())
             throw new StoreException($"{_file.Path}: the log {_log} was deleted while it was in use.");

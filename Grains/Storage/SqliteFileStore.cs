@@ -19,6 +19,7 @@ internal sealed class SqliteFileStore : IAsyncDisposable
 
     private readonly SqliteConnection _connection;
     private readonly SqliteSchema _schema;
+    private readonly Dictionary<string, SqliteCommand> _prepared = [];
 
     // Never disposed, so that whoever still waits when the file is closed is told so.
     private readonly SemaphoreSlim _gate = new(1);
@@ -50,13 +51,16 @@ internal sealed class SqliteFileStore : IAsyncDisposable
         }
     }
 
-    public async Task<T> Run<T>(Func<SqliteConnection, T> work, CancellationToken cancellation)
+    public Task<T> Run<T>(Func<SqliteConnection, T> work, CancellationToken cancellation) => Run(work, isBrief: false, cancellation);
+
+    /// <summary>Brief work, which reads one row, stays on the caller's thread: the way to another and back would take longer.</summary>
+    public async Task<T> Run<T>(Func<SqliteConnection, T> work, bool isBrief, CancellationToken cancellation)
     {
         await _gate.WaitAsync(cancellation);
         try
         {
             ObjectDisposedException.ThrowIf(_closed, this);
-            return await Task.Run(() => work(_connection), CancellationToken.None);
+            return isBrief ? work(_connection) : await Task.Run(() => work(_connection), CancellationToken.None);
         }
         catch (SqliteException exception)
         {
@@ -66,6 +70,14 @@ internal sealed class SqliteFileStore : IAsyncDisposable
         {
             _gate.Release();
         }
+    }
+
+    /// <summary>The statement is kept, so that SQLite reads it once; it ends with the connection. Only within work of the file.</summary>
+    public SqliteCommand Prepared(string sql, params ReadOnlySpan<(string Name, object? Value)> parameters)
+    {
+        if (!_prepared.TryGetValue(sql, out var command))
+            _prepared.Add(sql, command = _connection.Statement(sql));
+        return command.With(parameters);
     }
 
     public async ValueTask DisposeAsync()

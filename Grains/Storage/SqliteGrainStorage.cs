@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Data.Sqlite;
 using Orleans.Serialization;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
@@ -26,7 +25,6 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
     private readonly SqliteFileStore _file;
     private readonly Serializer _serializer;
     private readonly IActivatorProvider _activators;
-    private readonly Dictionary<string, SqliteCommand> _prepared = [];
 
     private SqliteGrainStorage(SqliteFileStore file, Serializer serializer, IActivatorProvider activators)
     {
@@ -41,15 +39,15 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
 
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
-        var (etag, payload) = await _file.Run<(string?, byte[]?)>(connection =>
+        var (etag, payload) = await _file.Run<(string?, byte[]?)>(_ =>
         {
-            var command = Prepared(connection, "SELECT etag, payload FROM grain_state WHERE name = $name AND grain = $grain",
+            var command = _file.Prepared("SELECT etag, payload FROM grain_state WHERE name = $name AND grain = $grain",
                 ("$name", stateName), ("$grain", grainId.ToString()));
             using var reader = command.ExecuteReader();
             if (!reader.Read())
                 return (null, null);
             return (reader.GetInt64(0).ToString(CultureInfo.InvariantCulture), reader.IsDBNull(1) ? null : reader.GetFieldValue<byte[]>(1));
-        }, CancellationToken.None);
+        }, isBrief: true, CancellationToken.None);
 
         grainState.ETag = etag;
         grainState.RecordExists = payload is not null;
@@ -73,20 +71,12 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
 
     private T Empty<T>() => _activators.GetActivator<T>().Create();
 
-    /// <summary>Each statement is kept, so that SQLite reads it once; it ends with the connection. Only within work of the file.</summary>
-    private SqliteCommand Prepared(SqliteConnection connection, string sql, params ReadOnlySpan<(string Name, object? Value)> parameters)
-    {
-        if (!_prepared.TryGetValue(sql, out var command))
-            _prepared.Add(sql, command = connection.Statement(sql));
-        return command.With(parameters);
-    }
-
     private async Task Put<T>(string stateName, GrainId grainId, IGrainState<T> grainState, byte[]? payload)
     {
         var expected = grainState.ETag;
         var etag = expected is null ? 1 : long.Parse(expected, CultureInfo.InvariantCulture) + 1;
         // Without RETURNING: SQLite empties its journal only after a statement that has run to its end, and one whose row is just read has not.
-        var changed = await _file.Run(connection => Prepared(connection, expected is null
+        var changed = await _file.Run(_ => _file.Prepared(expected is null
             ? "INSERT INTO grain_state VALUES ($name, $grain, $etag, $payload) ON CONFLICT DO NOTHING"
             : "UPDATE grain_state SET etag = $etag, payload = $payload WHERE name = $name AND grain = $grain AND etag = $etag - 1",
             ("$name", stateName), ("$grain", grainId.ToString()), ("$payload", payload), ("$etag", etag)).ExecuteNonQuery(),

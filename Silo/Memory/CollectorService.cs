@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 
 namespace MesosOrleans.Silo.Memory;
 
@@ -7,17 +6,11 @@ namespace MesosOrleans.Silo.Memory;
 /// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, old at the <see cref="OldGarbagePace"/>, and on Linux the threads that collect old garbage in the background give way to the others.
 /// A server has up to one of them for each processor, and as equals they take half of the machine while they work.
 /// </summary>
+/// <remarks>They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of its own (docs/performance.md).</remarks>
 internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
 {
-    /// <summary>So much nicer than the process (setpriority(2)): a tenth of the weight, with which a collection still ends when no processor is idle.</summary>
-    /// <remarks>They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of its own (docs/performance.md).</remarks>
-    public const int Nicer = 10;
-
     /// <summary>What .NET calls those threads.</summary>
     public const string ThreadName = ".NET BGC";
-
-    /// <summary>PRIO_PROCESS, which Linux applies to one thread.</summary>
-    private const int OneThread = 0;
 
     private readonly CollectorPace _pace = new();
     private readonly OldGarbagePace _oldPace = new();
@@ -71,13 +64,11 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
 
     private void GiveWay()
     {
-        var nice = getpriority(OneThread, Environment.ProcessId) + Nicer;
         try
         {
             foreach (var thread in Directory.GetDirectories("/proc/self/task").Where(IsCollector))
             {
-                // Where that is refused, the thread stays as .NET made it.
-                _ = setpriority(OneThread, int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture), nice);
+                Niceness.GiveWay(int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture));
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -102,10 +93,4 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
 
     [LoggerMessage(102, LogLevel.Information, "The collector's threads were not found, and are looked for again after the next full collection: {Reason}")]
     private static partial void LogNotFound(ILogger log, string reason);
-
-    [LibraryImport("libc")]
-    private static partial int getpriority(int which, int who);
-
-    [LibraryImport("libc")]
-    private static partial int setpriority(int which, int who, int nice);
 }

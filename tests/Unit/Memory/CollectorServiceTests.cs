@@ -81,7 +81,7 @@ public sealed class CollectorServiceTests
             GC.Collect(2, GCCollectionMode.Forced, blocking: false);
             time.Advance(CollectorPace.Period);
             var collectors = Threads().Where(thread => thread.Name == CollectorService.ThreadName).ToArray();
-            return collectors.Length > 0 && collectors.All(thread => thread.Nice == Math.Min(usual + CollectorService.Nicer, NicestOfLinux));
+            return collectors.Length > 0 && collectors.All(thread => thread.Nice == Math.Min(usual + Niceness.Nicer, NicestOfLinux));
         });
         Assert.All(Threads().Where(thread => thread.Name != CollectorService.ThreadName), thread => Assert.Equal(usual, thread.Nice));
     }
