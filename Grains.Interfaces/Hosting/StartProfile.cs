@@ -23,7 +23,7 @@ public static class StartProfile
         // Programs that this one starts are not concerned.
         Environment.SetEnvironmentVariable(Variable, null);
         ProfileOptimization.SetProfileRoot("/");
-        Play("start.profile");
+        Play("start.profile", () => { })?.Join();
     }
 
     /// <summary>
@@ -34,14 +34,19 @@ public static class StartProfile
     {
         if (!Interlocked.Exchange(ref _serves, true))
         {
-            Play("serve.profile", giveWay);
+            _ = Play("serve.profile", giveWay);
         }
     }
 
     /// <summary>The program is told to end: what it needs for that is not worth preparing.</summary>
-    public static void End() => ProfileOptimization.StartProfile(null);
+    public static void End()
+    {
+        _serves = true;
+        ProfileOptimization.StartProfile(null);
+    }
 
-    private static void Play(string name, Action? first = null)
+    /// <summary>Answers the thread that hands the profile to .NET, if one is needed.</summary>
+    private static Thread? Play(string name, Action first)
     {
         var file = new FileInfo(Path.Combine(AppContext.BaseDirectory, name));
         if (_record is not null)
@@ -58,12 +63,14 @@ public static class StartProfile
         {
             var reader = new Thread(() =>
             {
-                first?.Invoke();
+                first();
                 PlayOnly(file);
             });
             reader.Start();
-            reader.Join();
+            return reader;
         }
+
+        return null;
     }
 
     /// <summary>

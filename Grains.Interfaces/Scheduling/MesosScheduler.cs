@@ -17,6 +17,9 @@ namespace MesosOrleans.Scheduling;
 /// </summary>
 public sealed class MesosScheduler : IAsyncDisposable
 {
+    /// <summary>Asking for it reads the system's list of users.</summary>
+    private static readonly Lazy<string> ProcessUser = new(() => Environment.UserName, LazyThreadSafetyMode.PublicationOnly);
+
     private readonly MasterConnection _connection;
     private readonly bool _ownsConnection;
     private readonly SchedulerOptions _options;
@@ -25,13 +28,13 @@ public sealed class MesosScheduler : IAsyncDisposable
     private readonly Task _running;
     private bool _ended;
 
-    private MesosScheduler(MasterConnection connection, bool ownsConnection, SchedulerSession session, FrameworkId id, SchedulerOptions options)
+    private MesosScheduler(MasterConnection connection, bool ownsConnection, SchedulerSession session, SchedulerOptions options)
     {
         _connection = connection;
         _ownsConnection = ownsConnection;
         _session = session;
         _options = options;
-        _running = session.Run(id, _ending.Token);
+        _running = session.Run(_ending.Token);
     }
 
     /// <summary>Names the framework; with it, in <see cref="FrameworkInfo.Id"/>, another scheduler can take it over.</summary>
@@ -191,14 +194,12 @@ public sealed class MesosScheduler : IAsyncDisposable
     private static async Task<MesosScheduler> Subscribe(
         MasterConnection connection, bool ownsConnection, FrameworkInfo framework, SchedulerOptions options, CancellationToken cancel)
     {
-        // While the registrar writes, all else is made ready.
-        var id = framework.Id is { } given ? Task.FromResult(given) : NewFramework.Draw(() => connection.Client.Registrar().AddFramework(), options.WaitForMaster, options.Time, cancel);
         var info = framework with
         {
-            User = framework.User.Length > 0 ? framework.User : Environment.UserName,
+            Id = framework.Id ?? await NewFramework.Draw(() => connection.Client.Registrar().AddFramework(), options.WaitForMaster, options.Time, cancel),
+            User = framework.User.Length > 0 ? framework.User : ProcessUser.Value,
             Hostname = framework.Hostname.Length > 0 ? framework.Hostname : Environment.MachineName,
         };
-        var session = new SchedulerSession(connection, info, options);
-        return new MesosScheduler(connection, ownsConnection, session, await id, options);
+        return new MesosScheduler(connection, ownsConnection, new SchedulerSession(connection, info, options), options);
     }
 }

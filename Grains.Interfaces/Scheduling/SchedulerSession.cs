@@ -39,10 +39,10 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
         _log = options.Logging.CreateLogger("MesosOrleans.Scheduler");
         _self = connection.Client.CreateObjectReference<ISchedulerObserver>(this);
         _keeper = new SessionKeeper(Open, Confirm, Unreachable, _time);
+        connection.Changed += Changed;
     }
 
-    /// <summary>With its ID from <see cref="Run"/> on.</summary>
-    public FrameworkInfo Info { get; private set; }
+    public FrameworkInfo Info { get; }
 
     public ChannelReader<SchedulerEvent> Events => _events.Reader;
 
@@ -57,10 +57,8 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
         }
     }
 
-    public async Task Run(FrameworkId id, CancellationToken cancel)
+    public async Task Run(CancellationToken cancel)
     {
-        Info = Info with { Id = id };
-        _connection.Changed += Changed;
         try
         {
             await _keeper.Run(cancel);

@@ -4,8 +4,8 @@ namespace MesosOrleans.Storage;
 
 /// <summary>
 /// One SQLite file that this process alone uses while it is open (the lock ends with the process, however that ends). Work runs one at a
-/// time, on the thread pool, since SQLite blocks: a grain that waits for the disk holds no thread of the silo's scheduler. A committed
-/// transaction is on disk.
+/// time, on the thread pool, since SQLite blocks: a grain that waits for the disk holds no thread of the silo's scheduler. Only the read of
+/// one row may stay with its caller. A committed transaction is on disk.
 /// </summary>
 internal sealed class SqliteFileStore : IAsyncDisposable
 {

@@ -24,6 +24,45 @@ public sealed class TaskLauncherKillTests : IDisposable
     }
 
     [Fact]
+    public async Task SIGTERM_reaches_the_grandchild_of_a_second_thread_while_its_ancestors_ignore_it()
+    {
+        using var said = _sandbox.Fifo("said");
+        File.WriteAllText(_sandbox.File("inner"), "trap 'echo told > said' TERM; echo > said; while :; do :; done");
+        File.WriteAllText(_sandbox.File("outer"), """
+            import signal, subprocess, threading
+            signal.signal(signal.SIGTERM, lambda *_: None)
+            threading.Thread(target=subprocess.run, args=(["sh", "-c", "trap : TERM; sh inner; true"],)).start()
+            """);
+        using var task = _sandbox.Run("exec python3 outer");
+        await LauncherSandbox.Line(said);
+        task.Kill(Long);
+        Assert.Equal("told", await LauncherSandbox.Line(said));
+        task.Kill(TimeSpan.Zero);
+        await task.Exited;
+    }
+
+    [Fact]
+    public async Task A_launcher_finds_its_tree_without_reading_of_the_other_processes()
+    {
+        const int Others = 200;
+        using var said = _sandbox.Fifo("said");
+        using var crowd = _sandbox.Run($"for i in $(seq {Others}); do sleep 600 & done; echo > said; wait");
+        await LauncherSandbox.Line(said);
+        using var task = _sandbox.Run("trap 'echo > said' TERM; echo > said; while :; do :; done");
+        await LauncherSandbox.Line(said);
+        int Reads() => int.Parse(File.ReadLines($"/proc/{task.LauncherPid}/io").Single(line => line.StartsWith("syscr:", StringComparison.Ordinal))["syscr:".Length..], null);
+        var before = Reads();
+
+        task.Kill(Long);
+        await LauncherSandbox.Line(said);
+
+        Assert.InRange(Reads() - before, 1, Others - 1);
+        task.Kill(TimeSpan.Zero);
+        crowd.Kill(TimeSpan.Zero);
+        await Task.WhenAll(task.Exited, crowd.Exited);
+    }
+
+    [Fact]
     public async Task A_handler_of_SIGTERM_gets_its_grace()
     {
         using var ready = _sandbox.Fifo("ready");

@@ -93,6 +93,31 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         Assert.Empty(Directory.EnumerateDirectories(Path.Combine(_checkpoints.Layout.Slave(Slave), "frameworks")));
     }
 
+    [Fact]
+    public async Task A_run_that_a_former_version_kept_goes_on_in_a_journal_once_it_is_taken_over()
+    {
+        const int VersionAt = 3;
+        var run = Run("old", 1);
+        Keep("old", 1);
+        var journal = Path.Combine(_checkpoints.Layout.Runs(Slave, run), run.Container.Value, "tasks.journal");
+        var task = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(journal)!, "tasks/old")).FullName;
+        File.Delete(journal);
+        File.WriteAllBytes(Path.Combine(task, "task.info"), CheckpointCodecStore.Frame(CheckpointKind.Task, ATask.With("old")));
+        var executor = File.ReadAllBytes(_checkpoints.Layout.ExecutorInfo(Slave, run));
+        executor[VersionAt] = 1;
+        File.WriteAllBytes(_checkpoints.Layout.ExecutorInfo(Slave, run), executor);
+        var container = new FakeContainer(_settings.SpecOf(Framework.Id!.Value, CommandExecutor.Of(Framework.Id!.Value, ATask.With("old")), AnAgent.Container(1), _directory, _directory, ATask.With().Resources));
+        _containers.Left.Add(container.Id, container);
+        _effects.Reports = new End(_end);
+
+        await Recover();
+        await Carried();
+
+        var kept = new CheckpointReaderStore(_checkpoints.Layout, strict: true).Read();
+        Assert.Empty(kept.FormerRuns);
+        Assert.Single(kept.Frameworks.Single().Executors.Single().Tasks);
+    }
+
     private static RunKey Run(string executor, int container) => new(Framework.Id!.Value, new ExecutorId(executor), AnAgent.Container(container));
 
     /// <summary>A command task, as a process keeps it, and what became of it.</summary>

@@ -1,0 +1,64 @@
+using MesosOrleans.Connection;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Slaves;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Metadata;
+using Orleans.Serialization;
+using Orleans.Serialization.TypeSystem;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.Connection;
+
+/// <summary>What a client knows of types before it connects.</summary>
+public sealed class ClientHostTests : IDisposable
+{
+    private readonly GatewayDirectory _directory = new([]);
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void It_loads_the_types_of_the_contract_and_not_those_of_the_program_around_it()
+    {
+        using var host = Prepare();
+        var serializer = host.Services.GetRequiredService<Serializer>();
+
+        Assert.True(serializer.CanSerialize<SlaveInfo>());
+        Assert.False(serializer.CanSerialize<FrameworkIndexState>());
+    }
+
+    [Fact]
+    public void A_later_one_has_the_names_of_types_from_the_first_even_if_that_has_ended()
+    {
+        TypeConverter names;
+        using (var first = Prepare())
+        {
+            names = first.Services.GetRequiredService<TypeConverter>();
+        }
+
+        using var later = Prepare();
+        var serializer = later.Services.GetRequiredService<Serializer>();
+
+        Assert.Same(names, later.Services.GetRequiredService<TypeConverter>());
+        Assert.Equal(new TaskId("a"), serializer.Deserialize<object>(serializer.SerializeToArray<object>(new TaskId("a"))));
+    }
+
+    [Theory]
+    [InlineData(typeof(IAgentObserver))]
+    [InlineData(typeof(ISchedulerObserver))]
+    [InlineData(typeof(IRegistrarGrain))]
+    public void It_calls_an_interface_as_Orleans_does_and_composes_that_name_once(Type contract)
+    {
+        using var host = Prepare();
+        var orleans = new GrainInterfaceTypeResolver(host.Services.GetServices<IGrainInterfaceTypeProvider>(), host.Services.GetRequiredService<TypeConverter>());
+        var ours = host.Services.GetRequiredService<GrainInterfaceTypeResolver>();
+        byte[]? Name() => IdSpan.UnsafeGetArray(ours.GetGrainInterfaceType(contract).Value);
+
+        Assert.Equal(orleans.GetGrainInterfaceType(contract), ours.GetGrainInterfaceType(contract));
+        Assert.Same(Name(), Name());
+    }
+
+    private IHost Prepare() => ClientHost.Prepare(new MasterConnectionOptions(), _directory, null, () => new GatewayDocument("cluster", "service", [], [], "1"), () => { });
+}
