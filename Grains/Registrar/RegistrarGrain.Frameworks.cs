@@ -24,7 +24,7 @@ public sealed partial class RegistrarGrain
         }
 
         _drawn.Add(framework, _time.GetUtcNow());
-        await ChangeIndex(index =>
+        var writing = ChangeIndex(index =>
         {
             index.Frameworks.Add(framework);
             if (owner is not null)
@@ -32,6 +32,13 @@ public sealed partial class RegistrarGrain
                 index.Owners.Add(framework, owner);
             }
         });
+        // Its grain is made while the disk writes. Among several silos it is the scheduler's first call that says where.
+        if (_seen is { Count: 1 })
+        {
+            _ = WakeEarly(framework);
+        }
+
+        await writing;
         return framework;
     }
 
@@ -52,6 +59,18 @@ public sealed partial class RegistrarGrain
             {
                 _completed.Dequeue();
             }
+        }
+    }
+
+    private async Task WakeEarly(FrameworkId framework)
+    {
+        try
+        {
+            await GrainFactory.Framework(framework).Wake();
+        }
+        catch (Exception e)
+        {
+            LogNotWoken(_log, framework.Value, e);
         }
     }
 

@@ -36,4 +36,7 @@ public sealed partial class RegistrarGrain
 
     [LoggerMessage(521, LogLevel.Warning, "Refused: principal {Principal} wants to come back as slave {SlaveId}, which is another's")]
     private static partial void LogForeign(ILogger log, string slaveId, string principal);
+
+    [LoggerMessage(522, LogLevel.Information, "The new framework {FrameworkId} could not be woken ahead; its subscription does that")]
+    private static partial void LogNotWoken(ILogger log, string frameworkId, Exception reason);
 }
