@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.Bench.All;
 
 /// <summary><c>mesos bench all</c>: each bench of <see cref="BenchRuns"/> in a process of its own, one after the other; a row for each figure as soon as it is there.</summary>
+/// <remarks>Benches whose figures are divided by another's take turns with that one: the speed of a shared machine changes within minutes.</remarks>
 internal static class AllBenches
 {
     /// <summary>How many benches have failed.</summary>
@@ -17,11 +19,8 @@ internal static class AllBenches
         var (met, missed, failed) = (0, 0, 0);
         var done = new Dictionary<string, IReadOnlyList<JsonObject>>();
         Console.WriteLine($"{"",-84} {"figure",10}  {"aim",10}");
-        foreach (var run in Chosen(flags.Get(BenchFlags.Only)))
+        await foreach (var (run, arguments, figures) in InTurns(Chosen(flags.Get(BenchFlags.Only)), isQuick, flags.Get(BenchFlags.Runs), cancel))
         {
-            if ((isQuick ? run.Quick : run.Full) is not { } arguments)
-                continue;
-            var figures = await Repeat(arguments, flags.Get(BenchFlags.Runs), cancel);
             Console.WriteLine($"mesos bench {arguments}{(figures is null ? ": failed, its message is above" : Disturbance(figures))}");
             failed += figures is null ? 1 : 0;
             if (figures is null)
@@ -76,18 +75,29 @@ internal static class AllBenches
 
     private static bool Begins(BenchRun run, string with) => $"{run.Full} ".StartsWith(with.Trim() + " ", StringComparison.Ordinal);
 
-    /// <summary>The figures of each time; null if it failed once.</summary>
-    private static async Task<IReadOnlyList<JsonObject>?> Repeat(string arguments, int runs, CancellationToken cancel)
+    /// <summary>Each bench with the figures of each time; null if it failed once.</summary>
+    private static async IAsyncEnumerable<(BenchRun Run, string Arguments, IReadOnlyList<JsonObject>? Figures)> InTurns(
+        IEnumerable<BenchRun> runs, bool isQuick, int times, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var all = new List<JsonObject>();
-        while (all.Count < runs)
-        {
-            if (await Start(arguments, cancel) is not { } figures)
-                return null;
-            all.Add(figures);
-        }
+        string? Arguments(BenchRun run) => isQuick ? run.Quick : run.Full;
 
-        return all;
+        foreach (var group in runs.Where(run => Arguments(run) is not null).GroupBy(run => run.Measures[0].Of ?? run.Full))
+        {
+            var figures = group.ToDictionary(run => run, _ => new List<JsonObject>());
+            for (var time = 0; time < times; time++)
+            {
+                foreach (var run in group.Where(figures.ContainsKey))
+                {
+                    if (await Start(Arguments(run)!, cancel) is { } measured)
+                        figures[run].Add(measured);
+                    else
+                        figures.Remove(run);
+                }
+            }
+
+            foreach (var run in group)
+                yield return (run, Arguments(run)!, figures.GetValueOrDefault(run));
+        }
     }
 
     /// <summary>Of an even number the lower one in the middle.</summary>
