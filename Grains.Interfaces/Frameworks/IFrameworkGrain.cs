@@ -134,6 +134,9 @@ public readonly record struct FormerEnd([property: Id(0)] TaskId TaskId, [proper
 [GenerateSerializer, Immutable, Alias("mesos.SubscribeAnswer")]
 public sealed record SubscribeAnswer
 {
+    /// <summary>The <see cref="Error"/> for a framework that has ended, or never was. Schedulers of Mesos 1.x compare these words, and forget their ID then.</summary>
+    public const string Removed = "Framework has been removed";
+
     /// <summary>The new session; meaningless if <see cref="Error"/> is set.</summary>
     [Id(0)]
     public Epoch Epoch { get; init; }

@@ -42,8 +42,14 @@ public interface IRegistrarGrain : IGrainWithStringKey
 
     /// <summary>Draws an ID for a new framework and remembers that its grain has state.</summary>
     /// <param name="principal">Whose it will be, if a silo asks for a scheduler that speaks HTTP. Of other schedulers their session says it.</param>
+    /// <param name="early">
+    /// The answer may come while the ID is still being written; the subscription waits for that. If the write is lost, the subscription is refused
+    /// (<see cref="SubscribeAnswer.Removed"/>): the ID is not to be given to anybody before that has answered. A registrar of an earlier release never answers early; a framework's grain of one
+    /// does not wait, and may refuse an ID that is written a moment later.
+    /// </param>
+    /// <param name="drawn">An ID that this principal was given early: it is the answer if it has been written, and none is drawn.</param>
     [Alias("AddFramework"), CallableBy(Callers.Frameworks)]
-    Task<FrameworkId> AddFramework(string? principal = null);
+    Task<FrameworkId> AddFramework(string? principal = null, bool early = false, FrameworkId? drawn = null);
 
     /// <summary>Forgets a framework that ended; its view stays among the completed ones (the last 50).</summary>
     [Alias("RemoveFramework")]
@@ -51,8 +57,9 @@ public interface IRegistrarGrain : IGrainWithStringKey
 
     /// <summary>The slaves and frameworks as they are now.</summary>
     /// <param name="brief">The slaves and the frameworks that have ended may be left out: they can be megabytes.</param>
+    /// <param name="awaited">A framework whose ID is waited for, if it is still being written: then it is among the frameworks unless it is lost.</param>
     [Alias("Read")]
-    Task<RegistryView> Read(bool brief = false);
+    Task<RegistryView> Read(bool brief = false, FrameworkId? awaited = null);
 
     /// <summary>
     /// Who leads: the silo that hosts the registrar. It asks no quorum, so that it is cheap: an activation that was replaced and has not learnt it names itself
@@ -136,4 +143,8 @@ public sealed record RegistryView
     /// <summary>Frameworks that ended, oldest first; at most 50 (rule 5.7).</summary>
     [Id(4)]
     public ImmutableArray<FrameworkView> Completed { get; init; } = [];
+
+    /// <summary>The principal for whom the ID of the awaited framework was drawn; null: for none, or none was awaited.</summary>
+    [Id(5)]
+    public string? Owner { get; init; }
 }

@@ -43,7 +43,7 @@ public sealed class MesosScheduler : IAsyncDisposable
     /// <summary>Tasks that were launched and have not ended as far as this scheduler was told.</summary>
     public int UnfinishedTasks => _session.UnfinishedCount;
 
-    /// <summary>Connects to a silo and registers the framework; the subscription itself follows as the first event.</summary>
+    /// <summary>Connects to a silo and registers the framework. Ends when its ID is on record; whether the subscription was taken is told by the first event.</summary>
     /// <param name="master"><c>HOST:PORT</c> of a silo, or several separated by commas.</param>
     /// <param name="framework">An empty user becomes the user of this process, an empty host name its machine.</param>
     /// <param name="options">Defaults if null.</param>
@@ -181,10 +181,7 @@ public sealed class MesosScheduler : IAsyncDisposable
             // The masters do not answer; they find out by themselves that the scheduler is gone.
         }
 
-        await _ending.CancelAsync();
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _session.Dispose();
-        _ending.Dispose();
+        await Stop();
         if (_ownsConnection)
         {
             await _connection.DisposeAsync();
@@ -196,10 +193,46 @@ public sealed class MesosScheduler : IAsyncDisposable
     {
         var info = framework with
         {
-            Id = framework.Id ?? await NewFramework.Draw(() => connection.Client.Registrar().AddFramework(), options.WaitForMaster, options.Time, cancel),
             User = framework.User.Length > 0 ? framework.User : ProcessUser.Value,
             Hostname = framework.Hostname.Length > 0 ? framework.Hostname : Environment.MachineName,
         };
-        return new MesosScheduler(connection, ownsConnection, new SchedulerSession(connection, info, options), options);
+        if (info.Id is { } known)
+        {
+            return Start(known);
+        }
+
+        // The subscription travels while the ID is written, and its answer says whether that succeeded.
+        var scheduler = Start(await Draw(drawn: null));
+        FrameworkId? replacement;
+        try
+        {
+            replacement = await NewFramework.Replacement(scheduler.FrameworkId, scheduler._session.FirstAnswer, () => Draw(scheduler.FrameworkId), options.Time, cancel);
+        }
+        catch
+        {
+            await scheduler.Stop();
+            throw;
+        }
+
+        if (replacement is null)
+        {
+            return scheduler;
+        }
+
+        await scheduler.Stop();
+        return Start(replacement.Value);
+
+        MesosScheduler Start(FrameworkId id) => new(connection, ownsConnection, new SchedulerSession(connection, info with { Id = id }, options), options);
+
+        Task<FrameworkId> Draw(FrameworkId? drawn) =>
+            NewFramework.Draw(() => connection.Client.Registrar().AddFramework(early: drawn is null, drawn: drawn), options.WaitForMaster, options.Time, cancel);
+    }
+
+    private async Task Stop()
+    {
+        await _ending.CancelAsync();
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _session.Dispose();
+        _ending.Dispose();
     }
 }

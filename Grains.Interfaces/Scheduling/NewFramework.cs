@@ -1,4 +1,5 @@
 using MesosOrleans.Authentication;
+using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Scheduling;
@@ -10,6 +11,9 @@ internal static class NewFramework
     private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>So long the answer to a first subscription is waited for. It needs a quorum of the log, which an ID does not.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     /// <summary>Asks the registrar, again while it fails: it may just be moving from a lost silo to another one.</summary>
     /// <param name="ask">The registrar.</param>
@@ -33,5 +37,24 @@ internal static class NewFramework
                 await Task.Delay(Pause, time, cancel);
             }
         }
+    }
+
+    /// <summary>Makes sure of an ID that was given out before it was written. Null: the scheduler that subscribes with it goes on. Else that one is to end, and another to subscribe with this ID, which is on record.</summary>
+    /// <param name="early">The ID.</param>
+    /// <param name="answer">To the first subscription with it: null, or why it is refused.</param>
+    /// <param name="confirm">Asks the registrar, which answers the same ID if that is on record, else a new one. What it throws is passed on.</param>
+    /// <param name="time">Of the waiting.</param>
+    /// <param name="cancel">Ends the waiting.</param>
+    public static async Task<FrameworkId?> Replacement(FrameworkId early, Task<string?> answer, Func<Task<FrameworkId>> confirm, TimeProvider time, CancellationToken cancel)
+    {
+        Task waiting = answer.WaitAsync(Patience, time, cancel);
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (answer.IsCompleted && await answer != SubscribeAnswer.Removed)
+        {
+            return null;
+        }
+
+        var recorded = await confirm().WaitAsync(cancel);
+        return recorded != early || (answer.IsCompleted && await answer == SubscribeAnswer.Removed) ? recorded : null;
     }
 }

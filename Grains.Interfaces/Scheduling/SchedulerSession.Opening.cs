@@ -57,6 +57,7 @@ internal sealed partial class SchedulerSession
             }
 
             session.Opened(answer.Epoch);
+            _firstAnswer.TrySetResult(null);
             return FrameworkPings.Interval * 1.5;
         }
         catch (Exception e)

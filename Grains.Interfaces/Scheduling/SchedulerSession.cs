@@ -25,6 +25,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     private readonly LaunchSpans _launches = new("scheduler.launch");
     private readonly Lock _gate = new();
     private readonly Queue<SchedulerCall> _early = new();
+    private readonly TaskCompletionSource<string?> _firstAnswer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Guid _id = Guid.NewGuid();
     private ClientSession<SchedulerCall>? _session;
     private bool _subscribedBefore;
@@ -45,6 +46,9 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     public FrameworkInfo Info { get; }
 
     public ChannelReader<SchedulerEvent> Events => _events.Reader;
+
+    /// <summary>Ends when the masters have first taken the subscription (null), or with why they refuse it for good.</summary>
+    public Task<string?> FirstAnswer => _firstAnswer.Task;
 
     public int UnfinishedCount
     {
@@ -67,6 +71,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
         {
             _refused = true;
             End(e.Message);
+            _firstAnswer.TrySetResult(e.Message);
         }
         catch (OperationCanceledException)
         {

@@ -43,7 +43,7 @@ public sealed partial class FrameworkGrain
     /// <summary>A scheduler that speaks HTTP was authenticated by the silo that subscribes for it; a session, where the call has one, says more than its sender.</summary>
     private static string? PrincipalOf(SchedulerSubscription subscription) => Caller.Principal ?? subscription.Http?.Principal;
 
-    private string? Forbids(FrameworkInfo info, string? principal) => FrameworkValidation.JudgePrincipal(info, principal, _state.State.Principal)
+    private string? Forbids(FrameworkInfo info, string? principal, string? owner) => FrameworkValidation.JudgePrincipal(info, principal, owner)
         ?? (info.AllRoles().FirstOrDefault(role => !_authorization.Allows(AclAction.RegisterFrameworks, principal ?? info.Principal, role)) is { } role ? $"Not authorized to use role '{role}'" : null);
 
     private string? Forbids(TaskInfo task)

@@ -16,7 +16,7 @@ public sealed partial class FrameworkGrain
             return new SubscribeAnswer();
         }
 
-        if ((FrameworkValidation.Judge(info, _settings) ?? FrameworkValidation.JudgeUpdate(_state.State.Info!, info) ?? Forbids(info, _state.State.Principal)) is { } refusal)
+        if ((FrameworkValidation.Judge(info, _settings) ?? FrameworkValidation.JudgeUpdate(_state.State.Info!, info) ?? Forbids(info, _state.State.Principal, _state.State.Principal)) is { } refusal)
         {
             return new SubscribeAnswer { Epoch = epoch, Error = refusal };
         }

@@ -86,11 +86,14 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
         // Then this activation knows nothing yet, and the scheduler perhaps not all: every slave tells what it has.
         var takesOver = _state.State.Info is not null && !_subscribedHere;
-        var registry = await GrainFactory.Registrar().Read(brief: !takesOver && subscription.Unfinished.IsEmpty);
-        if ((FrameworkTenure.Refusal(_state.State, subscription, registry.Frameworks.Contains(Id), _settings) ?? Forbids(subscription.Info, PrincipalOf(subscription))) is { } refusal)
+        var registry = await GrainFactory.Registrar().Read(brief: !takesOver && subscription.Unfinished.IsEmpty, awaited: Id);
+        var principal = PrincipalOf(subscription);
+        // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
+        var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
+        if ((FrameworkTenure.Refusal(_state.State, subscription, registry.Frameworks.Contains(Id), _settings) ?? Forbids(subscription.Info, principal, owner)) is { } refusal)
         {
-            LogRefused(_log, Id.Value, PrincipalOf(subscription) ?? subscription.Info.Principal ?? "(nobody)", refusal);
-            if (registry.Frameworks.Contains(Id))
+            LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);
+            if (registry.Frameworks.Contains(Id) && (owner is null || owner == principal))
             {
                 await GiveBack();
             }
@@ -98,7 +101,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
             return new SubscribeAnswer { Error = refusal };
         }
 
-        await Persist(state => FrameworkTenure.Subscribe(state, subscription, PrincipalOf(subscription), _time.GetUtcNow()));
+        await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow()));
         if (_scheduler is { } former)
         {
             former.Events.Close();

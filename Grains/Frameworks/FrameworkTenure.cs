@@ -25,9 +25,6 @@ public enum TenureVerdict
 /// </summary>
 public static class FrameworkTenure
 {
-    /// <summary>Of a framework that has ended, or never was. Schedulers of Mesos 1.x compare these words, and forget their ID then.</summary>
-    public const string Removed = "Framework has been removed";
-
     /// <summary>Null: the scheduler may subscribe. Otherwise why it may not, ever.</summary>
     /// <param name="state">As written last.</param>
     /// <param name="subscription">What the scheduler says.</param>
@@ -44,7 +41,7 @@ public static class FrameworkTenure
 
         if (HasEnded(state))
         {
-            return isRegistered && !state.Ending ? null : Removed;
+            return isRegistered && !state.Ending ? null : SubscribeAnswer.Removed;
         }
 
         return !subscription.First && state.Scheduler != subscription.Scheduler ? "Framework failed over" : null;

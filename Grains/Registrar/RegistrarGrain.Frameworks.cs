@@ -14,31 +14,35 @@ public sealed partial class RegistrarGrain
     private readonly Queue<FrameworkView> _completed = new();
     private FrameworkOwners _owners = null!;
 
-    public async Task<FrameworkId> AddFramework(string? principal)
+    /// <summary>The last ID that was given out before it was written. That task never fails.</summary>
+    private (FrameworkId? Framework, Task Write) _early = (null, Task.CompletedTask);
+
+    public async Task<FrameworkId> AddFramework(string? principal, bool early, FrameworkId? drawn)
     {
-        var framework = _identity.NewFrameworkId();
         var owner = Caller.Principal ?? principal;
+        await WriteOf(drawn);
+        if (drawn is { } known && _frameworks.Contains(known) && _index.State.Owners.GetValueOrDefault(known) == owner)
+        {
+            return known;
+        }
+
+        var framework = _identity.NewFrameworkId();
         if (_owners.Add(framework, owner) is { } refusal)
         {
             throw new NotAuthorizedException(refusal);
         }
 
         _drawn.Add(framework, _time.GetUtcNow());
-        var writing = ChangeIndex(index =>
+        // One at a time: who asks faster than the disk writes is held up by it.
+        if (early && _early.Write.IsCompleted)
         {
-            index.Frameworks.Add(framework);
-            if (owner is not null)
-            {
-                index.Owners.Add(framework, owner);
-            }
-        });
-        // Its grain is made while the disk writes. Among several silos it is the scheduler's first call that says where.
-        if (_seen is { Count: 1 })
+            _early = (framework, WriteAfterAnswer(framework, owner));
+        }
+        else
         {
-            _ = WakeEarly(framework);
+            await Write(framework, owner);
         }
 
-        await writing;
         return framework;
     }
 
@@ -59,6 +63,41 @@ public sealed partial class RegistrarGrain
             {
                 _completed.Dequeue();
             }
+        }
+    }
+
+    private Task WriteOf(FrameworkId? framework) => framework == _early.Framework ? _early.Write : Task.CompletedTask;
+
+    private Task Write(FrameworkId framework, string? owner)
+    {
+        var writing = ChangeIndex(index =>
+        {
+            index.Frameworks.Add(framework);
+            if (owner is not null)
+            {
+                index.Owners.Add(framework, owner);
+            }
+        });
+        // Its grain is made while the disk writes. Among several silos it is the scheduler's first call that says where.
+        if (_seen is { Count: 1 })
+        {
+            _ = WakeEarly(framework);
+        }
+
+        return writing;
+    }
+
+    private async Task WriteAfterAnswer(FrameworkId framework, string? owner)
+    {
+        // The answer leaves first: the write and the waking would keep both of two processors from it.
+        await Task.Yield();
+        try
+        {
+            await Write(framework, owner);
+        }
+        catch (Exception e)
+        {
+            LogNotWritten(_log, framework.Value, e);
         }
     }
 

@@ -39,4 +39,7 @@ public sealed partial class RegistrarGrain
 
     [LoggerMessage(522, LogLevel.Information, "The new framework {FrameworkId} could not be woken ahead; its subscription does that")]
     private static partial void LogNotWoken(ILogger log, string frameworkId, Exception reason);
+
+    [LoggerMessage(523, LogLevel.Warning, "The ID {FrameworkId} of a new framework could not be written; its scheduler asks for another")]
+    private static partial void LogNotWritten(ILogger log, string frameworkId, Exception reason);
 }

@@ -87,7 +87,8 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         _registrarInstruments.Hide(Measure);
-        await _store.DisposeAsync();
+        // With the write, which could else come after the next activation has read the list.
+        await Task.WhenAll(_store.DisposeAsync().AsTask(), _early.Write);
     }
 
     public void Dispose() => _indexWrite.Dispose();
@@ -179,9 +180,10 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         return slaves.RemoveAll(known.ContainsKey);
     }
 
-    public async Task<RegistryView> Read(bool brief)
+    public async Task<RegistryView> Read(bool brief, FrameworkId? awaited)
     {
         var registry = await ReadStore();
+        await WriteOf(awaited);
         if (!brief && _view.Of != registry)
         {
             _view = (registry, [.. registry.Slaves.Values.Select(slave => slave.Info)]);
@@ -194,6 +196,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
             RemovedSlaves = registry.Removed.Count,
             Frameworks = _frameworks,
             Completed = brief ? [] : [.. _completed],
+            Owner = awaited is { } framework ? _index.State.Owners.GetValueOrDefault(framework) : null,
         };
     }
 

@@ -39,9 +39,9 @@ public sealed class FrameworkTenureTests
         Assert.Equal("Framework failed over", Refusal(state, By(2)));
 
         FrameworkTenure.End(state);
-        Assert.Equal(FrameworkTenure.Removed, Refusal(state, By(1)));
+        Assert.Equal(SubscribeAnswer.Removed, Refusal(state, By(1)));
         Assert.Null(Refusal(new FrameworkState(), By(1) with { First = true }));
-        Assert.Equal(FrameworkTenure.Removed, FrameworkTenure.Refusal(new FrameworkState(), By(1), false, new MasterSettings()));
+        Assert.Equal(SubscribeAnswer.Removed, FrameworkTenure.Refusal(new FrameworkState(), By(1), false, new MasterSettings()));
     }
 
     /// <summary>The deadline is a part of what is stored, so the next activation finds it, whatever became of the masters meanwhile.</summary>

@@ -1,4 +1,5 @@
 using MesosOrleans.Authentication;
+using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
 using Microsoft.Extensions.Time.Testing;
@@ -50,6 +51,48 @@ public sealed class NewFrameworkTests
         await Assert.ThrowsAsync<NotAuthenticatedException>(() => Draw(failures: 2, new NotAuthenticatedException("nobody"), waits: true));
         Assert.Equal(2, _asked);
     }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("Role 'nobody' is not valid")]
+    public async Task An_early_ID_that_the_masters_know_needs_no_further_question(string? refusal)
+    {
+        Assert.Null(await Replacement(Task.FromResult(refusal), recorded: "other"));
+        Assert.Equal(0, _asked);
+    }
+
+    [Theory]
+    [InlineData("f")]
+    [InlineData("other")]
+    public async Task Who_is_refused_for_an_unknown_ID_subscribes_anew_with_the_one_on_record(string recorded) =>
+        Assert.Equal(new FrameworkId(recorded), await Replacement(Task.FromResult<string?>(SubscribeAnswer.Removed), recorded));
+
+    [Theory]
+    [InlineData("f", null)]
+    [InlineData("other", "other")]
+    public async Task A_subscription_without_an_answer_goes_on_if_its_ID_is_on_record(string recorded, string? replacement)
+    {
+        var asking = Replacement(new TaskCompletionSource<string?>().Task, recorded);
+        _time.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(replacement, (await asking)?.Value);
+        Assert.Equal(1, _asked);
+    }
+
+    [Fact]
+    public async Task Who_stops_waiting_gets_no_ID_that_may_be_lost() => await Assert.ThrowsAnyAsync<OperationCanceledException>(
+        () => NewFramework.Replacement(Id, new TaskCompletionSource<string?>().Task, () => new TaskCompletionSource<FrameworkId>().Task, _time, new CancellationToken(true)));
+
+    private Task<FrameworkId?> Replacement(Task<string?> answer, string recorded) => NewFramework.Replacement(
+        Id,
+        answer,
+        () =>
+        {
+            _asked++;
+            return Task.FromResult(new FrameworkId(recorded));
+        },
+        _time,
+        TestContext.Current.CancellationToken);
 
     private Task<FrameworkId> Draw(int failures, Exception failure, bool waits) =>
         AsTimeGoes(NewFramework.Draw(() => _asked++ < failures ? Task.FromException<FrameworkId>(failure) : Task.FromResult(Id), waits, _time, TestContext.Current.CancellationToken));
