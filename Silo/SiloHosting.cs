@@ -22,7 +22,7 @@ namespace MesosOrleans.Silo;
 internal static class SiloHosting
 {
     /// <summary>
-    /// Of so many grains a silo remembers the place; for others it asks the directory. Orleans makes the table at once: with its own million each new grain touches another page of 8 MB, which every collection then searches.
+    /// Of so many grains a silo remembers the place; for others it asks the directory. Orleans makes the table at once: with its own million each new grain touches another page of its 8 MB.
     /// </summary>
     private const int PlacesMax = 150_000;
 
