@@ -34,9 +34,11 @@ public sealed partial class MasterConnection : IAsyncDisposable
     private readonly IHost _host;
     private readonly GatewayDirectory _directory;
     private readonly ClientAuthentication _authentication;
+    private readonly long _foundAt;
 
-    private MasterConnection(IHost host, GatewayDirectory directory, ClientAuthentication authentication, TimeSpan responseTimeout)
+    private MasterConnection(IHost host, GatewayDirectory directory, ClientAuthentication authentication, TimeSpan responseTimeout, long foundAt)
     {
+        _foundAt = foundAt;
         ResponseTimeout = responseTimeout;
         _host = host;
         _directory = directory;
@@ -52,6 +54,9 @@ public sealed partial class MasterConnection : IAsyncDisposable
 
     /// <inheritdoc cref="MasterConnectionOptions.ResponseTimeout"/>
     internal TimeSpan ResponseTimeout { get; }
+
+    /// <summary>How long ago the first attempt began that a silo answered: a wait for masters that are away does not count.</summary>
+    internal TimeSpan SinceFound => TimeProvider.System.GetElapsedTime(_foundAt);
 
     /// <summary>Connects.</summary>
     /// <param name="master">See <see cref="MasterAddress"/>.</param>
@@ -74,11 +79,11 @@ public sealed partial class MasterConnection : IAsyncDisposable
             () => ClientHost.Prepare(options, directory, credential is null ? null : authentication, () => document!, () => connection?.Changed?.Invoke()), CancellationToken.None);
         try
         {
-            document = await FirstAnswer(directory, options, cancel);
+            (document, var foundAt) = await FirstAnswer(directory, options, cancel);
             var host = await preparing;
             await host.StartAsync(cancel);
             await authentication.Begin(host.Services.GetRequiredService<IClusterClient>(), cancel);
-            connection = new MasterConnection(host, directory, authentication, options.ResponseTimeout);
+            connection = new MasterConnection(host, directory, authentication, options.ResponseTimeout, foundAt);
         }
         catch (OrleansException problem)
         {
@@ -113,13 +118,14 @@ public sealed partial class MasterConnection : IAsyncDisposable
         _host.Dispose();
     }
 
-    private static async Task<GatewayDocument> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)
+    private static async Task<(GatewayDocument Document, long AskedAt)> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)
     {
         for (var isFirst = true; ; isFirst = false)
         {
             try
             {
-                return await directory.Fetch(cancel);
+                var askedAt = TimeProvider.System.GetTimestamp();
+                return (await directory.Fetch(cancel), askedAt);
             }
             catch (MasterUnreachableException e) when (options.Wait)
             {

@@ -71,7 +71,7 @@ public static class AgentFlags
 
     /// <summary>The first registration comes after a random part of this.</summary>
     public static readonly Flag<TimeSpan> RegistrationBackoffFactor = Flag.Duration("registration_backoff_factor", "1secs",
-        "The agent registers after a random time up to this, and doubles it at each retry.", max: TimeSpan.FromMinutes(1));
+        "The agent first registers a random time up to this after it has found the masters.", max: TimeSpan.FromMinutes(1));
 
     /// <summary>All of them.</summary>
     public static readonly FlagSet Set = new FlagSet("mesos agent", "Runs an agent: it offers this machine to a cluster and runs its tasks.",

@@ -39,7 +39,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <param name="work">Does what the masters want.</param>
     /// <param name="time">The system's if null.</param>
     /// <param name="log">Nowhere if null.</param>
-    /// <param name="backoff">The first registration comes after a random part of this (rule 4.1.2), so that the agents of a cluster do not come all at once; none if zero.</param>
+    /// <param name="backoff">The first registration comes a random part of this after the masters were found (rule 4.1.2), so that the agents of a cluster do not come all at once; none if zero.</param>
     /// <param name="recovered">What a former process of this agent held, under the slave's ID, with the frameworks of its tasks and executors; null: the slave is new.</param>
     public AgentSession(
         MasterConnection connection,
@@ -90,7 +90,8 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <exception cref="SessionEndedException">The slave is not part of the cluster, for ever; every task must end.</exception>
     public async Task Run(CancellationToken cancel)
     {
-        await Task.Delay(_backoff * Random.Shared.NextDouble(), _time, cancel);
+        var wait = (_backoff * Random.Shared.NextDouble()) - _connection.SinceFound;
+        await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, _time, cancel);
         // Masters that do not answer are waited for long, and must not hold up the agent's end.
         await _keeper.Run(cancel).WaitAsync(cancel);
     }

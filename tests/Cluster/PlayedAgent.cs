@@ -13,9 +13,9 @@ internal sealed class PlayedAgent : IAgentWork, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    public PlayedAgent(MasterConnection connection, TimeProvider? time = null)
+    public PlayedAgent(MasterConnection connection, TimeProvider? time = null, TimeSpan backoff = default)
     {
-        Session = new AgentSession(connection, new SlaveInfo { Hostname = "played", Resources = Resources.Parse("cpus:1;mem:1024") }, this, time);
+        Session = new AgentSession(connection, new SlaveInfo { Hostname = "played", Resources = Resources.Parse("cpus:1;mem:1024") }, this, time, backoff: backoff);
         _running = Session.Run(_stop.Token);
     }
 
