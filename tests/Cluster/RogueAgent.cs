@@ -7,8 +7,16 @@ namespace MesosOrleans.Tests.Cluster;
 /// <summary>What the masters reach of an agent that a test plays: it takes all and does nothing.</summary>
 internal sealed class RogueAgent(Action<AgentCommand> told) : IAgentObserver
 {
+    /// <summary>It takes nothing, and answers pings still.</summary>
+    public bool IsDeaf { get; set; }
+
     public Task<Receipt> Deliver(Epoch epoch, Batch<AgentCommand> commands)
     {
+        if (IsDeaf)
+        {
+            return Task.FromResult(Receipt.Busy);
+        }
+
         foreach (var command in commands.Items)
         {
             told(command);
