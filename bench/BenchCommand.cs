@@ -28,6 +28,7 @@ internal static class BenchCommand
             ["agent-restart"] = (BenchFlags.AgentRestart, AgentRestartCommand.Run),
             ["state"] = (BenchFlags.State, StateBench.Run),
             ["flood"] = (BenchFlags.Flood, FloodBench.Run),
+            [Turn.BaselineCommand] = (BenchFlags.Baseline, Baseline),
             ["spawn"] = (BenchFlags.Spawn, Spawn),
             ["isolation"] = (BenchFlags.Isolation, IsolationBench.Run),
             ["idle"] = (BenchFlags.Idle, IdleBench.Run),
@@ -76,7 +77,13 @@ internal static class BenchCommand
             var figures = await bench.Run(flags, stop.Token);
             figures[MachineTime.Stolen] = MachineTime.Now().StolenSince(before);
             Console.WriteLine(figures.ToJsonString(new JsonSerializerOptions { WriteIndented = false }));
-            return (int?)figures[AllBenches.Failed] > 0 ? 1 : 0;
+            if (Faults.Of(figures) is not { } faults)
+            {
+                return 0;
+            }
+
+            await Console.Error.WriteLineAsync($"mesos bench {args[0]}: its figures do not count, as these should be 0: {faults}");
+            return 1;
         }
         catch (FlagException e)
         {
@@ -90,7 +97,7 @@ internal static class BenchCommand
 
     private static string Overview() =>
         "Usage: mesos bench NAME [flags]\n\n"
-        + string.Concat(Benches.Select(bench => $"  {bench.Key,-10}{bench.Value.Flags.Summary}\n"))
+        + string.Concat(Benches.Select(bench => $"  {bench.Key,-15}{bench.Value.Flags.Summary}\n"))
         + "\nEach starts what it measures by itself; its last line on standard output is one JSON object.\n"
         + "'mesos bench NAME --help' lists the flags of one.\n";
 
@@ -122,6 +129,12 @@ internal static class BenchCommand
             ["launch_to_reoffer_p50_ms"] = whole.At(0.5),
             ["launch_to_reoffer_p99_ms"] = whole.At(0.99),
         };
+    }
+
+    private static async Task<JsonObject> Baseline(FlagValues flags, CancellationToken cancel)
+    {
+        await using var silos = await BenchSilos.Start();
+        return new JsonObject { ["bench"] = Turn.BaselineCommand, [Turn.BareCall] = Math.Round(await FloorBench.Call(silos.First, cancel), 2) };
     }
 
     private static async Task<JsonObject> Spawn(FlagValues flags, CancellationToken cancel)

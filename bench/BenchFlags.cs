@@ -137,7 +137,7 @@ internal static class BenchFlags
 
     public static readonly FlagSet Memory = new("mesos bench memory", "Measures what a silo keeps for an idle slave, a running task and an ended one.", [StateSlaves, StateTasks]);
 
-    public static readonly Flag<bool> Quick = Flag.Bool("quick", false, "Takes less time, for figures that are less sure.").FromCommandLineOnly();
+    public static readonly Flag<bool> Quick = Flag.Bool("quick", false, "Takes less time: smaller sizes and fewer rounds, whose figures are not held against the aims.").FromCommandLineOnly();
 
     public static readonly FlagSet Rules = new("mesos bench rules", "Measures the rules that run for each task, offer and registration one by one.", [Quick]);
 
@@ -164,9 +164,11 @@ internal static class BenchFlags
     public static readonly FlagSet Soak = new(
         "mesos bench soak", "Runs tasks steadily while silos and agents are killed, and measures whether anything of the silo that stays grows.", [Minutes, Verbose]);
 
-    public static readonly Flag<int> Starts = Flag.Integer("rounds", 5, "How often both are started.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Starts = Flag.Integer("rounds", 31, "How often both are started; an agent waits for a random time, so the median of a few says little.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Start = new("mesos bench start", "Starts a silo and an agent, and measures how soon they answer and are registered.", [Starts]);
+
+    public static readonly FlagSet Baseline = new("mesos bench baseline", "Measures what a call that does nothing costs a silo: how quick this machine is now.", []);
 
     public static readonly FlagSet Spawn = new("mesos bench spawn", "Starts processes, with and without the launcher.", [ProcessCount]);
 

@@ -23,12 +23,16 @@ internal sealed class HeldTasks : IAsyncDisposable
     private readonly Task _reading;
     private int _launched;
     private int _running;
+    private int _lost;
 
     private HeldTasks(MesosScheduler scheduler, int count)
     {
         (_scheduler, _count) = (scheduler, count);
         _reading = Read();
     }
+
+    /// <summary>How many were lost so far.</summary>
+    public int Lost => Volatile.Read(ref _lost);
 
     /// <summary>Of an agent that is full with so many.</summary>
     public static Resources RoomFor(int tasks)
@@ -75,6 +79,7 @@ internal sealed class HeldTasks : IAsyncDisposable
                     _all.TrySetResult();
                     break;
                 case SchedulerEvent.TaskUpdated { Update.Status: { State: TaskState.Lost } lost }:
+                    Interlocked.Increment(ref _lost);
                     _all.TrySetException(new InvalidOperationException($"task {lost.TaskId} is lost: {lost.Message}"));
                     break;
             }

@@ -7,38 +7,29 @@ using MesosOrleans.Flags;
 namespace MesosOrleans.Bench.All;
 
 /// <summary><c>mesos bench all</c>: each bench of <see cref="BenchRuns"/> in a process of its own, one after the other; a row for each figure as soon as it is there.</summary>
-/// <remarks>Benches whose figures are divided by another's take turns with that one: the speed of a shared machine changes within minutes.</remarks>
+/// <remarks>Each takes turns with what its figures are divided by, a bare call and perhaps another bench: the speed of a shared machine changes within minutes.</remarks>
 internal static class AllBenches
 {
-    /// <summary>How many benches have failed.</summary>
-    public const string Failed = "failed_benches";
-
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
-        var (isQuick, results) = (flags.Get(BenchFlags.Quick), new JsonArray());
-        var (met, missed, failed) = (0, 0, 0);
-        var done = new Dictionary<string, IReadOnlyList<JsonObject>>();
-        Console.WriteLine($"{"",-84} {"figure",10}  {"aim",10}");
-        await foreach (var (run, arguments, figures) in InTurns(Chosen(flags.Get(BenchFlags.Only)), isQuick, flags.Get(BenchFlags.Runs), cancel))
+        var (isQuick, results, chosen) = (flags.Get(BenchFlags.Quick), new JsonArray(), Chosen(flags.Get(BenchFlags.Only)));
+        var (table, failed) = (new BenchTable(isQuick), 0);
+        Console.WriteLine(BenchTable.Head);
+        await foreach (var (run, turns) in InTurns(chosen, isQuick, flags.Get(BenchFlags.Runs), cancel))
         {
-            Console.WriteLine($"mesos bench {arguments}{(figures is null ? ": failed, its message is above" : Disturbance(figures))}");
-            failed += figures is null ? 1 : 0;
-            if (figures is null)
+            var command = $"mesos bench {run.Arguments(isQuick)}";
+            Console.WriteLine($"{command}{(turns is null ? ": failed, its message is above" : Disturbance(turns))}");
+            failed += turns is null ? 1 : 0;
+            if (turns is null)
                 continue;
-            done.Add(arguments, figures);
-            foreach (var measure in run.Measures.Where(measure => measure.Of is null || done.ContainsKey(measure.Of)))
+            foreach (var row in table.Add(run, turns))
+                Console.WriteLine(row);
+            results.Add(new JsonObject
             {
-                var figure = Median(figures.Select(measure.Read));
-                if (measure.Of is { } baseline)
-                    figure = Math.Round(figure / Median(done[baseline].Select(measure.Read)), 3);
-                // What is aimed at is meant for the whole bench.
-                var isMet = isQuick ? null : measure.IsMet(figure);
-                (met, missed) = (met + (isMet is true ? 1 : 0), missed + (isMet is false ? 1 : 0));
-                var aim = isMet is not null && measure.Aim is { } value ? string.Create(CultureInfo.InvariantCulture, $"{(measure.IsLeast ? ">=" : "<=")} {value}") : "";
-                Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {measure.Text,-82} {figure,10}  {aim,10}{(isMet is false ? "  missed" : "")}"));
-            }
-
-            results.Add(new JsonObject { ["command"] = $"mesos bench {arguments}", ["figures"] = new JsonArray([.. figures]) });
+                ["command"] = command,
+                ["figures"] = new JsonArray([.. turns.Select(turn => turn.Figures)]),
+                [Turn.BareCall] = new JsonArray([.. turns.Select(turn => (JsonNode)turn.CallMicroseconds)]),
+            });
         }
 
         var all = new JsonObject
@@ -46,9 +37,9 @@ internal static class AllBenches
             ["bench"] = "all",
             ["at"] = TimeProvider.System.GetUtcNow().ToString("u", CultureInfo.InvariantCulture),
             ["quick"] = isQuick,
-            ["met"] = met,
-            ["missed"] = missed,
-            [Failed] = failed,
+            ["met"] = table.Met,
+            ["missed"] = table.Missed,
+            [Faults.FailedBenches] = failed,
             ["runs"] = results,
         };
         if (flags.Get(BenchFlags.Output) is { } path)
@@ -57,7 +48,7 @@ internal static class AllBenches
     }
 
     /// <summary>Nothing if the machine had its processors nearly all the time.</summary>
-    private static string Disturbance(IReadOnlyList<JsonObject> runs) => runs.Max(run => (double)run[MachineTime.Stolen]!) is >= 0.05 and var most
+    private static string Disturbance(IReadOnlyList<Turn> turns) => turns.Max(turn => (double)turn.Figures[MachineTime.Stolen]!) is >= 0.05 and var most
         ? string.Create(CultureInfo.InvariantCulture, $" (the machine's host took up to {most * 100:0}% of the processors)")
         : "";
 
@@ -75,36 +66,28 @@ internal static class AllBenches
 
     private static bool Begins(BenchRun run, string with) => $"{run.Full} ".StartsWith(with.Trim() + " ", StringComparison.Ordinal);
 
-    /// <summary>Each bench with the figures of each time; null if it failed once.</summary>
-    private static async IAsyncEnumerable<(BenchRun Run, string Arguments, IReadOnlyList<JsonObject>? Figures)> InTurns(
+    /// <summary>Each bench with all its turns; null if it or the baseline failed once.</summary>
+    private static async IAsyncEnumerable<(BenchRun Run, IReadOnlyList<Turn>? Turns)> InTurns(
         IEnumerable<BenchRun> runs, bool isQuick, int times, [EnumeratorCancellation] CancellationToken cancel)
     {
-        string? Arguments(BenchRun run) => isQuick ? run.Quick : run.Full;
-
-        foreach (var group in runs.Where(run => Arguments(run) is not null).GroupBy(run => run.Measures[0].Of ?? run.Full))
+        foreach (var group in runs.GroupBy(run => run.Measures[0].Of ?? run.Full))
         {
-            var figures = group.ToDictionary(run => run, _ => new List<JsonObject>());
-            for (var time = 0; time < times; time++)
+            var turns = group.ToDictionary(run => run, _ => new List<Turn>());
+            for (var time = 0; time < times && turns.Count > 0; time++)
             {
-                foreach (var run in group.Where(figures.ContainsKey))
+                var baseline = await Start(Turn.BaselineCommand, cancel);
+                foreach (var run in group.Where(turns.ContainsKey))
                 {
-                    if (await Start(Arguments(run)!, cancel) is { } measured)
-                        figures[run].Add(measured);
+                    if (baseline is not null && await Start(run.Arguments(isQuick), cancel) is { } figures)
+                        turns[run].Add(new Turn(figures, (double)baseline[Turn.BareCall]!));
                     else
-                        figures.Remove(run);
+                        turns.Remove(run);
                 }
             }
 
             foreach (var run in group)
-                yield return (run, Arguments(run)!, figures.GetValueOrDefault(run));
+                yield return (run, turns.GetValueOrDefault(run));
         }
-    }
-
-    /// <summary>Of an even number the lower one in the middle.</summary>
-    private static double Median(IEnumerable<double> figures)
-    {
-        double[] sorted = [.. figures.Order()];
-        return sorted[(sorted.Length - 1) / 2];
     }
 
     /// <summary>Null: it failed, and has said why on standard error.</summary>

@@ -46,9 +46,11 @@ internal sealed class FailoverCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>What the databases of the log and of the silos take, in megabytes.</summary>
-    public async Task<double> TableMegabytes(CancellationToken cancel) =>
-        Math.Round(((await _logs.TableBytes(cancel)).Sum() + await LogServers.TableBytes(_database, cancel)) / 1048576.0, 1);
+    /// <summary>What the databases of the log take together, in megabytes.</summary>
+    public async Task<double> LogMegabytes(CancellationToken cancel) => Math.Round((await _logs.TableBytes(cancel)).Sum() / 1048576.0, 2);
+
+    /// <summary>What the database of the silos takes, in megabytes.</summary>
+    public async Task<double> TableMegabytes(CancellationToken cancel) => Math.Round(await LogServers.TableBytes(_database, cancel) / 1048576.0, 2);
 
     /// <summary>Its process.</summary>
     public BenchProgram Program(int silo) => _silos[silo]!;

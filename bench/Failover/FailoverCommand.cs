@@ -73,7 +73,7 @@ internal static class FailoverCommand
             ["found_dead_max_s"] = detections.At(1),
             ["all_slaves_p50_s"] = returns.At(0.5),
             ["all_slaves_max_s"] = returns.At(1),
-            ["lost"] = framework.Lost,
+            ["lost"] = framework.Lost + (held?.Lost ?? 0),
             ["conflicting"] = framework.Conflicting,
             ["double_used"] = doubleUsed,
             ["refused_launches"] = framework.Refused,

@@ -74,6 +74,8 @@ internal static class SoakCommand
             ["handles_end"] = last.Handles,
             ["threads_begun"] = first.Threads,
             ["threads_end"] = last.Threads,
+            ["log_mb_begun"] = first.Log,
+            ["log_mb_end"] = last.Log,
             ["tables_mb_begun"] = first.Tables,
             ["tables_mb_end"] = last.Tables,
         };
@@ -116,8 +118,8 @@ internal static class SoakCommand
         var silo = cluster.Program(0);
         var heap = Math.Round((await HeapFilter.Ask(silo, cancel)).InUse / 1048576.0, 1);
         // Right after the collection: what .NET has taken to be quick is given back then.
-        return new Sample(heap, silo.ResidentMegabytes, silo.Handles, silo.Threads, await cluster.TableMegabytes(cancel));
+        return new Sample(heap, silo.ResidentMegabytes, silo.Handles, silo.Threads, await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
     }
 
-    private sealed record Sample(double Heap, double Kept, int Handles, int Threads, double Tables);
+    private sealed record Sample(double Heap, double Kept, int Handles, int Threads, double Log, double Tables);
 }

@@ -4,7 +4,7 @@ using MesosOrleans.Flags;
 
 namespace MesosOrleans.Bench.Scale;
 
-/// <summary><c>mesos bench start</c>: from the start of a silo's process to its first answer, and from the start of an agent's to its registration: of the silo's first agent, and of the next.</summary>
+/// <summary><c>mesos bench start</c>: from the start of a silo's process to its first answer, and from the start of an agent's to its registration: of the silo's first agent, with the default flags, and of the next, without the random wait.</summary>
 internal static class StartBench
 {
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
@@ -22,13 +22,8 @@ internal static class StartBench
             silos.Add(Stopwatch.GetElapsedTime(begin).TotalSeconds);
 
             // The first also waits for code that the silo has never run.
-            foreach (var times in new[] { agents, nextAgents })
-            {
-                begin = Stopwatch.GetTimestamp();
-                // Without the random wait that spreads the agents of a cluster.
-                await using var agent = await BenchProgram.Agent(silo.Master, "--registration_backoff_factor=0ns");
-                times.Add(Stopwatch.GetElapsedTime(begin).TotalSeconds);
-            }
+            agents.Add(await SecondsOfAgent(silo));
+            nextAgents.Add(await SecondsOfAgent(silo, "--registration_backoff_factor=0ns"));
         }
 
         return new JsonObject
@@ -39,7 +34,14 @@ internal static class StartBench
             ["silo_max_s"] = silos.At(1),
             ["agent_p50_s"] = agents.At(0.5),
             ["agent_max_s"] = agents.At(1),
-            ["next_agent_p50_s"] = nextAgents.At(0.5),
+            ["agent_without_wait_p50_s"] = nextAgents.At(0.5),
         };
+    }
+
+    private static async Task<double> SecondsOfAgent(BenchProgram silo, params string[] flags)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        await using var agent = await BenchProgram.Agent(silo.Master, flags);
+        return Stopwatch.GetElapsedTime(begin).TotalSeconds;
     }
 }

@@ -26,13 +26,17 @@ internal static class FloorBench
     {
         using var http = new HttpClient();
         var idle = new IdleObserver();
-        var call = await Cost(silo, grains => Repeat(() => grains.Slave(new SlaveId("floor")).Confirm(Epoch.None)), cancel);
+        var call = await Call(silo, cancel);
         var push = await Cost(silo, grains => Push(grains.CreateObjectReference<IAgentObserver>(idle).GetGrainId()), cancel);
         GC.KeepAlive(idle);
         return new JsonObject { ["call_us"] = Math.Round(call, 1), ["push_us"] = Math.Round(push, 1), ["task_us"] = Math.Round((call + push) / tasksPerBatch, 2) };
 
         Task Push(GrainId observer) => http.GetStringAsync(new Uri(silo.Address, $"{Path}?to={Uri.EscapeDataString(observer.ToString())}"), cancel);
     }
+
+    /// <summary>Microseconds of the silo's processor for a call.</summary>
+    public static Task<double> Call(BenchProgram silo, CancellationToken cancel) =>
+        Cost(silo, grains => Repeat(() => grains.Slave(new SlaveId("floor")).Confirm(Epoch.None)), cancel);
 
     private static async Task<double> Cost(BenchProgram silo, Func<IGrainFactory, Task> turn, CancellationToken cancel)
     {
