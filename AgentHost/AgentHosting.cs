@@ -24,7 +24,7 @@ using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost;
 
-/// <summary>Puts the agent's process together: what can be refused is checked before anything is started.</summary>
+/// <summary>Puts the agent's process together: what can be refused is checked before anything is served or registered.</summary>
 internal static class AgentHosting
 {
     private const int CannotStart = 1;
@@ -44,7 +44,9 @@ internal static class AgentHosting
             var port = Ports.Claim(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)))[0];
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
             using var tls = TlsFlags.IdentityOf(flags);
-            await using var app = Build(flags, work.Path, port, startedAt, tls);
+            using var log = new EarlyLog();
+            await using var app = Build(flags, work.Path, port, startedAt, AgentMaster.Seek(flags, tls, log));
+            log.PassTo(app.Services.GetRequiredService<ILoggerFactory>());
             ParentWatch.Start(app.Lifetime.StopApplication);
             await ProcessHost.Run(app, () => { });
             return app.Services.GetRequiredService<AgentEnd>().Code;
@@ -57,7 +59,7 @@ internal static class AgentHosting
         }
     }
 
-    private static WebApplication Build(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, TlsIdentity? tls)
+    private static WebApplication Build(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, AgentMaster master)
     {
         var builder = ProgramHosting.CreateBuilder();
         builder.Logging.AddProcessLog(flags, "agent");
@@ -67,8 +69,8 @@ internal static class AgentHosting
         {
             kestrel.Listen(flags.Get(AgentFlags.Ip), port, listen =>
             {
-                listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: tls is null);
-                listen.UseTls(tls);
+                listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: master.Tls is null);
+                listen.UseTls(master.Tls);
             });
             kestrel.Limits.MaxRequestBodySize = RequestBodyMax;
             socket.Listen(kestrel);
@@ -90,12 +92,7 @@ internal static class AgentHosting
             .AddSingleton<ExecutorEndpoint>()
             .AddSingleton<OperatorReads>()
             .AddAgentCore(flags, workDirectory, identity)
-            .AddSingleton(services => new AgentMaster(
-                string.Join(',', flags.Get(AgentFlags.Master)), flags.Get(AgentFlags.RegistrationBackoffFactor),
-                flags.Get(SecurityFlags.Credential) is { } path
-                    ? CredentialsStore.WatchOne(path, services.GetRequiredService<TimeProvider>(), services.GetRequiredService<ILogger<CredentialsStore>>())
-                    : null,
-                tls))
+            .AddSingleton(master)
             .AddSingleton<AgentService>()
             .AddHostedService(services => services.GetRequiredService<AgentService>());
 

@@ -4,15 +4,11 @@ using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.Authentication;
-using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.AgentHost;
-
-/// <summary>Where the masters are, after which random part of a time the agent comes to them, and as whom.</summary>
-internal sealed record AgentMaster(string Address, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls);
 
 /// <summary>How the process shall end.</summary>
 internal sealed class AgentEnd
@@ -22,7 +18,7 @@ internal sealed class AgentEnd
 }
 
 /// <summary>
-/// The agent's life: recover, connect, register and serve until the process is told to end or the masters say that the slave is not part of the cluster. In the first case the tasks of frameworks that do not
+/// The agent's life: recover, register and serve until the process is told to end or the masters say that the slave is not part of the cluster. In the first case the tasks of frameworks that do not
 /// checkpoint end first, in the second all do, while the session still stands, so that the masters are told as long as they listen.
 /// </summary>
 internal sealed partial class AgentService(
@@ -120,8 +116,7 @@ internal sealed partial class AgentService(
         executors.Open(() => Info);
         // The web server starts after this service.
         await using var listening = lifetime.ApplicationStarted.Register(() => executors.Step((machine, now, _) => machine.AwaitExecutors(now)));
-        await using var connection = await MasterConnection.Connect(
-            master.Address, new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = master.Credential, Tls = master.Tls }, stop);
+        await using var connection = await master.Connection.WaitAsync(stop);
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration());
         _session = session;
         effects.Reports = new SessionReports(session);

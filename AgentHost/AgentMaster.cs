@@ -1,0 +1,25 @@
+using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
+using MesosOrleans.Flags;
+
+namespace MesosOrleans.AgentHost;
+
+/// <summary>The agent's way to the masters.</summary>
+/// <param name="Connection">Ends when a master has answered, however long that takes; fails with <see cref="NotAuthenticatedException"/>. Whoever awaits it owns the connection; if nobody does, it ends with the process.</param>
+/// <param name="Backoff">The agent registers a random part of this after it has found the masters.</param>
+/// <param name="Credential">As whom it comes; null: as nobody.</param>
+/// <param name="Tls">Null: in the clear.</param>
+internal sealed record AgentMaster(Task<MasterConnection> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls)
+{
+    /// <summary>Begins to connect, beside the rest of the agent's start, so that the random wait runs meanwhile. A connection alone tells the masters nothing of the slave.</summary>
+    /// <exception cref="CredentialsException">The file of <c>--credential</c> cannot be read.</exception>
+    public static AgentMaster Seek(FlagValues flags, TlsIdentity? tls, ILoggerFactory logging)
+    {
+        var credential = flags.Get(SecurityFlags.Credential) is { } path
+            ? CredentialsStore.WatchOne(path, TimeProvider.System, logging.CreateLogger<CredentialsStore>())
+            : null;
+        var address = string.Join(',', flags.Get(AgentFlags.Master));
+        var options = new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = credential, Tls = tls };
+        return new AgentMaster(Task.Run(() => MasterConnection.Connect(address, options)), flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls);
+    }
+}
