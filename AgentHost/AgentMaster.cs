@@ -9,7 +9,7 @@ namespace MesosOrleans.AgentHost;
 /// <param name="Backoff">The agent registers a random part of this after it has found the masters.</param>
 /// <param name="Credential">As whom it comes; null: as nobody.</param>
 /// <param name="Tls">Null: in the clear.</param>
-internal sealed record AgentMaster(Task<MasterConnection> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls)
+internal sealed record AgentMaster(Lazy<Task<MasterConnection>> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls)
 {
     /// <summary>Begins to connect, beside the rest of the agent's start, so that the random wait runs meanwhile. A connection alone tells the masters nothing of the slave.</summary>
     /// <exception cref="CredentialsException">The file of <c>--credential</c> cannot be read.</exception>
@@ -20,6 +20,13 @@ internal sealed record AgentMaster(Task<MasterConnection> Connection, TimeSpan B
             : null;
         var address = string.Join(',', flags.Get(AgentFlags.Master));
         var options = new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = credential, Tls = tls };
-        return new AgentMaster(Task.Run(() => MasterConnection.Connect(address, options)), flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls);
+        var connection = new Lazy<Task<MasterConnection>>(() => Task.Run(() => MasterConnection.Connect(address, options)));
+        // A clean-up needs no master, and should not say that it waits for one.
+        if (flags.Get(AgentFlags.Recover) != "cleanup")
+        {
+            _ = connection.Value;
+        }
+
+        return new AgentMaster(connection, flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls);
     }
 }

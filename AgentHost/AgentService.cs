@@ -97,6 +97,7 @@ internal sealed partial class AgentService(
     private async Task Serve(CancellationToken stop)
     {
         effects.Slave = () => Info;
+        await Listening(stop);
         var plan = await recovery.Recover(identity.Info, slave => _info = slave, stop);
         switch (plan)
         {
@@ -114,14 +115,21 @@ internal sealed partial class AgentService(
 
         var former = plan as RecoveryPlan.TakeOver;
         executors.Open(() => Info);
-        // The web server starts after this service.
-        await using var listening = lifetime.ApplicationStarted.Register(() => executors.Step((machine, now, _) => machine.AwaitExecutors(now)));
-        await using var connection = await master.Connection.WaitAsync(stop);
+        executors.Step((machine, now, _) => machine.AwaitExecutors(now));
+        await using var connection = await master.Connection.Value.WaitAsync(stop);
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration());
         _session = session;
         effects.Reports = new SessionReports(session);
         _ = Announce(session.Registered);
         await Serve(session, stop);
+    }
+
+    /// <summary>The web server starts after this service. Recovery links its socket into sandboxes, and the masters are told its port.</summary>
+    private async Task Listening(CancellationToken stop)
+    {
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var registration = lifetime.ApplicationStarted.Register(started.SetResult);
+        await started.Task.WaitAsync(stop);
     }
 
     private async Task Serve(AgentSession session, CancellationToken stop)

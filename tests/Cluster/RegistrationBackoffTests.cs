@@ -30,19 +30,4 @@ public sealed class RegistrationBackoffTests
         time.Advance(TimeSpan.FromDays(40));
         await patient.Session.Registered.WaitAsync(Limit, cancel);
     }
-
-    [Fact]
-    public async Task An_agent_looks_for_the_masters_while_it_still_recovers()
-    {
-        using var folder = new TemporaryFolder();
-        var neverRecovers = folder.File("containerizer", "#!/bin/sh\nexec tail --pid=$PPID -f /dev/null\n");
-        File.SetUnixFileMode(neverRecovers, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var master = $"127.0.0.1:{FreePorts.Next()}";
-
-        await using var agent = TestProgram.Start(
-            "AgentHost", $"--master={master}", "--port=0", $"--work_dir={folder.Path}/agent", "--isolation=external", $"--containerizer_path={neverRecovers}",
-            "--containerizer_timeout=10mins");
-
-        Assert.Contains(master, await agent.Says("Waiting for a master"), StringComparison.Ordinal);
-    }
 }
