@@ -18,6 +18,9 @@ internal static class GuestImage
 
     private static readonly string[] Accounts = ["/etc/group", "/etc/nsswitch.conf", "/etc/passwd"];
 
+    /// <summary>The system's: one in PATH may be a script that chooses among others.</summary>
+    private const string Python = "/usr/bin/python3";
+
     private const string Runtime = "/dotnet", Tests = "/tests";
 
     /// <summary>Ends the guest whatever the tests do; what it prints are the results.</summary>
@@ -50,7 +53,8 @@ internal static class GuestImage
         foreach (var part in (string[])["dotnet", "host", "shared"]) Link(folder, $"{Runtime}/{part}", Path.Combine(runtime, part));
         Link(folder, Tests, AppContext.BaseDirectory);
         foreach (var account in Accounts) Link(folder, account, account);
-        var programs = Programs.Select(Find).ToList();
+        var programs = Programs.Select(Find).Append(Python).ToList();
+        foreach (var modules in Directory.EnumerateDirectories("/usr/lib", "python3.*")) Link(folder, modules, modules);
         foreach (var program in programs) Link(folder, $"/bin/{Path.GetFileName(program)}", program);
         Link(folder, "/usr/bin", Path.Combine(folder, "bin"));
 
