@@ -4,6 +4,7 @@ namespace MesosOrleans.Sessions;
 
 /// <summary>One session of an agent or a scheduler with its grain: the epoch, once it is known, and both streams.</summary>
 internal sealed class ClientSession<TOut>
+    where TOut : notnull
 {
     private readonly TaskCompletionSource<Epoch> _epoch = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -105,6 +105,10 @@ public sealed partial class Outbox<T>
             {
                 Remove(batch.Items.Length);
             }
+            else
+            {
+                FallBehind();
+            }
 
             return true;
         }
@@ -116,9 +120,11 @@ public sealed partial class Outbox<T>
         _backlog?.Add(-answered);
         for (var i = 0; i < answered; i++)
         {
-            _waiting.Dequeue();
+            var item = _waiting.Dequeue();
+            _repeats?.Leave(item);
         }
 
+        _repeats = _waiting.Count == 0 ? null : _repeats;
         EndFlushes(_first);
     }
 

@@ -9,6 +9,7 @@ namespace MesosOrleans.Sessions;
 /// Safe for several threads; within a grain it runs on the grain's own scheduler.
 /// </summary>
 public sealed partial class Outbox<T>
+    where T : notnull
 {
     /// <summary>Items in one call: bounds a message to about a megabyte.</summary>
     public const int BatchSizeMax = 1000;
@@ -29,6 +30,7 @@ public sealed partial class Outbox<T>
     private Guid? _stream;
     private Action<StreamPosition>? _drained;
     private Queue<(long End, TaskCompletionSource Answered)>? _flushes;
+    private Repeats<T>? _repeats;
     private long _first;
     private long _due;
     private int _pump;
@@ -65,6 +67,11 @@ public sealed partial class Outbox<T>
             }
         }
     }
+
+    /// <summary>
+    /// Not null: repeats are left out while the receiver is behind, which is from a batch that it does not take, or more than a batch waiting, until nothing waits. One that keeps up gets every item.
+    /// </summary>
+    internal Func<Repeats<T>>? MakeRepeats { get; init; }
 
     /// <summary>Some of them are on their way, and not just held.</summary>
     internal bool IsSending
@@ -206,7 +213,12 @@ public sealed partial class Outbox<T>
 
     private bool Enqueue(T item)
     {
-        if (_closed)
+        if (_waiting.Count >= BatchSizeMax)
+        {
+            FallBehind();
+        }
+
+        if (_closed || _repeats?.Enter(item) == false)
         {
             return false;
         }
@@ -215,6 +227,8 @@ public sealed partial class Outbox<T>
         _backlog?.Add(1);
         return true;
     }
+
+    private void FallBehind() => _repeats ??= MakeRepeats?.Invoke();
 
     private void SendAll()
     {

@@ -10,6 +10,7 @@ internal readonly record struct StreamPosition(Guid? Stream, long Next);
 /// <param name="make">Makes an empty outbox to a receiver.</param>
 internal sealed class Outboxes<TKey, T>(Func<TKey, Outbox<T>> make)
     where TKey : notnull
+    where T : notnull
 {
     private readonly Dictionary<TKey, (Outbox<T>? Outbox, StreamPosition Position)> _streams = [];
     private bool _closed;

@@ -11,19 +11,15 @@ public sealed partial class FrameworkGrain
     /// <summary>Messages are dropped while so much waits for whom they are for: they are not reliable, and must not crowd out what is.</summary>
     private const int MessagesWaitingMax = 10_000;
 
-    /// <summary>No calls are taken while so much waits that follows from earlier ones: who does not take answers, or asks faster than there can be any, waits himself.</summary>
-    private const int WaitingMax = 50_000;
-
     /// <summary>So long a refusal of calls takes.</summary>
     private static readonly TimeSpan RefusalTime = TimeSpan.FromMilliseconds(20);
 
     private readonly Backlog _callsToSlaves = new();
     private readonly SlaveLookup _lookup;
 
-    private bool IsCrowded =>
-        _allowance.IsSpent
-        || (_scheduler?.Events.Count ?? 0) + _effects.Events.Count >= WaitingMax
-        || _callsToSlaves.Count + _effects.Calls.Count + _machine.QuestionCount >= WaitingMax;
+    private int EventsWaiting => (_scheduler?.Events.Count ?? 0) + _effects.Events.Count;
+
+    private bool IsCrowded => _allowance.IsSpent || _machine.IsCrowded(EventsWaiting, _callsToSlaves.Count + _effects.Calls.Count);
 
     private Outbox<SchedulerEvent> SchedulerOutbox(Epoch epoch, ISchedulerObserver scheduler) => new(
         batch => scheduler.Deliver(epoch, batch),
@@ -88,6 +84,26 @@ public sealed partial class FrameworkGrain
 
         _effects.Clear();
         _gauges.Show(_state.State.Info is not null, _machine.Active);
+        Pace();
+    }
+
+    /// <summary>A scheduler that catches up without a word is noticed at the next tick.</summary>
+    private void Pace()
+    {
+        if (!_machine.Pace(EventsWaiting))
+        {
+            return;
+        }
+
+        _allocator.Raise();
+        if (_machine.IsBehind)
+        {
+            LogBehind(_log, Id.Value, EventsWaiting, _machine.UnacknowledgedCount);
+        }
+        else
+        {
+            LogCaughtUp(_log, Id.Value);
+        }
     }
 
     /// <summary>Tells slaves what only the newest activation may. False: this is not it.</summary>
@@ -127,7 +143,8 @@ public sealed partial class FrameworkGrain
             receipt => SlaveRefused(slave, receipt),
             _time,
             e => LogFailed(_log, Id.Value, "calls to a slave", e),
-            _callsToSlaves);
+            _callsToSlaves)
+        { MakeRepeats = () => new RepeatedCalls() };
     }
 
     /// <summary>Stands for a framework that has ended while its last words travel.</summary>

@@ -28,6 +28,12 @@ public sealed partial class FrameworkGrain
     [LoggerMessage(308, LogLevel.Warning, "Framework {FrameworkId}: its record shows that another activation has taken over; this one ends")]
     private static partial void LogSuperseded(ILogger log, string frameworkId);
 
+    [LoggerMessage(310, LogLevel.Warning, "Framework {FrameworkId} is offered nothing until its scheduler catches up: {Events} events wait for it, {Updates} updates for its acknowledgement")]
+    private static partial void LogBehind(ILogger log, string frameworkId, int events, int updates);
+
+    [LoggerMessage(311, LogLevel.Information, "Framework {FrameworkId} is no longer behind")]
+    private static partial void LogCaughtUp(ILogger log, string frameworkId);
+
     [LoggerMessage(307, LogLevel.Warning, "Framework {FrameworkId}: {What} failed, trying again")]
     private static partial void LogFailed(ILogger log, string frameworkId, string what, Exception reason);
 }

@@ -4,7 +4,7 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Frameworks;
 
-/// <summary>What the scheduler wants: accept and decline (rules 8.2 to 8.5), acknowledge (9.7), messages (9.8), deactivation (5.5).</summary>
+/// <summary>What the scheduler wants: accept and decline (rules 8.2 to 8.5), messages (9.8), deactivation (5.5).</summary>
 public sealed partial class FrameworkMachine
 {
     /// <summary>Carries out one call.</summary>
@@ -160,21 +160,6 @@ public sealed partial class FrameworkMachine
         else
         {
             Enter(update, false, effects);
-        }
-    }
-
-    private void Acknowledge(SchedulerCall.Acknowledge call, FrameworkEffects effects)
-    {
-        var known = _unacknowledged.Remove(call.Uuid, out var waiting);
-        if (_unacknowledgedOrder.Count > 64 && _unacknowledgedOrder.Count > 2 * _unacknowledged.Count)
-        {
-            _unacknowledgedOrder.RemoveAll(uuid => !_unacknowledged.ContainsKey(uuid));
-        }
-
-        // Routed by its slave even if it is forgotten here; what the masters made themselves ends here.
-        if (call.SlaveId is { } slave && (!known || waiting!.FromSlave))
-        {
-            effects.Calls.Add((slave, new FrameworkCall.Acknowledge(call.TaskId, call.Uuid)));
         }
     }
 }

@@ -37,7 +37,7 @@ public sealed partial class FrameworkMachine
                     Compare(slave, stand, offers, effects);
                     break;
                 case SlaveFact.TaskUpdated { Update: var update } when seen >= _firstEpoch && IsComplete(slave, update.Status.IsReconciliation):
-                    Update(update, effects);
+                    UpdateOrRemind(update, effects);
                     break;
                 case SlaveFact.TaskUpdated:
                     // Perhaps of long ago; if not, the slave's answer has it, and until then nothing that came after it is told. One that was asked before may not have got the question.
@@ -164,6 +164,18 @@ public sealed partial class FrameworkMachine
         }
 
         return rescinded;
+    }
+
+    private void UpdateOrRemind(StatusUpdate update, FrameworkEffects effects)
+    {
+        if (_unacknowledged.ContainsKey(update.Uuid))
+        {
+            Remind(update, effects);
+        }
+        else
+        {
+            Update(update, effects);
+        }
     }
 
     private void Update(StatusUpdate update, FrameworkEffects effects)

@@ -52,7 +52,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     public ImmutableArray<RoleReport> Wishes(FrameworkInfo info)
     {
         ArgumentNullException.ThrowIfNull(info);
-        return [.. info.AllRoles().Select(role => new RoleReport(role, Active && !_wishes.IsSuppressed(role), _wishes.RevivedAt(role)))];
+        return [.. info.AllRoles().Select(role => new RoleReport(role, Active && !IsBehind && !_wishes.IsSuppressed(role), _wishes.RevivedAt(role)))];
     }
 
     /// <summary>A scheduler subscribes with the tasks of whose end it does not know. All offers are given back; everything that it has not acknowledged comes again.</summary>
@@ -176,7 +176,8 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     /// <summary>Enters an update that the scheduler shall have, and moves the task.</summary>
     private void Enter(StatusUpdate update, bool fromSlave, FrameworkEffects effects)
     {
-        if (!_unacknowledged.TryAdd(update.Uuid, new Unacknowledged(update, fromSlave)))
+        var waiting = new Unacknowledged(update, fromSlave);
+        if (!_unacknowledged.TryAdd(update.Uuid, waiting))
         {
             return;
         }
@@ -193,6 +194,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
             return;
         }
 
+        (waiting.Before, entry.Newest) = (entry.Newest, waiting);
         entry.HasArrived |= fromSlave;
         var from = entry.Task.State;
         entry.Task = entry.Task.After(update.Status);
@@ -288,7 +290,8 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
 
         /// <summary>Its slave has spoken of it in that session: it has arrived there.</summary>
         public bool HasArrived { get; set; }
-    }
 
-    private sealed record Unacknowledged(StatusUpdate Update, bool FromSlave);
+        /// <summary>The update that came last; it may be acknowledged by now.</summary>
+        public Unacknowledged? Newest { get; set; }
+    }
 }

@@ -20,7 +20,8 @@ public sealed partial class SlaveGrain
         batch => agent.Deliver(epoch, batch),
         _ => LogSessionEnded(_log, Id.Value, epoch.ToString()),
         _time,
-        e => LogFailed(_log, Id.Value, "commands to the agent", e));
+        e => LogFailed(_log, Id.Value, "commands to the agent", e))
+    { MakeRepeats = () => new RepeatedCommands() };
 
     private bool IsCrowded(FrameworkId framework) =>
         _agent?.Commands.Count >= WaitingMax

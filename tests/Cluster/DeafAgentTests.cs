@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
@@ -10,67 +11,112 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster;
 
 /// <summary>Back pressure from an agent that answers its pings and takes nothing: 50,000 commands wait in its slave's grain, as many calls in the framework's, and the rest with the scheduler.</summary>
-public sealed class DeafAgentTests
+public sealed class DeafAgentTests : IAsyncLifetime
 {
     private static readonly TaskId Stuck = new("stuck");
+    private static readonly SlaveId Nowhere = new("none");
 
-    [Fact]
-    public async Task An_agent_that_takes_nothing_holds_up_only_a_framework_that_floods_it_and_gets_all_in_the_end()
+    private readonly ConcurrentQueue<AgentCommand> _heard = new();
+    private readonly RogueAgent _agent;
+    private TestCluster _cluster = null!;
+    private MasterConnection _connection = null!;
+    private TestFramework _framework = null!;
+    private SlaveId _deaf;
+    private int _madeUp;
+
+    public DeafAgentTests() => _agent = new RogueAgent(_heard.Enqueue) { IsDeaf = true };
+
+    public async ValueTask InitializeAsync()
     {
-        var (cancel, kills) = (TestContext.Current.CancellationToken, 0);
-        await using var cluster = await TestCluster.Start(agents: 0);
-        await using var connection = await MasterConnection.Connect(cluster.Master, cancel: cancel);
-        var deaf = new RogueAgent(command => kills += command is AgentCommand.Kill ? 1 : 0) { IsDeaf = true };
-        await Register(connection, deaf);
-        await using var flooder = await TestFramework.Subscribe(cluster.Master, new FrameworkInfo { Name = "flooder" });
-        await flooder.Launch(TestFramework.Command(Stuck.Value, "true", "cpus:1;mem:64"));
-        await using var healthy = new PlayedAgent(connection);
-
-        // More than the slave's grain takes: its calls to other slaves go on.
-        Kill(flooder, 60_000);
-        await flooder.Launch(TestFramework.Command("elsewhere", "true"));
-        Assert.Equal(TaskState.Running, (await flooder.Reaches("elsewhere", TaskState.Running)).State);
-
-        // And more than both take: then it is not heard, and others are.
-        flooder.Scheduler.Suppress();
-        Kill(flooder, 38_000);
-        Ask(flooder, "within");
-        Kill(flooder, 4_000);
-        Ask(flooder, "beyond");
-        await flooder.Until("the first answer", () => IsAnswered(flooder, "within"));
-        await using var other = await TestFramework.Subscribe(cluster.Master, new FrameworkInfo { Name = "other" });
-        await cluster.StartAgent();
-        await other.Launch(TestFramework.Command("beside", "true", "cpus:2;mem:64"));
-        Assert.Equal(TaskState.Finished, (await other.Reaches("beside", TaskState.Finished)).State);
-        Assert.False(IsAnswered(flooder, "beyond"));
-
-        deaf.IsDeaf = false;
-        await flooder.Until("the second answer", () => IsAnswered(flooder, "beyond"));
-        await Eventually.Holds("the agent has every kill", () => Task.FromResult(Volatile.Read(ref kills) >= 102_000));
-        GC.KeepAlive(deaf);
-    }
-
-    private static async Task Register(MasterConnection connection, RogueAgent agent)
-    {
+        _cluster = await TestCluster.Start(agents: 0);
+        _connection = await MasterConnection.Connect(_cluster.Master);
         var info = new SlaveInfo { Hostname = "deaf", Resources = Resources.Parse("cpus:1;mem:64") };
-        info = info with { Id = (await connection.Client.Registrar().Admit(Guid.NewGuid(), info)).SlaveId };
-        var slave = connection.Client.Slave(info.Id!.Value);
-        var answer = await slave.Register(new AgentRegistration { Info = info, Number = 1 }, connection.Client.CreateObjectReference<IAgentObserver>(agent));
+        _deaf = (await _connection.Client.Registrar().Admit(Guid.NewGuid(), info)).SlaveId!.Value;
+        var slave = _connection.Client.Slave(_deaf);
+        var answer = await slave.Register(new AgentRegistration { Info = info with { Id = _deaf }, Number = 1 }, _connection.Client.CreateObjectReference<IAgentObserver>(_agent));
         Assert.Equal(Receipt.Taken, await slave.Confirm(answer.Epoch));
+        _framework = await TestFramework.Subscribe(_cluster.Master);
+        await _framework.Launch(TestFramework.Command(Stuck.Value, "true", "cpus:1;mem:64"));
     }
 
-    private static void Kill(TestFramework framework, int times)
+    public async ValueTask DisposeAsync()
     {
-        for (var i = 0; i < times; i++)
+        await using (_cluster)
+        await using (_connection)
+        await using (_framework)
         {
-            framework.Scheduler.Kill(Stuck);
+            _agent.IsDeaf = false;
         }
     }
 
-    /// <summary>Of a task on a slave that there is not: the answer shows that all calls before were heard.</summary>
-    private static void Ask(TestFramework framework, string task) =>
-        framework.Scheduler.Reconcile(new TaskStatus { TaskId = new TaskId(task), SlaveId = new SlaveId("none"), State = TaskState.Running });
+    [Fact]
+    public async Task However_often_a_framework_repeats_a_kill_it_waits_once_in_each_grain_and_other_slaves_are_served()
+    {
+        ShutDownMadeUpExecutors(2_000);
+        for (var i = 0; i < 3; i++)
+        {
+            _framework.Scheduler.Kill(Stuck);
+            await Answered(Ask($"behind kill {i}", _deaf));
+        }
 
-    private static bool IsAnswered(TestFramework framework, string task) =>
-        framework.Events.OfType<SchedulerEvent.TaskUpdated>().Any(told => told.Update.Status.TaskId.Value == task);
+        // Now the slave's grain is full, too.
+        ShutDownMadeUpExecutors(52_000);
+        for (var i = 0; i < 100_000; i++)
+        {
+            _framework.Scheduler.Kill(Stuck);
+        }
+
+        await using var healthy = new PlayedAgent(_connection);
+        await _framework.Launch(TestFramework.Command("elsewhere", "true"));
+        Assert.Equal(TaskState.Running, (await _framework.Reaches("elsewhere", TaskState.Running)).State);
+
+        ShutDownMadeUpExecutors(1);
+        await AgentHearsAll();
+        Assert.InRange(_heard.OfType<AgentCommand.Kill>().Count(), 1, 2);
+    }
+
+    [Fact]
+    public async Task A_framework_that_makes_up_more_calls_than_both_grains_hold_waits_alone_and_loses_none()
+    {
+        _framework.Scheduler.Suppress();
+        ShutDownMadeUpExecutors(98_000);
+        var within = Ask("within", Nowhere);
+        ShutDownMadeUpExecutors(4_000);
+        var beyond = Ask("beyond", Nowhere);
+        await Answered(within);
+
+        await using var other = await TestFramework.Subscribe(_cluster.Master, new FrameworkInfo { Name = "other" });
+        await _cluster.StartAgent();
+        await other.Launch(TestFramework.Command("beside", "true"));
+        Assert.Equal(TaskState.Finished, (await other.Reaches("beside", TaskState.Finished)).State);
+        Assert.False(IsAnswered(beyond));
+
+        await AgentHearsAll();
+        await Answered(beyond);
+    }
+
+    private Task AgentHearsAll()
+    {
+        _agent.IsDeaf = false;
+        return Eventually.Holds("the agent has every shutdown", () => _heard.OfType<AgentCommand.ShutdownExecutor>().Distinct().Count() == _madeUp);
+    }
+
+    private void ShutDownMadeUpExecutors(int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            _framework.Scheduler.ShutdownExecutor(_deaf, new ExecutorId($"{_madeUp++}"));
+        }
+    }
+
+    /// <summary>Of a task that there is not: the answer shows that the framework's grain has all calls before, and that slave's grain its share.</summary>
+    private TaskId Ask(string task, SlaveId slave)
+    {
+        _framework.Scheduler.Reconcile(new TaskStatus { TaskId = new TaskId(task), SlaveId = slave, State = TaskState.Running });
+        return new TaskId(task);
+    }
+
+    private Task Answered(TaskId task) => _framework.Until($"the answer about {task}", () => IsAnswered(task));
+
+    private bool IsAnswered(TaskId task) => _framework.Events.OfType<SchedulerEvent.TaskUpdated>().Any(told => told.Update.Status.TaskId == task);
 }

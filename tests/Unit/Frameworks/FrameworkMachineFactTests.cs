@@ -12,13 +12,13 @@ public sealed class FrameworkMachineFactTests
     private readonly AFramework _framework = AFramework.Subscribed();
 
     [Fact]
-    public void A_task_moves_with_its_updates_and_each_is_told_once()
+    public void A_task_moves_once_with_each_update_however_often_that_comes()
     {
         _framework.Launch("t").Told("t", TaskState.Running, 1);
         Assert.Equal([(TaskState.Staging, TaskState.Running)], _framework.Effects.Moves.Select(move => (move.From!.Value, move.Task.State)));
         _framework.Told("t", TaskState.Running, 1);
 
-        Assert.Empty(_framework.Effects.Events);
+        Assert.Equal(1, _framework.Machine.UnacknowledgedCount);
         Assert.Empty(_framework.Effects.Moves);
     }
 

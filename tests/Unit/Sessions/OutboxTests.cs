@@ -5,7 +5,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Unit.Sessions;
 
 [Trait("Invariant", "7 no silent loss of input")]
-public sealed class OutboxTests
+public sealed partial class OutboxTests
 {
     private readonly ArmedTime _time = new();
     private readonly Channel<(Batch<int> Batch, TaskCompletionSource<Receipt> Answer)> _line =
