@@ -33,7 +33,8 @@ internal static class TasksCommand
             : await BenchAgents.Emulated(silos.Masters, agents, BenchAgents.Each, cancel, security);
 
         // A new framework may come to a silo that has never served one, and is not warm for it. With real agents it is new all the same: its executor's start counts.
-        var framework = isReal ? null : new LastingFramework();
+        // One that outlived its scheduler would keep its offers from those that compare the APIs.
+        var framework = isReal || flags.Get(BenchFlags.Api) == "http" ? null : new LastingFramework();
         // Those that are launched first wait for their executor's process to start; all count for the tasks a second.
         TasksBench Bench(int tasks, int inFlight, double? rate) => new(connection, tasks, inFlight, rate, uncounted: kind == "executor" ? Math.Min(inFlight, tasks / 2) : 0)
         {
