@@ -90,6 +90,11 @@ internal sealed partial class AgentMachine
             task.Keep(update);
         }
 
+        foreach (var uuid in recovered.Acknowledged)
+        {
+            task.Acknowledge(uuid);
+        }
+
         if (recovered.IsDone)
         {
             Enqueue(executor.Completed, task, AgentExecutor.CompletedTasksMax);

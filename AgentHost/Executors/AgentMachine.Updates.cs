@@ -55,6 +55,11 @@ internal sealed partial class AgentMachine
     /// <summary>An executor's task changed (rule 11.12).</summary>
     public ExecutorAnswer Update(FrameworkId id, ExecutorId executorId, StatusUpdate update, DateTimeOffset now, AgentEffects effects)
     {
+        if (Find(id, executorId) is { Framework.IsTerminating: false } sender && sender.Launched.TryGetValue(update.Status.TaskId, out var task) && !task.HasRoomFor(update))
+        {
+            return ExecutorAnswer.SchedulerBehind;
+        }
+
         Traffic.Update(_frameworks.GetValueOrDefault(id) is { IsTerminating: false });
         if (Locate(id, executorId, out var executor) is var answer and not ExecutorAnswer.Accepted)
         {
@@ -72,6 +77,21 @@ internal sealed partial class AgentMachine
         }
 
         return ExecutorAnswer.Accepted;
+    }
+
+    /// <summary>The framework has an update, and so those before it.</summary>
+    public void Acknowledge(FrameworkId id, TaskId task, Guid uuid, AgentEffects effects)
+    {
+        if (!_frameworks.TryGetValue(id, out var framework) || !framework.Holders.TryGetValue(task, out var executor))
+        {
+            return;
+        }
+
+        executor.Launched.GetValueOrDefault(task)?.Acknowledge(uuid);
+        if (Keeps(framework))
+        {
+            effects.Checkpoints.Add(new CheckpointChange.Acknowledged(KeyOf(executor), task, uuid));
+        }
     }
 
     /// <summary>An executor says something to its scheduler.</summary>

@@ -134,15 +134,6 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         }
     }
 
-    /// <summary>The framework has an update, and so those before it.</summary>
-    public void Acknowledge(FrameworkId id, TaskId task, Guid uuid, AgentEffects effects)
-    {
-        if (_frameworks.TryGetValue(id, out var framework) && framework.Holders.TryGetValue(task, out var executor) && Keeps(framework))
-        {
-            effects.Checkpoints.Add(new CheckpointChange.Acknowledged(KeyOf(executor), task, uuid));
-        }
-    }
-
     /// <summary>The end of a task is acknowledged: it is history.</summary>
     public void Forget(FrameworkId id, TaskId task, AgentEffects effects)
     {

@@ -7,7 +7,12 @@ namespace MesosOrleans.AgentHost.Executors;
 /// <summary>A task of an executor of this agent. Invariant: nothing follows a terminal state, and no update counts twice.</summary>
 internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
 {
-    private readonly HashSet<Guid> _updates = [];
+    /// <summary>So many updates of a task may wait for its scheduler before its executor has to.</summary>
+    public const int UnacknowledgedMax = 10_000;
+
+    // Each with its number, from 1.
+    private readonly Dictionary<Guid, int> _updates = [];
+    private int _acknowledged;
 
     public TaskInfo Info { get; } = info;
 
@@ -73,7 +78,7 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
     /// <summary>Enters an update. False: it came before, or the task has ended.</summary>
     public bool Keep(StatusUpdate update)
     {
-        if (HasEnded || !_updates.Add(update.Uuid))
+        if (HasEnded || !_updates.TryAdd(update.Uuid, _updates.Count + 1))
         {
             return false;
         }
@@ -81,6 +86,13 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
         Summary = Summary.After(update.Status);
         return true;
     }
+
+    /// <summary>Its scheduler has an update, and so those before it.</summary>
+    public void Acknowledge(Guid uuid) => _acknowledged = Math.Max(_acknowledged, _updates.GetValueOrDefault(uuid));
+
+    /// <summary>False while too many wait. There is always room for its end, and for an update that is here already.</summary>
+    public bool HasRoomFor(StatusUpdate update) =>
+        _updates.Count - _acknowledged < UnacknowledgedMax || update.Status.State.IsTerminal() || _updates.ContainsKey(update.Uuid);
 
     /// <summary>It has a health check, and runs since this moment, so that checks begin. False: it has none, or they have begun.</summary>
     public bool BeginHealth(DateTimeOffset since)

@@ -64,4 +64,7 @@ internal enum ExecutorAnswer
 
     /// <summary>The executor has not subscribed. HTTP: 403.</summary>
     NotSubscribed,
+
+    /// <summary>Too many updates of the task wait for its scheduler; this one is not taken, and may come again. HTTP: 503.</summary>
+    SchedulerBehind,
 }

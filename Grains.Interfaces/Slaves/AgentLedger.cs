@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -8,11 +9,14 @@ namespace MesosOrleans.Slaves;
 /// What an agent holds: its executors, its tasks and, for each task, the updates that its framework has not acknowledged. The last ledger (design, section 2, invariant 4): a task that does not fit
 /// what runs already is refused here, whatever any other ledger believes. An executor counts once, from its first task to its exit, beside its tasks. Not safe for several threads.
 /// </summary>
-public sealed class AgentLedger(Resources total)
+/// <param name="total">What the slave has.</param>
+/// <param name="window">Of each task's <see cref="StatusUpdateStream"/>.</param>
+public sealed class AgentLedger(Resources total, int window = StatusUpdateStream.Window)
 {
     private readonly Dictionary<(FrameworkId, TaskId), Entry> _tasks = [];
     private readonly ExecutorTable _executors = new();
     private readonly Dictionary<FrameworkId, FrameworkInfo> _executorFrameworks = [];
+    private readonly Queue<StatusUpdate> _due = new();
 
     /// <summary>By the tasks that have not ended and the executors that have not exited.</summary>
     public Resources Used { get; private set; }
@@ -36,7 +40,7 @@ public sealed class AgentLedger(Resources total)
         }
 
         var refusal = Refusal(id, task, startsExecutor, out var newExecutor);
-        _tasks.Add(key, new Entry(framework, TaskSummary.Of(id, task)));
+        _tasks.Add(key, new Entry(framework, TaskSummary.Of(id, task), window));
         Used += task.Resources;
         if (refusal is null && newExecutor is not null)
         {
@@ -58,7 +62,8 @@ public sealed class AgentLedger(Resources total)
 
         foreach (var task in former.Tasks)
         {
-            _tasks.Add((task.FrameworkId, task.TaskId), new Entry(frameworks[task.FrameworkId], task));
+            // The masters may have heard of an end, and given away what it freed: it cannot be withheld again.
+            _tasks.Add((task.FrameworkId, task.TaskId), new Entry(frameworks[task.FrameworkId], task, task.State.IsTerminal() ? int.MaxValue : window));
             Used += task.State.IsTerminal() ? Resources.Empty : task.Resources;
         }
 
@@ -92,7 +97,11 @@ public sealed class AgentLedger(Resources total)
         }
 
         entry.Task = entry.Task.After(update.Status);
-        entry.Updates.Add(update);
+        if (entry.Updates.Add(update))
+        {
+            _due.Enqueue(update);
+        }
+
         if (update.Status.State.IsTerminal())
         {
             Used -= entry.Task.Resources;
@@ -121,9 +130,21 @@ public sealed class AgentLedger(Resources total)
     /// <summary>The framework has an update. True: it was the last one of a task that has ended, which is now forgotten.</summary>
     public bool Acknowledge(FrameworkId framework, TaskId task, Guid uuid)
     {
-        return _tasks.TryGetValue((framework, task), out var entry) && entry.Updates.Acknowledge(uuid) && entry.Updates.Pending.Count == 0
-            && entry.Task.State.IsTerminal() && _tasks.Remove((framework, task));
+        if (!_tasks.TryGetValue((framework, task), out var entry) || !entry.Updates.Acknowledge(uuid))
+        {
+            return false;
+        }
+
+        while (entry.Updates.Release() is { } next)
+        {
+            _due.Enqueue(next);
+        }
+
+        return entry.Updates.Pending.Count == 0 && entry.Task.State.IsTerminal() && _tasks.Remove((framework, task));
     }
+
+    /// <summary>The next update that the masters are to be told for the first time. To be asked until there is none, after each update and each acknowledgement.</summary>
+    public bool TryTakeDue([MaybeNullWhen(false)] out StatusUpdate update) => _due.TryDequeue(out update);
 
     /// <summary>Whether any update waits for its acknowledgement. Looks at each task.</summary>
     public bool HasUnacknowledged()
@@ -175,11 +196,18 @@ public sealed class AgentLedger(Resources total)
         return tasks.ToImmutable();
     }
 
-    /// <summary>Everything, for a registration and for people.</summary>
-    public AgentRegistration Snapshot(SlaveInfo info) => new()
+    /// <summary>Everything, as <see cref="Restore"/> takes it.</summary>
+    public AgentRegistration Snapshot(SlaveInfo info) => Registration(info) with
+    {
+        Tasks = [.. _tasks.Values.Select(entry => entry.Task)],
+        Pending = [.. _tasks.Values.SelectMany(entry => entry.Updates.Pending.Concat(entry.Updates.Withheld))],
+    };
+
+    /// <summary>What the masters are shown: no update that is withheld, and each task as the updates before those have left it.</summary>
+    public AgentRegistration Registration(SlaveInfo info) => new()
     {
         Info = info,
-        Tasks = [.. _tasks.Values.Select(entry => entry.Task)],
+        Tasks = [.. _tasks.Values.Select(entry => entry.Told)],
         Pending = [.. _tasks.Values.SelectMany(entry => entry.Updates.Pending)],
         Frameworks = [.. _tasks.Values.Select(entry => entry.Framework).Concat(_executorFrameworks.Values).DistinctBy(framework => framework.Id)],
         Executors = _executors.All,
@@ -218,12 +246,16 @@ public sealed class AgentLedger(Resources total)
         Used += executor.Resources;
     }
 
-    private sealed class Entry(FrameworkInfo framework, TaskSummary task)
+    private sealed class Entry(FrameworkInfo framework, TaskSummary task, int window)
     {
         public FrameworkInfo Framework { get; } = framework;
 
         public TaskSummary Task { get; set; } = task;
 
-        public StatusUpdateStream Updates { get; } = new();
+        public StatusUpdateStream Updates { get; } = new(window);
+
+        public TaskSummary Told => Updates.Withheld.Count == 0 ? Task : AsOf(Updates.Pending.Last().Status);
+
+        private TaskSummary AsOf(TaskStatus last) => (Task with { Statuses = [.. Task.Statuses.TakeWhile(status => status.State != last.State)] }).After(last);
     }
 }

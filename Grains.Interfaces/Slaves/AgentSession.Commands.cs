@@ -84,6 +84,7 @@ public sealed partial class AgentSession
                     _work.Forget(known.FrameworkId, known.TaskId);
                 }
 
+                TellDue();
                 break;
             case AgentCommand.ShutdownFramework gone:
                 foreach (var task in _ledger.Forget(gone.FrameworkId))

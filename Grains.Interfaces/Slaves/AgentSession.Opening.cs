@@ -47,7 +47,7 @@ public sealed partial class AgentSession
             var isFirst = _number == 0 && !_recovered;
             // The clock lets it rise through a restart, too.
             _number = Math.Max(_number + 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
-            registration = _ledger.Snapshot(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
+            registration = _ledger.Registration(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
         }
 
         try

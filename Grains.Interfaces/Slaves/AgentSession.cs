@@ -111,15 +111,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
             }
 
             TaskTrace.Note("agent.update", update.FrameworkId, update.Status.TaskId, update.Status.State);
-            if (_work.IsBehind)
-            {
-                _session?.Outgoing.Hold(new AgentFact.Updated(update));
-            }
-            else
-            {
-                _session?.Outgoing.Add(new AgentFact.Updated(update));
-            }
-
+            TellDue();
             RetryLater();
             return true;
         }
@@ -177,6 +169,22 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         }
 
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Under the lock. Without a session the next registration shows them.</summary>
+    private void TellDue()
+    {
+        while (_ledger.TryTakeDue(out var update))
+        {
+            if (_work.IsBehind)
+            {
+                _session?.Outgoing.Hold(new AgentFact.Updated(update));
+            }
+            else
+            {
+                _session?.Outgoing.Add(new AgentFact.Updated(update));
+            }
+        }
     }
 
     private TaskStatus Status(TaskId task, TaskState state, string? message) => new()

@@ -23,6 +23,14 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     [Trait("Invariant", "7 no silent loss of input")]
     public void Whatever_fails_in_a_cluster_of_2000_slaves_the_invariants_hold_and_it_comes_to_rest() => Run(Large, ClusterScenario.Large, 1_000);
 
+    [Fact, Trait("Invariant", "4 no double use"), Trait("Invariant", "5 no lost word")]
+    public void The_invariants_hold_while_agents_withhold_each_update_until_the_one_before_is_acknowledged()
+    {
+        var narrow = new ClusterMachinery { UpdateWindow = 1 };
+        var failed = ClusterSimulationCommand.Search(1, Small / 4, ClusterScenario.Of, narrow, out _);
+        Assert.True(failed is null, failed is null ? "" : ClusterSimulationCommand.Report(failed, narrow));
+    }
+
     [Theory, Trait("Invariant", "3 no rogue slaves"), Trait("Invariant", "5 no lost word")]
     [InlineData(12964)]
     [InlineData(17065)]

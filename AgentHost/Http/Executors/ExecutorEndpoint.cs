@@ -123,6 +123,9 @@ internal sealed partial class ExecutorEndpoint(IExecutorCalls calls, ExecutorSec
                 return Task.CompletedTask;
             case ExecutorAnswer.NotReady:
                 return ApiCall.Refuse(context, StatusCodes.Status503ServiceUnavailable, NotRecovered);
+            case ExecutorAnswer.SchedulerBehind:
+                return ApiCall.Refuse(
+                    context, StatusCodes.Status503ServiceUnavailable, $"The scheduler has not acknowledged {AgentTask.UnacknowledgedMax} updates of this task; send this one again later");
             case ExecutorAnswer.UnknownFramework:
                 return ApiCall.Refuse(context, StatusCodes.Status400BadRequest, "Framework cannot be found");
             case ExecutorAnswer.UnknownExecutor:

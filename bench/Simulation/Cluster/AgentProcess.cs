@@ -25,7 +25,7 @@ internal sealed class AgentProcess
         (_cluster, _machine, _info, Start) = (cluster, machine, info, start);
         Process = new SimulatedProcess(cluster.World, $"agent {start} of {machine.Name}");
         _registrationId = cluster.World.Draw();
-        _ledger = new AgentLedger(cluster.Machinery.AgentTotal(machine.Total));
+        _ledger = new AgentLedger(cluster.Machinery.AgentTotal(machine.Total), cluster.Machinery.UpdateWindow);
         if (kept is not null)
             _ledger.Restore(kept);
         Process.Every(cluster.Settings.SlavePingTimeout / 2, () =>
@@ -124,13 +124,19 @@ internal sealed class AgentProcess
         if (_ledger.Update(framework, status, _cluster.World.Draw()) is not { } update)
             return;
         _cluster.Model.Made(launch, update);
-        _session?.Facts.Add(new AgentFact.Updated(update));
+        TellDue();
     }
 
     public void ExecutorEnded(FrameworkId framework, ExecutorId executor)
     {
         if (_ledger.ExecutorExited(framework, executor))
             _session?.Facts.Add(new AgentFact.ExecutorExited(framework, executor, 0));
+    }
+
+    private void TellDue()
+    {
+        while (_ledger.TryTakeDue(out var update))
+            _session?.Facts.Add(new AgentFact.Updated(update));
     }
 
     private void Open(bool isFirst)
@@ -140,7 +146,7 @@ internal sealed class AgentProcess
         session.Facts = new SimulatedLine<AgentFact>(_cluster.World, Process, (batch, receipt) => Report(session, batch, receipt), _ => Broken(session));
         (_session, _openedAt) = (session, _cluster.World.Now);
         _number = Math.Max(_number + 1, _cluster.World.GetUtcNow().ToUnixTimeMilliseconds());
-        var registration = _ledger.Snapshot(_info) with { Number = _number, IsFirst = isFirst };
+        var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst };
         _cluster.Network.Call<RegisterAnswer>(
             Process,
             () => _cluster.Silos.Slave(_info.Id!.Value).HearsLong((SlaveActivation grain, Action<RegisterAnswer> reply, Action done) =>
@@ -251,6 +257,7 @@ internal sealed class AgentProcess
                 break;
             case AgentCommand.Acknowledge known:
                 _ledger.Acknowledge(known.FrameworkId, known.TaskId, known.Uuid);
+                TellDue();
                 break;
             case AgentCommand.ShutdownFramework gone:
                 _ledger.Forget(gone.FrameworkId);

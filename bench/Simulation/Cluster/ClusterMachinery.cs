@@ -41,4 +41,7 @@ internal sealed record ClusterMachinery
 
     /// <summary>What an agent believes to have.</summary>
     public Func<Values.Resources, Values.Resources> AgentTotal { get; init; } = total => total;
+
+    /// <summary>Updates of a task that an agent tells before one is acknowledged. Simulated tasks have too few to fill the product's window.</summary>
+    public int UpdateWindow { get; init; } = StatusUpdateStream.Window;
 }

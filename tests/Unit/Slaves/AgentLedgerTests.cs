@@ -8,6 +8,8 @@ namespace MesosOrleans.Tests.Unit.Slaves;
 
 public sealed class AgentLedgerTests
 {
+    private const int Window = StatusUpdateStream.Window;
+
     private static readonly FrameworkInfo Framework = ATask.Framework();
     private static readonly FrameworkId Id = Framework.Id!.Value;
 
@@ -168,6 +170,64 @@ public sealed class AgentLedgerTests
         Assert.Equal(shown.Pending, again.Pending);
         Assert.Equal(shown.Frameworks, again.Frameworks);
         Assert.Equal(shown.Executors, again.Executors);
+    }
+
+    [Fact]
+    [Trait("Invariant", "5 no lost word")]
+    public void Updates_beyond_the_window_are_due_as_those_before_are_acknowledged()
+    {
+        Talk(TaskState.Finished);
+        Assert.Equal(Enumerable.Range(1, Window).Select(Uuid), Due());
+
+        Assert.False(Acknowledge("t", Window + 3));
+        Assert.Empty(Due());
+        Assert.False(Acknowledge("t", 1));
+        Assert.Equal([Uuid(Window + 1)], Due());
+        Assert.False(Acknowledge("t", Window + 1));
+        Assert.Equal([Uuid(Window + 2), Uuid(Window + 3)], Due());
+        Assert.True(Acknowledge("t", Window + 3));
+    }
+
+    [Fact]
+    public void A_registration_shows_nothing_of_what_is_withheld()
+    {
+        Talk(TaskState.Finished);
+
+        var shown = _ledger.Registration(ASlave.Info());
+        Assert.Equal((TaskState.Running, TaskState.Running, Window), (shown.Tasks[0].State, shown.Tasks[0].Statuses[^1].State, shown.Pending.Length));
+    }
+
+    [Theory, InlineData(TaskState.Running, Window), InlineData(TaskState.Finished, Window + 3)]
+    [Trait("Invariant", "4 no double use")]
+    public void A_restarted_agent_withholds_updates_again_but_no_end(TaskState last, int told)
+    {
+        Talk(last);
+        var restored = new AgentLedger(Resources.Parse("cpus:2;mem:1024"));
+        restored.Restore(Snapshot());
+
+        var shown = restored.Registration(ASlave.Info());
+        Assert.Equal((last, told), (shown.Tasks[0].State, shown.Pending.Length));
+    }
+
+    /// <summary>Three updates more than the window holds.</summary>
+    private void Talk(TaskState last)
+    {
+        _ledger.Launch(Framework, ATask.With("t"));
+        for (var i = 1; i <= Window + 3; i++)
+        {
+            Update("t", i == Window + 3 ? last : TaskState.Running, i);
+        }
+    }
+
+    private List<Guid> Due()
+    {
+        var due = new List<Guid>();
+        while (_ledger.TryTakeDue(out var update))
+        {
+            due.Add(update.Uuid);
+        }
+
+        return due;
     }
 
     private static TaskInfo TaskOf(ExecutorInfo executor, string id, string resources) =>

@@ -184,6 +184,25 @@ public sealed class AgentMachineCheckpointTests
         Assert.Contains(agent.Effects.Checkpoints, change => change is CheckpointChange.ExecutorDone);
     }
 
+    [Fact]
+    public void With_10000_unacknowledged_updates_of_a_task_before_and_after_a_restart_only_its_end_is_taken()
+    {
+        ImmutableArray<StatusUpdate> former = [.. Enumerable.Range(1, 10_000).Select(uuid => AnAgent.UpdateOf("t1", TaskState.Running, uuid))];
+        var agent = Restored(command: false, runs: true, [former[0].Uuid], former);
+        agent.Subscribe(new AConnection());
+
+        Assert.Equal(ExecutorAnswer.Accepted, agent.Update("t1", TaskState.Running, 10_001));
+        Assert.Equal(ExecutorAnswer.Accepted, agent.Update("t1", TaskState.Running, 10_001));
+        Assert.Equal(ExecutorAnswer.SchedulerBehind, agent.Update("t1", TaskState.Running, 10_002));
+        Assert.Empty(agent.Effects.Actions);
+
+        agent.Step((machine, _, effects) => machine.Acknowledge(AnAgent.F, new TaskId("t1"), former[1].Uuid, effects));
+        Assert.Equal(ExecutorAnswer.Accepted, agent.Update("t1", TaskState.Running, 10_002));
+        Assert.Equal(ExecutorAnswer.SchedulerBehind, agent.Update("t1", TaskState.Running, 10_003));
+        Assert.Equal(ExecutorAnswer.Accepted, agent.Update("t1", TaskState.Finished, 10_004));
+        Assert.Equal(["t1 TASK_RUNNING", "t1 TASK_RUNNING", "t1 TASK_FINISHED"], agent.Told);
+    }
+
     private static AnAgent Restored(bool command, bool runs, params ImmutableArray<StatusUpdate> updates) => Restored(command, runs, [], updates);
 
     private static AnAgent Restored(bool command, bool runs, ImmutableArray<Guid> acknowledged, params ImmutableArray<StatusUpdate> updates)

@@ -64,6 +64,7 @@ public sealed class ExecutorEndpointTests
         { "POST", Json, Message, true, "NotSubscribed", 403, "Executor is not subscribed" },
         { "POST", Json, Message, true, "Accepted", 202, "" },
         { "POST", Json, Update("TASK_RUNNING", $"\"uuid\":\"{Uuid}\",\"source\":\"SOURCE_EXECUTOR\""), true, "NotSubscribed", 403, "Executor is not subscribed" },
+        { "POST", Json, Update("TASK_RUNNING", $"\"uuid\":\"{Uuid}\",\"source\":\"SOURCE_EXECUTOR\""), true, "SchedulerBehind", 503, "The scheduler has not acknowledged 10000 updates of this task; send this one again later" },
         { "POST", Json, Update("TASK_RUNNING", $"\"uuid\":\"{Uuid}\",\"source\":\"SOURCE_EXECUTOR\""), true, "Accepted", 202, "" },
         { "POST", Json, Call("SUBSCRIBE", ",\"subscribe\":{}"), true, "UnknownFramework", 400, "Framework cannot be found" },
         { "POST", Json, Call("UNKNOWN", ""), true, "NotReady", 501, "There is no such call" },
