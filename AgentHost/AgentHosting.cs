@@ -46,9 +46,9 @@ internal static class AgentHosting
             using var tls = TlsFlags.IdentityOf(flags);
             using var log = new EarlyLog();
             await using var app = Build(flags, work.Path, port, startedAt, AgentMaster.Seek(flags, tls, log));
-            log.PassTo(app.Services.GetRequiredService<ILoggerFactory>());
             ParentWatch.Start(app.Lifetime.StopApplication);
-            await ProcessHost.Run(app, () => { });
+            // Only a started host heeds signals: who reads that the agent waits for a master can end it in order.
+            await ProcessHost.Run(app, () => log.PassTo(app.Services.GetRequiredService<ILoggerFactory>()));
             return app.Services.GetRequiredService<AgentEnd>().Code;
         }
         catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or IsolatorException or ContainerizerException or CredentialsException
