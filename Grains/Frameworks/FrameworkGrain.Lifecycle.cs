@@ -115,6 +115,8 @@ public sealed partial class FrameworkGrain
     {
         LogEnding(_log, Id.Value, reason);
         await Persist(FrameworkTenure.End);
+        // Else it would be offered again what its slaves take back, until the last of them has answered.
+        _offersEnd.Raise();
         _scheduler?.Events.Close();
         _scheduler = null;
         if (_completed is null)

@@ -26,6 +26,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly Dictionary<SlaveId, Inbox> _inboxes = [];
     private readonly Dictionary<TaskId, ITaskGrain> _watchers = [];
     private readonly Pump _allocator;
+    private readonly Pump _offersEnd;
     private readonly FrameworkGauges _gauges;
     private readonly LaunchTimes _launches;
     private readonly TokenBucket _allowance;
@@ -55,6 +56,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _allowance = new TokenBucket(burst: 100_000, perSecond: 20_000, time);
         _lookup = new SlaveLookup(slaves => GrainFactory.Registrar().FindUnknown(slaves));
         _allocator = new Pump(TellAllocator, time, e => LogFailed(log, Id.Value, "report to the allocator", e));
+        _offersEnd = new Pump(() => GrainFactory.Allocator().RemoveFramework(Id), time, e => LogFailed(log, Id.Value, "removal from the allocator", e));
     }
 
     string? IOwned.Owner => _state.State.Principal;
@@ -75,6 +77,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         _allocator.Stop();
+        _offersEnd.Stop();
         _scheduler?.Events.Close();
         _slaves.Close();
         _gauges.Clear(_machine.Unfinished());
@@ -187,7 +190,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
     public async Task<Receipt> Report(SlaveId slave, long epoch, Batch<SlaveFact> facts)
     {
-        if (_state.State.Info is null)
+        // All slaves may call at once, and after each call that has waited for something Orleans looks through all behind it: so the usual ones wait for nothing.
+        if (_state.State.Info is null && _completed is null)
         {
             // Another activation has perhaps registered it since.
             await _state.ReadStateAsync();
@@ -206,7 +210,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
             if (facts.Items.Any(fact => fact is SlaveFact.Offered))
             {
                 // An allocator that is newer than the end has it by a word of a former activation, and would offer for ever what comes back each time.
-                await GrainFactory.Allocator().RemoveFramework(Id);
+                _offersEnd.Raise();
             }
 
             return Receipt.Gone;

@@ -63,6 +63,7 @@ internal sealed partial class FrameworkActivation
         if (!Persist(FrameworkTenure.End))
             return false;
         Cluster.Model.Ended(Id);
+        EndOffers();
         _scheduler?.Events.Close();
         _scheduler = null;
         if (_subscribedHere)
@@ -71,6 +72,8 @@ internal sealed partial class FrameworkActivation
             Ask(Registry, registry => EndOn(registry.Slaves));
         return true;
     }
+
+    private void EndOffers() => Ask(() => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<bool> reply) => reply(allocator.RemoveFramework(Id))), _ => { }, () => { });
 
     /// <summary>The slaves must have heard it before it is forgotten that it is to be told.</summary>
     private void EndOn(IEnumerable<SlaveId> met)

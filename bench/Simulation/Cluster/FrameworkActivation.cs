@@ -77,7 +77,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 
     public Receipt Report(SlaveId slave, long epoch, Batch<SlaveFact> facts)
     {
-        if (_state.Info is null)
+        if (_state.Info is null && !_ending)
             Read();
         var inbox = _inboxes.GetValueOrDefault(slave);
         if (FrameworkTenure.IsSuperseded(_state, epoch) || inbox?.Misses(facts) == true)
@@ -89,7 +89,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         if (FrameworkTenure.HasEnded(_state))
         {
             if (facts.Items.Any(fact => fact is SlaveFact.Offered))
-                Ask(() => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<bool> reply) => reply(allocator.RemoveFramework(Id))), _ => { }, () => { });
+                EndOffers();
             return Receipt.Gone;
         }
 
