@@ -43,6 +43,9 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
         }
     }
 
+    /// <summary>Leaves the threads alone for an instant of their own, the system's, time.</summary>
+    internal Func<Task> Rest { get; init; } = static () => Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System);
+
     /// <summary>Ends when what was read of a connection may go on: at once, unless the silo is behind or others wait already.</summary>
     public Task Pass()
     {
@@ -86,10 +89,18 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
     private async Task Wait(Task before, long since)
     {
         await before;
-        for (var isBehind = true; isBehind && time.GetElapsedTime(since) < WaitMax; isBehind = pending() > PendingMax)
+        for (var (former, now) = (0L, long.MaxValue); now > PendingMax && time.GetElapsedTime(since) < WaitMax; (former, now) = (now, pending()))
         {
-            // To the end of the threads' queue, behind what the one before has brought.
-            await Task.Yield();
+            if (now == former)
+            {
+                // The work lies with a thread that does not run. Others take it over only while the common queue is empty, so this must stay out of it.
+                await Rest();
+            }
+            else
+            {
+                // To the end of the threads' queue, behind what the one before has brought.
+                await Task.Yield();
+            }
         }
 
         Volatile.Write(ref _passedAt, time.GetTimestamp());

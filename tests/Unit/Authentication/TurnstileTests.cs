@@ -38,6 +38,18 @@ public sealed class TurnstileTests : IDisposable
         Assert.True(first.IsCompleted && second.IsCompleted);
     }
 
+    [Theory]
+    [InlineData(new[] { 900, 800, 700, 600, 500 }, 0)]
+    [InlineData(new[] { 900, 800, 800, 800, 700, 500 }, 2)]
+    public async Task Who_waits_rests_whenever_the_work_has_not_moved_since_the_last_look(int[] looks, int expected)
+    {
+        var (pending, rests) = (new Queue<int>(looks), 0);
+
+        await new Turnstile(() => pending.Dequeue(), _time) { Rest = () => Task.FromResult(rests++) }.Pass().Soon();
+
+        Assert.Equal((0, expected), (pending.Count, rests));
+    }
+
     [Fact]
     public async Task It_is_jammed_once_none_has_gone_on_at_once_for_a_while_and_no_longer_when_the_silo_has_caught_up()
     {
