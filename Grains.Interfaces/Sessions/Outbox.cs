@@ -31,12 +31,12 @@ public sealed partial class Outbox<T>
     private Action<StreamPosition>? _drained;
     private Queue<(long End, TaskCompletionSource Answered)>? _flushes;
     private Repeats<T>? _repeats;
+    private ITimer? _moment;
     private long _first;
     private long _due;
     private int _pump;
     private bool _attempting;
     private bool _gathering;
-    private bool _holding;
     private bool _pumping;
     private bool _halted;
     private bool _closed;
@@ -111,9 +111,8 @@ public sealed partial class Outbox<T>
             {
                 SendAll();
             }
-            else if (!_holding)
+            else if (_moment is null)
             {
-                _holding = true;
                 _ = SendLater();
             }
         }
@@ -125,6 +124,7 @@ public sealed partial class Outbox<T>
         lock (_gate)
         {
             SendAll();
+            EndIfDrained();
         }
     }
 
@@ -204,7 +204,7 @@ public sealed partial class Outbox<T>
 
     private void EndIfDrained()
     {
-        if (_drained is not null && _waiting.Count == 0 && !_pumping && !_holding && !_closed)
+        if (_drained is not null && _waiting.Count == 0 && !_pumping && _moment is null && !_closed)
         {
             _closed = true;
             _drained(new StreamPosition(_stream, _first));
@@ -232,6 +232,8 @@ public sealed partial class Outbox<T>
 
     private void SendAll()
     {
+        _moment?.Dispose();
+        _moment = null;
         _due = _first + _waiting.Count;
         if (!_pumping && !_gathering && !_halted && _waiting.Count > 0)
         {
@@ -240,14 +242,12 @@ public sealed partial class Outbox<T>
         }
     }
 
+    /// <summary>Never ends if what is held leaves sooner, as it mostly does: a delay that is cancelled would cost the grain a turn.</summary>
     private async Task SendLater()
     {
-        await Task.Delay(Moment, _time);
-        lock (_gate)
-        {
-            _holding = false;
-            SendAll();
-            EndIfDrained();
-        }
+        var over = new TaskCompletionSource();
+        _moment = _time.CreateTimer(static over => ((TaskCompletionSource)over!).SetResult(), over, Moment, Timeout.InfiniteTimeSpan);
+        await over.Task;
+        Release();
     }
 }

@@ -14,7 +14,7 @@ namespace MesosOrleans.Slaves;
 public sealed class StatusUpdateStream(int window = StatusUpdateStream.Window)
 {
     /// <summary>So many acknowledgements travel without being held.</summary>
-    public const int Window = Outbox<AgentCommand>.Enough;
+    public const int Window = Outbox<FrameworkCall>.Enough;
 
     /// <summary>Until the first repetition.</summary>
     public static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(10);

@@ -79,13 +79,6 @@ public sealed partial class SlaveGrain
         var (messages, lost, acknowledgements) = (0, 0, 0);
         foreach (var command in _effects.Commands)
         {
-            if (command is AgentCommand.Acknowledge)
-            {
-                acknowledgements++;
-                _agent?.Commands.Hold(command);
-                continue;
-            }
-
             if (command is AgentCommand.Launch launch)
             {
                 TaskTrace.Note("slave.launch", launch.Framework.Id!.Value, launch.Task.TaskId);
@@ -97,6 +90,8 @@ public sealed partial class SlaveGrain
                 continue;
             }
 
+            // The framework's grain has held them already.
+            acknowledgements += command is AgentCommand.Acknowledge ? 1 : 0;
             messages += command is AgentCommand.Message ? 1 : 0;
             _agent?.Commands.Add(command);
         }

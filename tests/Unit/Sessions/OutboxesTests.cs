@@ -38,14 +38,28 @@ public sealed class OutboxesTests
     }
 
     [Fact]
-    public void An_outbox_whose_held_items_went_with_others_is_given_up_after_their_moment()
+    public void An_outbox_whose_held_items_went_with_others_is_given_up_at_once()
     {
         _grain.Run(() => _outboxes.To("a").Hold(7));
         _grain.Run(() => _outboxes.To("a").Add(8));
-        _grain.Run(() => _time.Advance(Outbox<int>.Moment));
 
         Assert.Null(_outboxes.Find("a"));
         Assert.Equal([7, 8], Assert.Single(_sent).Items);
+    }
+
+    [Fact]
+    public void The_moment_of_an_item_that_has_left_does_not_cut_short_that_of_the_next()
+    {
+        var outbox = new Outbox<int>(Send, _ => { }, _time);
+        _grain.Run(() => outbox.Hold(7));
+        _grain.Run(() => outbox.Add(8));
+        _grain.Run(() => _time.Advance(Outbox<int>.Moment / 2));
+        _grain.Run(() => outbox.Hold(9));
+
+        _grain.Run(() => _time.Advance(Outbox<int>.Moment / 2));
+        Assert.Single(_sent);
+        _grain.Run(() => _time.Advance(Outbox<int>.Moment / 2));
+        Assert.Equal([9], _sent[1].Items);
     }
 
     [Fact]
