@@ -45,10 +45,13 @@ public static class FrameHead
             return "it says where grains are, which is not for clients to say";
         }
 
-        return (flags >> DirectionShift & DirectionMask) == Response || ClientNames.MayCall(targetType)
+        return IsAnswer(head) || ClientNames.MayCall(targetType)
             ? null
             : $"it calls {Text(targetType)}, which is not for clients";
     }
+
+    /// <summary>Whether a head that may pass is that of an answer to a silo's call.</summary>
+    public static bool IsAnswer(ReadOnlySpan<byte> head) => (BinaryPrimitives.ReadUInt32LittleEndian(head) >> DirectionShift & DirectionMask) == Response;
 
     private static bool TryRead(ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> name)
     {

@@ -30,7 +30,7 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
         using var patience = new CancellationTokenSource(Patience, time);
         try
         {
-            await Pass(from, to, patience, now =>
+            await Pass(from, new GatewayLane(turnstile, to, time), patience, now =>
             {
                 var before = held;
                 held = now;
@@ -50,64 +50,67 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
         }
     }
 
-    private async Task Pass(PipeReader from, PipeWriter to, CancellationTokenSource patience, Action<long> hold)
+    private async Task Pass(PipeReader from, GatewayLane lane, CancellationTokenSource patience, Action<long> hold)
     {
         var (hasPreamble, isPartial) = (false, true);
         byte[]? client = null;
         // Each message that is too many pays with its own short wait: a busy client's batches grow meanwhile, and none of its tasks stands still.
         var pace = new TokenBucket(burst: 5_000, perSecond: 5_000, time);
-        while (true)
+        while (!lane.IsClosed)
         {
-            var read = await from.ReadAsync(isPartial ? patience.Token : CancellationToken.None);
-            var (waiting, messages, readAt, takesTurns) = (read.Buffer, 0, time.GetTimestamp(), true);
-            while (Size(waiting, hasPreamble) is { } size && waiting.Length >= size.Total)
+            var (rest, limit) = (pace.Wait, isPartial ? patience.Token : CancellationToken.None);
+            var read = await lane.During(rest > TimeSpan.Zero ? ReadAfter(rest, from, limit) : from.ReadAsync(limit));
+            var (waiting, messages) = (read.Buffer, 0);
+            for (; Size(waiting, hasPreamble) is { } size && waiting.Length >= size.Total; messages++)
             {
-                if (hasPreamble && FrameHead.Judge(InOnePiece(waiting.Slice(size.Prefix, size.Head)), ref client) is { } refusal)
+                if (hasPreamble && IsCall(InOnePiece(waiting.Slice(size.Prefix, size.Head)), ref client))
                 {
-                    throw new RefusedFrameException(refusal);
+                    lane.Add(waiting.Slice(0, size.Total));
+                }
+                else
+                {
+                    lane.Overtake(waiting.Slice(0, size.Total));
                 }
 
                 hasPreamble = true;
-                foreach (var piece in waiting.Slice(0, size.Total))
-                {
-                    to.Write(piece.Span);
-                }
-
                 waiting = waiting.Slice(size.Total);
-                if (++messages % Turnstile.MessagesMax == 0 && takesTurns)
-                {
-                    // The time that the others take is not this client's.
-                    patience.CancelAfter(Timeout.InfiniteTimeSpan);
-                    takesTurns = await turnstile.PassPart(readAt);
-                    if ((await to.FlushAsync()).IsCompleted)
-                    {
-                        return;
-                    }
-                }
             }
 
             hold(waiting.Length);
-            if (messages > 0 || !isPartial)
+            var beginsMessage = !waiting.IsEmpty && (messages > 0 || !isPartial);
+            if (messages > 0)
             {
-                isPartial = !waiting.IsEmpty;
-                patience.CancelAfter(isPartial ? Patience : Timeout.InfiniteTimeSpan);
+                // The time that the silo takes is not the client's.
+                isPartial = false;
+                patience.CancelAfter(Timeout.InfiniteTimeSpan);
             }
 
             from.AdvanceTo(waiting.Start, read.Buffer.End);
-            if (takesTurns)
+            if (read.IsCompleted || read.IsCanceled)
             {
-                await turnstile.Pass();
+                await lane.Flush(waitingMax: 0);
+                return;
             }
 
-            var flushed = await to.FlushAsync();
+            await lane.Flush(GatewayLane.WaitingMax);
             pace.Spend(messages);
-            await Task.Delay(pace.Wait, time);
-            if (read.IsCompleted || read.IsCanceled || flushed.IsCompleted)
+            if (beginsMessage)
             {
-                return;
+                isPartial = true;
+                patience.CancelAfter(Patience);
             }
         }
     }
+
+    private async ValueTask<ReadResult> ReadAfter(TimeSpan rest, PipeReader from, CancellationToken limit)
+    {
+        await Task.Delay(rest, time, limit);
+        return await from.ReadAsync(limit);
+    }
+
+    /// <exception cref="RefusedFrameException">It may not pass.</exception>
+    private static bool IsCall(ReadOnlySpan<byte> head, ref byte[]? client) =>
+        FrameHead.Judge(head, ref client) is { } refusal ? throw new RefusedFrameException(refusal) : !FrameHead.IsAnswer(head);
 
     private static ReadOnlySpan<byte> InOnePiece(ReadOnlySequence<byte> bytes) => bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray();
 

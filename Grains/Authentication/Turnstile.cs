@@ -1,7 +1,7 @@
 namespace MesosOrleans.Authentication;
 
 /// <summary>
-/// Back pressure at a gateway: while much work waits for the silo's threads, what clients send waits in their connections, and those go on one after the other. Else each step of
+/// Back pressure at a gateway: while much work waits for the silo's threads, the calls of clients wait in their <see cref="GatewayLane"/>s, and those go on one after the other. Else each step of
 /// everything, an append to the log too, would queue behind all that was read, and run out of time. One for all connections of a silo.
 /// </summary>
 /// <param name="pending">How many work items wait for a thread.</param>
@@ -17,7 +17,7 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
     /// <summary>A silo that is busy with work of its own must still hear that its agents live.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
 
-    /// <summary>No part of a read begins to wait later after it: so all of it is on its way after ten seconds.</summary>
+    /// <summary>No part of a round begins to wait later after its first: so all of it is on its way after ten seconds.</summary>
     public static readonly TimeSpan PartsMax = TimeSpan.FromSeconds(8);
 
     /// <summary>Longer than it takes to catch up after a collection.</summary>
@@ -46,14 +46,24 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
     /// <summary>Leaves the threads alone for an instant of their own, the system's, time.</summary>
     internal Func<Task> Rest { get; init; } = static () => Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System);
 
-    /// <summary>Ends when what was read of a connection may go on: at once, unless the silo is behind or others wait already.</summary>
+    /// <summary>Whether calls may go on at once: unless the silo is behind or others wait already.</summary>
+    public bool TryPass()
+    {
+        lock (_gate)
+        {
+            var isOpen = _last.IsCompleted && pending() <= PendingMax;
+            _closedAt = isOpen ? null : _closedAt;
+            return isOpen;
+        }
+    }
+
+    /// <summary>Ends when calls of a connection may go on.</summary>
     public Task Pass()
     {
         lock (_gate)
         {
-            if (_last.IsCompleted && pending() <= PendingMax)
+            if (TryPass())
             {
-                _closedAt = null;
                 return Task.CompletedTask;
             }
 
@@ -67,13 +77,13 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
         }
     }
 
-    /// <summary>The same for a part of a long read. False: the rest is not to wait, since waiting did not help the silo, or has lasted long enough.</summary>
-    /// <param name="readAt">Timestamp of the read.</param>
-    public async ValueTask<bool> PassPart(long readAt)
+    /// <summary>The same for a part of a round, which is all that waited of one connection at one moment. False: the rest is not to wait, since waiting did not help the silo, or has lasted long enough.</summary>
+    /// <param name="beganAt">Timestamp of the round's beginning.</param>
+    public async Task<bool> PassPart(long beganAt)
     {
         var since = time.GetTimestamp();
         await Pass();
-        return time.GetElapsedTime(since) < WaitMax && time.GetElapsedTime(readAt) < PartsMax;
+        return time.GetElapsedTime(since) < WaitMax && time.GetElapsedTime(beganAt) < PartsMax;
     }
 
     /// <summary>Ends when it is not jammed; else with the caller's first turn after <see cref="JamWaitMax"/>.</summary>

@@ -24,8 +24,8 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     {
         if (_pace.IsDue(GC.CollectionCount(0), GC.GetTotalAllocatedBytes()))
         {
-            // Else this thread, one of the few that serve calls, would wait for the end of a background collection.
-            GC.Collect(1, GCCollectionMode.Forced, blocking: false);
+            // Only this form is carried out during a background collection, which lasts for many seconds: .NET makes a blocking one wait for its end, and skips one that is not compacting.
+            GC.Collect(1, GCCollectionMode.Forced, blocking: false, compacting: true);
         }
 
         var (background, blocking) = (Old(GCKind.Background), Old(GCKind.FullBlocking));

@@ -70,25 +70,29 @@ public sealed class GatewayMessagesTests
     }
 
     [Fact]
-    public async Task Nothing_is_passed_on_while_the_silo_is_behind()
+    public async Task While_the_silo_is_behind_calls_wait_and_answers_overtake_them()
     {
+        var answer = Whole(FrameHeadTests.Head(2 << 16, "sys.client", "me", "framework"));
         _pending = Turnstile.PendingMax + 1;
         var passing = Pass();
         await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Message], TestContext.Current.CancellationToken);
-        var early = Passed();
+        await _client.Writer.WriteAsync(answer, TestContext.Current.CancellationToken);
+        var read = await _silo.Reader.ReadAtLeastAsync(Preamble.Length + answer.Length, TestContext.Current.CancellationToken).AsTask().Soon();
+        var early = read.Buffer.Length;
+        _silo.Reader.AdvanceTo(read.Buffer.End);
 
         _pending = 0;
 
-        Assert.Equal(0, early);
-        Assert.Equal(Preamble.Length + Message.Length, (await _silo.Reader.ReadAsync(TestContext.Current.CancellationToken)).Buffer.Length);
+        Assert.Equal(Preamble.Length + answer.Length, early);
+        Assert.Equal(Message.Length, (await _silo.Reader.ReadAsync(TestContext.Current.CancellationToken)).Buffer.Length);
         await _client.Writer.CompleteAsync();
         await passing;
     }
 
     [Fact]
-    public async Task The_rest_of_a_long_read_waits_once_for_a_silo_that_stays_behind_and_that_time_is_not_held_against_the_client()
+    public async Task The_rest_of_a_long_read_waits_once_for_a_silo_that_stays_behind()
     {
-        const int Rest = (2 * Turnstile.MessagesMax) + 1;
+        const int Rest = 2 * Turnstile.MessagesMax;
         var cancel = TestContext.Current.CancellationToken;
         var looks = 0;
         _pending = Turnstile.PendingMax + 1;
@@ -96,15 +100,14 @@ public sealed class GatewayMessagesTests
         await _client.Writer.WriteAsync((byte[])[.. Preamble, .. Many(3 * Turnstile.MessagesMax), .. Message[..^1]], cancel);
         var early = Passed();
 
-        _time.Advance(GatewayMessages.Patience);
+        _time.Advance(Turnstile.WaitMax);
         var rest = (await _silo.Reader.ReadAtLeastAsync(Rest * Message.Length, cancel).AsTask().Soon()).Buffer.Length;
         _pending = 0;
         await _client.Writer.WriteAsync(Message.AsMemory(^1), cancel);
         await _client.Writer.CompleteAsync();
         await passing;
 
-        // The preamble counts as one.
-        Assert.Equal((Preamble.Length + ((Turnstile.MessagesMax - 1) * Message.Length), Rest * Message.Length), (early, rest));
+        Assert.Equal((Preamble.Length + (Turnstile.MessagesMax * Message.Length), Rest * Message.Length), (early, rest));
     }
 
     [Fact]

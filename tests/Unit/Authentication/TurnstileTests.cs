@@ -143,7 +143,7 @@ public sealed class TurnstileTests : IDisposable
     [Fact]
     public async Task A_part_that_has_waited_in_vain_is_the_last_to_wait()
     {
-        var part = _turnstile.PassPart(_time.GetTimestamp()).AsTask();
+        var part = _turnstile.PassPart(_time.GetTimestamp());
 
         _time.Advance(Turnstile.WaitMax);
 
