@@ -10,10 +10,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 bin=artifacts/bin ahead=artifacts/ahead
 # Parts of .NET whose generic code is compiled for our types too, as long as .NET has the very same code when it runs. Without it that is done at each start.
 generics=(System.{Private.CoreLib,Collections,Collections.Concurrent,Collections.Immutable,Linq,Text.Json,Threading.Channels})
-programs=("$@") places=("$@")
-if [ "$#" = 0 ]; then
-    programs=("$bin"/{Silo,AgentHost,Cli,Bench}/release) places=("$bin"/*/release)
-fi
+programs=("$@") places=("$@" "$bin"/*/release)
+[ "$#" -gt 0 ] || programs=("$bin"/{Silo,AgentHost,Cli,Bench}/release)
 
 same() { [ -e "$2" ] && ! [ "$1" -nt "$2" ] && ! [ "$1" -ot "$2" ]; }
 
@@ -25,13 +23,33 @@ for program in "${programs[@]}"; do
     assemblies+=("$program"/{MesosOrleans.,Orleans.,MudBlazor,Npgsql,Spectre.,OpenTelemetry,Polly,SQLitePCLRaw.,Microsoft.Data.,Microsoft.Extensions.,System.IO.}*.dll)
 done
 
-fresh=() failed=false
+# is_behind NAME: it was compiled by another version of this script, or with a list (generics.sh) before that or the code of ours in it changed. .NET would do without what has changed.
+is_behind() {
+    local list="deploy/ahead/${1%.dll}.mibc" sources=(deploy/ahead/compile.sh) source
+    [ ! -e "$list" ] || sources+=("$list" "$ahead"/il/MesosOrleans.Grains*.dll)
+    for source in "${sources[@]}"; do
+        ! [ "$source" -nt "$ahead/$1" ] || return 0
+    done
+    return 1
+}
+
 for assembly in "${assemblies[@]}"; do
     name="${assembly##*/}"
     if ! same "$assembly" "$ahead/$name" && ! same "$assembly" "$ahead/il/$name"; then
         mkdir -p "$ahead/il"
         rm -f "$ahead/$name"
         cp -p "$assembly" "$ahead/il/$name"
+    fi
+done
+
+fresh=() failed=false
+for name in "${assemblies[@]##*/}"; do
+    if [ -e "$ahead/$name" ] && is_behind "$name"; then
+        # A copy that stayed would be taken for a new portable assembly.
+        for directory in "${places[@]}"; do
+            ! same "$ahead/$name" "$directory/$name" || cp -p --remove-destination "$ahead/il/$name" "$directory"
+        done
+        rm "$ahead/$name"
     fi
     [ -e "$ahead/$name" ] || fresh+=("$name")
 done
@@ -47,12 +65,13 @@ if [ "${#fresh[@]}" -gt 0 ]; then
         references+=(-r "$directory/*.dll")
     done
     options=(-O "--non-local-generics-module:*" "${generics[@]/#/--opt-cross-module:}")
+    # Where there is AVX2, .NET refuses each method that would have used it and was compiled without, such as all that write a number for Orleans. Where there is none, it refuses these assemblies, and compiles as it runs.
+    ! grep -qsw avx2 /proc/cpuinfo || options+=(--instruction-set x86-64-v3)
     # What is interrupted or fails leaves nothing that looks whole: that assembly stays as it is.
     mkdir -p "$ahead/next"
     printf '%s\n' "${fresh[@]}" | sort -u | xargs -P "$(nproc)" -I '{}' sh -c '
         compiler="$1" ahead="$2" name="{}"; shift 2
-        name="${name#MesosOrleans.}"
-        # A program also gets the generic code that it is known to need, whoever defines it (generics.sh).
+        # It also gets the generic code on its list, whoever defines that.
         [ ! -s "deploy/ahead/${name%.dll}.mibc" ] || set -- "$@" "--opt-cross-module:*" --mibc "deploy/ahead/${name%.dll}.mibc"
         "$compiler" "$ahead/il/{}" -o "$ahead/next/{}" "$@" && mv "$ahead/next/{}" "$ahead/{}"' \
         compile "$compiler" "$ahead" "${options[@]}" "${references[@]}" || failed=true

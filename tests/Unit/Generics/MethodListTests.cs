@@ -41,6 +41,17 @@ public sealed class MethodListTests : IDisposable
     [Fact]
     public void A_method_with_a_part_that_cannot_be_written_has_no_line() => Assert.Null(MethodLine.Of(typeof(List<int[,]>).GetMethod(nameof(List<>.Clear))!));
 
+    [Theory]
+    [InlineData(typeof(GrainId), "Orleans.Core.Abstractions")]
+    [InlineData(typeof(List<Protocol.SlaveId>), "MesosOrleans.Grains.Interfaces")]
+    [InlineData(typeof(Guid), "Program")]
+    public void A_method_belongs_with_its_own_type_argument_and_not_with_that_of_its_type(Type argument, string home)
+    {
+        var method = typeof(Sample<Orleans.Serialization.Serializer>).GetMethod(nameof(Sample<>.Take))!.MakeGenericMethod(argument);
+
+        Assert.Equal(home, MethodHome.Of(MethodLine.Of(method)!, "Program"));
+    }
+
     private abstract class Sample<T>
     {
         protected static readonly T[] Some = new T[1];
