@@ -11,6 +11,9 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
     /// <summary>Some tens of milliseconds of work.</summary>
     public const int PendingMax = 500;
 
+    /// <summary>More work items than one call brings.</summary>
+    public const int PendingOfCalm = 8;
+
     /// <summary>So many go on for one <see cref="PassPart"/>. One read of a connection that many share may bring thousands, and all that they begin would live through several collections.</summary>
     public const int MessagesMax = 64;
 
@@ -30,6 +33,9 @@ public sealed class Turnstile(Func<long> pending, TimeProvider time)
     private Task _last = Task.CompletedTask;
     private long? _closedAt;
     private long _passedAt;
+
+    /// <summary>Work of several calls waits for the threads, though perhaps not so much that others are held up here.</summary>
+    public bool IsBusy => pending() > PendingOfCalm;
 
     /// <summary>Some wait, and none has gone on at once for <see cref="JamAfter"/>: more comes than the silo can do. Who is about to ask clients for more work should wait for <see cref="JamEnd"/>.</summary>
     public bool IsJammed

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Authentication;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 
@@ -14,11 +15,11 @@ public sealed class PoolClient
     private readonly SharedCall<Readmission, AdmitAnswer> _readmissions;
     private readonly SharedCall<LedgerReport, ImmutableArray<OfferRequest>> _ledgers;
 
-    public PoolClient(IGrainFactory grains, TimeProvider time)
+    public PoolClient(IGrainFactory grains, Turnstile turnstile, TimeProvider time)
     {
         var (registrar, allocator) = (grains.Registrar(), grains.Allocator());
-        _readmissions = new(one => registrar.Readmit(one.OperationId, one.Info, one.Holder), ReadmitAll, time);
-        _ledgers = new(allocator.ReportLedger, allocator.ReportLedgers, time);
+        _readmissions = new(one => registrar.Readmit(one.OperationId, one.Info, one.Holder), ReadmitAll, time, () => turnstile.IsBusy);
+        _ledgers = new(allocator.ReportLedger, allocator.ReportLedgers, time, () => turnstile.IsBusy);
 
         // The grains that wait for it take no other call meanwhile, so a loss must be noticed soon. A readmission is harmless to repeat.
         Task<ImmutableArray<AdmitAnswer>> ReadmitAll(ImmutableArray<Readmission> all) =>

@@ -3,25 +3,29 @@ using System.Collections.Immutable;
 namespace MesosOrleans.Slaves;
 
 /// <summary>
-/// A question that many grains of a silo put to one grain. Who finds no call under way makes it alone, at once; those who come meanwhile share the next. So the calls
+/// A question that many grains of a silo put to one grain. Who finds no call under way and the silo calm makes it alone, at once; those who come meanwhile share the next. So the calls
 /// get fewer as the load grows, and what waits for the one grain waits here, where it does not time out. Safe for several threads.
 /// </summary>
 /// <param name="alone">Asks for one.</param>
 /// <param name="together">Asks for several, and answers in their order. If it fails, it fails for all of them.</param>
 /// <param name="time">Times <see cref="SharedCall.Patience"/>.</param>
+/// <param name="isBusy">Whether work waits for the silo's threads: more questions are in it then, so the next call queues behind it.</param>
 internal sealed class SharedCall<TQuestion, TAnswer>(
-    Func<TQuestion, Task<TAnswer>> alone, Func<ImmutableArray<TQuestion>, Task<ImmutableArray<TAnswer>>> together, TimeProvider time)
+    Func<TQuestion, Task<TAnswer>> alone, Func<ImmutableArray<TQuestion>, Task<ImmutableArray<TAnswer>>> together, TimeProvider time, Func<bool> isBusy)
 {
     private readonly Lock _gate = new();
     private readonly Queue<Asker> _waiting = new();
     private volatile Task _underWay = Task.CompletedTask;
+
+    /// <summary>Ends at the end of the threads' queue.</summary>
+    internal Func<Task> Requeue { get; init; } = static async () => await Task.Yield();
 
     /// <summary>The answer to one question. Questions may overtake each other.</summary>
     public Task<TAnswer> Ask(TQuestion question)
     {
         lock (_gate)
         {
-            if (_waiting.Count == 0 && _underWay.IsCompleted)
+            if (_waiting.Count == 0 && _underWay.IsCompleted && !isBusy())
             {
                 var call = alone(question);
                 _underWay = call;
@@ -45,6 +49,11 @@ internal sealed class SharedCall<TQuestion, TAnswer>(
         for (var hasMore = true; hasMore;)
         {
             await _underWay.WaitAsync(SharedCall.Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (isBusy())
+            {
+                await Requeue();
+            }
+
             var done = new TaskCompletionSource();
             Asker[] askers;
             lock (_gate)

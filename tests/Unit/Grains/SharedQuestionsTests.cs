@@ -85,7 +85,7 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
     public async Task Slaves_whose_shared_call_is_lost_are_told_so_as_soon_as_a_call_behind_it_is_answered()
     {
         var (first, second, time) = (await Admit(), await Admit(), new ArmedTime());
-        var pool = new PoolClient(_silo.Grains, time);
+        var pool = new PoolClient(_silo.Grains, new Turnstile(static () => 0, time), time);
         _readmissionsToLose = 2;
         _ = pool.Readmit(new Readmission(Guid.NewGuid(), first, Epoch.None));
         await _callWaits.Task.Soon();

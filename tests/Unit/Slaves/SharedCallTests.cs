@@ -13,7 +13,7 @@ public sealed class SharedCallTests
     private readonly Channel<Call> _calls = Channel.CreateUnbounded<Call>();
     private readonly SharedCall<int, int> _shared;
 
-    public SharedCallTests() => _shared = new(Alone, Together, _time);
+    public SharedCallTests() => _shared = new(Alone, Together, _time, () => false);
 
     [Fact]
     public async Task Who_finds_no_call_under_way_makes_one_at_once()
@@ -38,6 +38,23 @@ public sealed class SharedCallTests
         call.Outcome.SetResult();
         var all = await Task.WhenAll(answers).Soon();
         Assert.Equal([-2, -3, -4], all);
+    }
+
+    [Fact]
+    public async Task In_a_busy_silo_the_first_waits_for_those_whose_work_is_queued()
+    {
+        var (requeued, turn) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        var shared = new SharedCall<int, int>(Alone, Together, _time, () => true) { Requeue = () => requeued.TrySetResult() ? turn.Task : Task.CompletedTask };
+
+        var first = shared.Ask(1);
+        await requeued.Task.Soon();
+        var second = shared.Ask(2);
+        turn.SetResult();
+        var call = await Next();
+        call.Outcome.SetResult();
+
+        Assert.Equal([1, 2], call.Questions);
+        Assert.Equal((-1, -2), (await first.Soon(), await second.Soon()));
     }
 
     [Fact]
