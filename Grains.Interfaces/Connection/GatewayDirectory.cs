@@ -81,6 +81,9 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <inheritdoc/>
     public bool IsUpdatable => true;
 
+    /// <summary>More than one gateway was heard of last.</summary>
+    internal bool HasSeveral => _known.Count > 1;
+
     /// <inheritdoc/>
     public Task InitializeGatewayListProvider() => Task.CompletedTask;
 

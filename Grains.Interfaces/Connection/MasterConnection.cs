@@ -58,6 +58,9 @@ public sealed partial class MasterConnection : IAsyncDisposable
     /// <summary>How long ago the first attempt began that a silo answered: a wait for masters that are away does not count.</summary>
     internal TimeSpan SinceFound => TimeProvider.System.GetElapsedTime(_foundAt);
 
+    /// <summary>As far as was heard, a grain may live in another silo than the one that a call to it goes to.</summary>
+    internal bool HasSeveralSilos => _directory.HasSeveral;
+
     /// <summary>Connects.</summary>
     /// <param name="master">See <see cref="MasterAddress"/>.</param>
     /// <param name="options">Defaults if null.</param>

@@ -3,6 +3,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Registrar;
 
@@ -89,7 +90,7 @@ public interface IRegistrarGrain : IGrainWithStringKey
 public sealed record Readmission([property: Id(0)] Guid OperationId, [property: Id(1)] SlaveInfo Info, [property: Id(2)] Epoch Holder);
 
 /// <summary>The registrar's answer about one slave.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.AdmitAnswer")]
+[GenerateSerializer, Immutable, Alias("mesos.AdmitAnswer"), Sparse]
 public sealed record AdmitAnswer
 {
     /// <summary>Whose; null if refused before one was given.</summary>

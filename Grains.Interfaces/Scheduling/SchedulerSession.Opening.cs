@@ -38,7 +38,7 @@ internal sealed partial class SchedulerSession
 
         try
         {
-            var answer = await FirstCall.Marked(subscription.First, framework, () => framework.Subscribe(subscription, _self));
+            var answer = await FirstCall.Marked(subscription.First && _connection.HasSeveralSilos, framework, () => framework.Subscribe(subscription, _self));
             if (answer.Error is not null)
             {
                 throw new SessionEndedException(answer.Error);

@@ -52,7 +52,7 @@ public sealed partial class AgentSession
 
         try
         {
-            var answer = await Answer(FirstCall.Marked(registration.IsFirst, slave, () => slave.Register(registration, _self)), Knock);
+            var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);
             if (answer.Shutdown is not null)
             {
                 throw new SessionEndedException(answer.Shutdown);

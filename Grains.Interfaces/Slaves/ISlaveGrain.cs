@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Slaves;
 
@@ -124,7 +125,7 @@ public sealed record AgentRegistration
 }
 
 /// <summary>The answer to <see cref="ISlaveGrain.Register"/>.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.RegisterAnswer")]
+[GenerateSerializer, Immutable, Alias("mesos.RegisterAnswer"), Sparse]
 public sealed record RegisterAnswer
 {
     /// <summary>The new session; meaningless if <see cref="Shutdown"/> says why there is none.</summary>
