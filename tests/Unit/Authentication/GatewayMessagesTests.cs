@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using MesosOrleans.Authentication;
@@ -110,6 +111,49 @@ public sealed class GatewayMessagesTests
         Assert.Equal((Preamble.Length + (Turnstile.MessagesMax * Message.Length), Rest * Message.Length), (early, rest));
     }
 
+    [Theory, InlineData(GatewayLane.WaitingMax / 2, true), InlineData(GatewayLane.WaitingMax, false)]
+    public async Task Answers_overtake_only_so_many_bytes_of_calls(int body, bool overtakes)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var answer = Whole(FrameHeadTests.Head(2 << 16, "sys.client", "me", "framework"));
+        var call = WithBody(body);
+        _pending = Turnstile.PendingMax + 1;
+        var passing = Pass();
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. call], cancel);
+        await _client.Writer.WriteAsync(answer, cancel);
+        if (overtakes)
+        {
+            var read = await _silo.Reader.ReadAtLeastAsync(Preamble.Length + answer.Length, cancel).AsTask().Soon();
+            _silo.Reader.AdvanceTo(read.Buffer.Start);
+        }
+
+        _pending = 0;
+        await _client.Writer.CompleteAsync();
+        await passing.Soon();
+
+        byte[] expected = overtakes ? [.. Preamble, .. answer, .. call] : [.. Preamble, .. call, .. answer];
+        Assert.True(_silo.Reader.TryRead(out var all));
+        Assert.True(all.Buffer.ToArray().AsSpan().SequenceEqual(expected), "the messages came in another order");
+    }
+
+    [Fact]
+    public async Task The_time_for_which_a_client_is_not_read_does_not_count_against_its_next_message()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var call = WithBody(GatewayLane.WaitingMax);
+        _pending = Turnstile.PendingMax + 1;
+        var passing = Pass();
+        await _client.Writer.WriteAsync((byte[])[.. Preamble, .. call, .. Message[..^1]], cancel);
+
+        _time.Advance(GatewayMessages.Patience);
+        _pending = 0;
+        await _client.Writer.WriteAsync(Message.AsMemory(^1), cancel);
+        await _client.Writer.CompleteAsync();
+        await passing.Soon();
+
+        Assert.Equal(Preamble.Length + call.Length + Message.Length, Passed());
+    }
+
     [Fact]
     public async Task A_connection_that_the_silo_has_ended_takes_no_further_turns()
     {
@@ -139,6 +183,13 @@ public sealed class GatewayMessagesTests
     }
 
     private static byte[] Many(int messages) => [.. Enumerable.Repeat(Message, messages).SelectMany(message => message)];
+
+    private static byte[] WithBody(int length)
+    {
+        byte[] call = [.. Message, .. new byte[length]];
+        BinaryPrimitives.WriteInt32LittleEndian(call.AsSpan(sizeof(int)), length);
+        return call;
+    }
 
     /// <summary>Two lengths, the head, no body.</summary>
     private static byte[] Whole(byte[] head)
