@@ -2,7 +2,7 @@ namespace MesosOrleans.Sessions;
 
 /// <summary>
 /// Marks the call with which an agent or a scheduler opens its first session. A client speaks to a grain over one gateway; if the grain is made in that silo, nothing has to be read
-/// there only to be passed on. A lone silo needs no mark, which Orleans would copy five times and send back with the answer.
+/// there only to be passed on. A lone silo needs no mark, which Orleans would copy at each step and send back with the answer.
 /// </summary>
 internal static class FirstCall
 {
