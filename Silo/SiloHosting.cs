@@ -21,11 +21,6 @@ namespace MesosOrleans.Silo;
 /// <summary>Puts the silo together: what the grains ask for, Orleans on a cluster database or on the embedded default, logging.</summary>
 internal static class SiloHosting
 {
-    /// <summary>
-    /// Of so many grains a silo remembers the place; for others it asks the directory. Orleans makes the table at once: with its own million each new grain touches another page of its 8 MB.
-    /// </summary>
-    private const int PlacesMax = 150_000;
-
     /// <summary>After this a call counts as unanswered, its outcome unknown.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -96,7 +91,6 @@ internal static class SiloHosting
                     options.ClusterId = cluster.Id;
                     options.ServiceId = cluster.ServiceId;
                 })
-                .Configure<GrainDirectoryOptions>(options => options.CacheSize = PlacesMax)
                 .Configure<SiloMessagingOptions>(options =>
                 {
                     options.ResponseTimeout = ResponseTimeout;
@@ -122,6 +116,7 @@ internal static class SiloHosting
 
             GatewayGuard.Stand(silo);
             GatewayPlacement.Use(silo);
+            PlaceCache.Use(silo);
         });
     }
 

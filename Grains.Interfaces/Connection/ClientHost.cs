@@ -6,7 +6,7 @@ using Orleans.Serialization;
 
 namespace MesosOrleans.Connection;
 
-/// <summary>The Orleans client behind a <see cref="MasterConnection"/>.</summary>
+/// <summary>The Orleans client behind a <see cref="MasterConnection"/>. Without .NET's generic host, which it does not need, and which takes long to load.</summary>
 internal static class ClientHost
 {
     /// <summary>Between attempts to reach the masters.</summary>
@@ -18,61 +18,50 @@ internal static class ClientHost
     /// <param name="authentication">Passed by each call; null: the program authenticates as nobody.</param>
     /// <param name="document">Says which cluster it is; not asked before the start.</param>
     /// <param name="changed">Called when gateways were lost or found.</param>
-    public static IHost Prepare(
+    public static ServiceProvider Prepare(
         MasterConnectionOptions options, GatewayDirectory directory, IOutgoingGrainCallFilter? authentication, Func<GatewayDocument> document, Action changed)
     {
-        TravellingTypes.Prepare();
-        var host = new HostBuilder()
-            .ConfigureServices(services => services.AddSingleton(options.Logging).AddSingleton<IHostLifetime, CallersLifetime>())
-            .UseOrleansClient(client => client
-                .Configure<ClusterOptions>(cluster =>
-                {
-                    cluster.ClusterId = document().ClusterId;
-                    cluster.ServiceId = document().ServiceId;
-                })
-                .Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(1))
-                .Configure<ClientMessagingOptions>(messaging =>
-                {
-                    messaging.ResponseTimeout = options.ResponseTimeout;
-                    messaging.DropExpiredMessages = true;
-                })
-                .Configure<ConnectionOptions>(connections => connections.OpenConnectionTimeout = TimeSpan.FromSeconds(2))
-                .Configure<ClientConnectionOptions>(connections =>
-                {
-                    if (options.Tls is { } tls)
-                    {
-                        connections.ConfigureConnection(connection => connection.UseTls(tls.AsClient));
-                    }
-                })
-                .UseConnectionRetryFilter(async (_, stop) =>
-                {
-                    await Task.Delay(RetryPause, stop);
-                    return options.Wait;
-                })
-                .AddClusterConnectionLostHandler((_, _) => changed())
-                .AddGatewayCountChangedHandler((_, _) => changed())
-                .Services.AddSingleton<IGatewayListProvider>(directory))
-            .ConfigureServices(services =>
+        var services = TravellingTypes.Services().AddSingleton(options.Logging).AddSingleton<IGatewayListProvider>(directory);
+        services.AddOrleansClient(client => client
+            .Configure<ClusterOptions>(cluster =>
             {
-                TravellingTypes.Use(services);
-                InterfaceNames.Use(services);
-                // With any filter Orleans takes a longer way for each call.
-                if (authentication is not null)
+                cluster.ClusterId = document().ClusterId;
+                cluster.ServiceId = document().ServiceId;
+            })
+            .Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(1))
+            .Configure<ClientMessagingOptions>(messaging =>
+            {
+                messaging.ResponseTimeout = options.ResponseTimeout;
+                messaging.DropExpiredMessages = true;
+            })
+            .Configure<ConnectionOptions>(connections => connections.OpenConnectionTimeout = TimeSpan.FromSeconds(2))
+            .Configure<ClientConnectionOptions>(connections =>
+            {
+                if (options.Tls is { } tls)
                 {
-                    services.AddSingleton(authentication);
+                    connections.ConfigureConnection(connection => connection.UseTls(tls.AsClient));
                 }
             })
-            .Build();
+            .UseConnectionRetryFilter(async (_, stop) =>
+            {
+                await Task.Delay(RetryPause, stop);
+                return options.Wait;
+            })
+            .AddClusterConnectionLostHandler((_, _) => changed())
+            .AddGatewayCountChangedHandler((_, _) => changed()));
+        InterfaceNames.Use(services);
+        // With any filter Orleans takes a longer way for each call.
+        if (authentication is not null)
+        {
+            services.AddSingleton(authentication);
+        }
+
+        var provider = services.BuildServiceProvider();
         // It loads every type that can travel, which the start would else wait for.
-        _ = host.Services.GetRequiredService<Serializer>();
-        return host;
+        _ = provider.GetRequiredService<Serializer>();
+        return provider;
     }
 
-    // The default lifetime would take SIGTERM and Ctrl-C away from the program, which then could not be ended by them.
-    private sealed class CallersLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
+    /// <summary>What starts and stops the client.</summary>
+    public static IHostedService Lifetime(IClusterClient client) => (IHostedService)client;
 }

@@ -1,6 +1,5 @@
 using MesosOrleans.Authentication;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -31,19 +30,22 @@ public sealed record MasterConnectionOptions
 /// <summary>A connection to the cluster, found by the HTTP address of its silos. It heals by itself when silos come and go.</summary>
 public sealed partial class MasterConnection : IAsyncDisposable
 {
-    private readonly IHost _host;
+    /// <summary>As a generic host gives its services.</summary>
+    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(30);
+
+    private readonly ServiceProvider _services;
     private readonly GatewayDirectory _directory;
     private readonly ClientAuthentication _authentication;
     private readonly long _foundAt;
 
-    private MasterConnection(IHost host, GatewayDirectory directory, ClientAuthentication authentication, TimeSpan responseTimeout, long foundAt)
+    private MasterConnection(ServiceProvider services, GatewayDirectory directory, ClientAuthentication authentication, TimeSpan responseTimeout, long foundAt)
     {
         _foundAt = foundAt;
         ResponseTimeout = responseTimeout;
-        _host = host;
+        _services = services;
         _directory = directory;
         _authentication = authentication;
-        Client = host.Services.GetRequiredService<IClusterClient>();
+        Client = services.GetRequiredService<IClusterClient>();
     }
 
     /// <summary>Raised when silos or gateways were lost or found: a session may be in doubt, and a call that is under way may never be answered.</summary>
@@ -83,10 +85,11 @@ public sealed partial class MasterConnection : IAsyncDisposable
         try
         {
             (document, var foundAt) = await FirstAnswer(directory, options, cancel);
-            var host = await preparing;
-            await host.StartAsync(cancel);
-            await authentication.Begin(host.Services.GetRequiredService<IClusterClient>(), cancel);
-            connection = new MasterConnection(host, directory, authentication, options.ResponseTimeout, foundAt);
+            var services = await preparing;
+            var client = services.GetRequiredService<IClusterClient>();
+            await ClientHost.Lifetime(client).StartAsync(cancel);
+            await authentication.Begin(client, cancel);
+            connection = new MasterConnection(services, directory, authentication, options.ResponseTimeout, foundAt);
         }
         catch (OrleansException problem)
         {
@@ -98,7 +101,7 @@ public sealed partial class MasterConnection : IAsyncDisposable
             if (connection is null)
             {
                 directory.Dispose();
-                (await preparing).Dispose();
+                await (await preparing).DisposeAsync();
             }
         }
 
@@ -117,8 +120,11 @@ public sealed partial class MasterConnection : IAsyncDisposable
     {
         using var directory = _directory;
         await _authentication.DisposeAsync();
-        await _host.StopAsync(CancellationToken.None);
-        _host.Dispose();
+        await using (_services)
+        {
+            using var limit = new CancellationTokenSource(StopLimit);
+            await ClientHost.Lifetime(Client).StopAsync(limit.Token);
+        }
     }
 
     private static async Task<(GatewayDocument Document, long AskedAt)> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)

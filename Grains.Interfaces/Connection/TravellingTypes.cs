@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Serialization;
 using Orleans.Serialization.Configuration;
@@ -13,22 +14,20 @@ internal static class TravellingTypes
     /// <summary>Orleans would take those of every assembly of the program, which the masters do not know.</summary>
     private static readonly Assembly[] Assemblies = [typeof(TravellingTypes).Assembly, typeof(IClusterClient).Assembly, typeof(GrainId).Assembly, typeof(Serializer).Assembly];
 
-    private static readonly Lazy<Task> Loading = new(() => Task.Run(Load));
+    private static readonly Lazy<ServiceDescriptor[]> Serialization = new(Describe);
     private static TypeConverter? _names;
     private static object? _namesGate;
 
-    /// <summary>Loads them on another thread. What fails there fails again for who needs them.</summary>
-    public static void Prepare() => _ = Loading.Value;
+    /// <summary>The first services of a client: a serializer for these alone, under the names that all clients of the process share. Orleans adds no other to them.</summary>
+    public static IServiceCollection Services() => new ServiceCollection().Add(Serialization.Value);
 
-    /// <summary>Leaves a client these alone, under the names that all clients of the process share.</summary>
-    public static void Use(IServiceCollection client)
+    private static ServiceDescriptor[] Describe()
     {
-        foreach (var other in client.Where(IsOfAnotherAssembly).ToArray())
-        {
-            client.Remove(other);
-        }
-
-        client.AddSingleton(services => LazyInitializer.EnsureInitialized(ref _names, ref _namesGate, () => ActivatorUtilities.CreateInstance<TypeConverter>(services)));
+        // Meanwhile Orleans reads what the program depends on. What fails there fails again for who needs the types.
+        _ = Task.Run(Load);
+        var services = new ServiceCollection().AddSerializer()
+            .AddSingleton(provider => LazyInitializer.EnsureInitialized(ref _names, ref _namesGate, () => ActivatorUtilities.CreateInstance<TypeConverter>(provider)));
+        return [.. services.Where(service => !IsOfAnotherAssembly(service))];
     }
 
     private static bool IsOfAnotherAssembly(ServiceDescriptor service) =>

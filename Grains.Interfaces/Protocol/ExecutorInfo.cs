@@ -5,7 +5,7 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Protocol;
 
 /// <summary>A program that runs tasks of one framework on one slave (mesos.ExecutorInfo).</summary>
-[GenerateSerializer, Immutable, Alias("mesos.ExecutorInfo"), Message]
+[GenerateSerializer, Immutable, Alias("mesos.ExecutorInfo"), Message, Sparse]
 public sealed record ExecutorInfo
 {
     /// <summary>Names it within its framework and slave.</summary>

@@ -101,7 +101,7 @@ public sealed record StatusUpdate
 }
 
 /// <summary>A task as the masters see it (mesos.internal.Task): no command, but where it is and what became of it.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.internal.Task"), Message]
+[GenerateSerializer, Immutable, Alias("mesos.internal.Task"), Message, Sparse]
 public sealed record TaskSummary
 {
     /// <summary>Shown to people.</summary>

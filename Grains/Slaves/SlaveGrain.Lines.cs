@@ -169,9 +169,7 @@ public sealed partial class SlaveGrain
         if (_offerTimer is null && _deadlines.Next is { } due)
         {
             var wait = due - _time.GetUtcNow();
-            _offerTimer = this.RegisterGrainTimer(
-                WithdrawOffers,
-                new GrainTimerCreationOptions(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, Timeout.InfiniteTimeSpan) { KeepAlive = true });
+            _offerTimer = this.RegisterGrainTimer(WithdrawOffers, new GrainTimerCreationOptions(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, Timeout.InfiniteTimeSpan));
         }
     }
 

@@ -10,7 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace MesosOrleans.Slaves;
 
 /// <summary>Hosts one <see cref="SlaveMachine"/>: carries what follows from its steps to the agent, the frameworks, the allocator and the registrar.</summary>
-[GrainType("slave")]
+/// <remarks>Orleans need not watch it for idleness: it has to probe its agent however little is said.</remarks>
+[GrainType("slave"), KeepAlive]
 public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 {
     private readonly MasterSettings _settings;
@@ -67,7 +68,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _health = new HealthProbe(_settings.MaxSlavePingTimeouts, this.GetGrainId().GetUniformHashCode());
-        this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(_health.FirstTick(_settings.SlavePingTimeout), _settings.SlavePingTimeout) { KeepAlive = true });
+        this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(_health.FirstTick(_settings.SlavePingTimeout), _settings.SlavePingTimeout));
         return Task.CompletedTask;
     }
 

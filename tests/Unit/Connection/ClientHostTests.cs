@@ -4,7 +4,6 @@ using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Slaves;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Orleans.Metadata;
 using Orleans.Serialization;
 using Orleans.Serialization.TypeSystem;
@@ -23,7 +22,7 @@ public sealed class ClientHostTests : IDisposable
     public void It_loads_the_types_of_the_contract_and_not_those_of_the_program_around_it()
     {
         using var host = Prepare();
-        var serializer = host.Services.GetRequiredService<Serializer>();
+        var serializer = host.GetRequiredService<Serializer>();
 
         Assert.True(serializer.CanSerialize<SlaveInfo>());
         Assert.False(serializer.CanSerialize<FrameworkIndexState>());
@@ -35,13 +34,13 @@ public sealed class ClientHostTests : IDisposable
         TypeConverter names;
         using (var first = Prepare())
         {
-            names = first.Services.GetRequiredService<TypeConverter>();
+            names = first.GetRequiredService<TypeConverter>();
         }
 
         using var later = Prepare();
-        var serializer = later.Services.GetRequiredService<Serializer>();
+        var serializer = later.GetRequiredService<Serializer>();
 
-        Assert.Same(names, later.Services.GetRequiredService<TypeConverter>());
+        Assert.Same(names, later.GetRequiredService<TypeConverter>());
         Assert.Equal(new TaskId("a"), serializer.Deserialize<object>(serializer.SerializeToArray<object>(new TaskId("a"))));
     }
 
@@ -52,13 +51,13 @@ public sealed class ClientHostTests : IDisposable
     public void It_calls_an_interface_as_Orleans_does_and_composes_that_name_once(Type contract)
     {
         using var host = Prepare();
-        var orleans = new GrainInterfaceTypeResolver(host.Services.GetServices<IGrainInterfaceTypeProvider>(), host.Services.GetRequiredService<TypeConverter>());
-        var ours = host.Services.GetRequiredService<GrainInterfaceTypeResolver>();
+        var orleans = new GrainInterfaceTypeResolver(host.GetServices<IGrainInterfaceTypeProvider>(), host.GetRequiredService<TypeConverter>());
+        var ours = host.GetRequiredService<GrainInterfaceTypeResolver>();
         byte[]? Name() => IdSpan.UnsafeGetArray(ours.GetGrainInterfaceType(contract).Value);
 
         Assert.Equal(orleans.GetGrainInterfaceType(contract), ours.GetGrainInterfaceType(contract));
         Assert.Same(Name(), Name());
     }
 
-    private IHost Prepare() => ClientHost.Prepare(new MasterConnectionOptions(), _directory, null, () => new GatewayDocument("cluster", "service", [], [], "1"), () => { });
+    private ServiceProvider Prepare() => ClientHost.Prepare(new MasterConnectionOptions(), _directory, null, () => new GatewayDocument("cluster", "service", [], [], "1"), () => { });
 }
