@@ -116,7 +116,6 @@ internal static class SiloHosting
 
             GatewayGuard.Stand(silo);
             GatewayPlacement.Use(silo);
-            PlaceCache.Use(silo);
         });
     }
 

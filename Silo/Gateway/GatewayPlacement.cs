@@ -1,4 +1,6 @@
 using MesosOrleans.Sessions;
+using Orleans.Configuration;
+using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Placement;
 using Polly.Registry;
 
@@ -10,10 +12,26 @@ namespace MesosOrleans.Silo.Gateway;
 /// </summary>
 internal sealed class GatewayPlacement : PlacementStrategy
 {
-    public static void Use(ISiloBuilder silo) =>
-        silo.AddPlacementDirector<GatewayPlacement, Director>().Services
-            .AddSingleton<PlacementStrategy, GatewayPlacement>()
-            .AddSingleton<ResiliencePipelineProvider<string>, PlacementPipelines>();
+    /// <summary>
+    /// Of so many grains a silo remembers the place; for others it asks the directory. Orleans makes the table at once: with its own million each new grain touches another page of its 8 MB.
+    /// </summary>
+    private const int PlacesMax = 150_000;
+
+    public static void Use(ISiloBuilder silo) => silo
+        .Configure<GrainDirectoryOptions>(options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom)
+        .AddPlacementDirector<GatewayPlacement, Director>().Services
+        .AddSingleton<PlacementStrategy, GatewayPlacement>()
+        .AddSingleton<ResiliencePipelineProvider<string>, PlacementPipelines>()
+        .AddSingleton<IGrainDirectoryCache>(Places);
+
+    private static PlaceCache Places(IServiceProvider services)
+    {
+        var membership = services.GetRequiredService<IClusterMembershipService>();
+        return new PlaceCache(
+            GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, new GrainDirectoryOptions { CacheSize = PlacesMax }),
+            services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
+            () => membership.CurrentSnapshot);
+    }
 
     private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
     {

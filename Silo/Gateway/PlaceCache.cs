@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Orleans.Configuration;
 using Orleans.Runtime.GrainDirectory;
 
 namespace MesosOrleans.Silo.Gateway;
@@ -14,11 +13,6 @@ namespace MesosOrleans.Silo.Gateway;
 /// <param name="members">The cluster as it is known now.</param>
 internal sealed class PlaceCache(IGrainDirectoryCache remembered, SiloAddress self, Func<ClusterMembershipSnapshot> members) : IGrainDirectoryCache, IAsyncDisposable
 {
-    /// <summary>
-    /// Of so many grains a silo remembers the place; for others it asks the directory. Orleans makes the table at once: with its own million each new grain touches another page of its 8 MB.
-    /// </summary>
-    private const int PlacesMax = 150_000;
-
     private volatile Company? _company;
 
     public IEnumerable<(GrainAddress ActivationAddress, int Version)> KeyValues => remembered.KeyValues;
@@ -36,17 +30,6 @@ internal sealed class PlaceCache(IGrainDirectoryCache remembered, SiloAddress se
             return company.IsAlone;
         }
     }
-
-    public static void Use(ISiloBuilder silo) => silo
-        .Configure<GrainDirectoryOptions>(options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom)
-        .Services.AddSingleton<IGrainDirectoryCache>(services =>
-        {
-            var membership = services.GetRequiredService<IClusterMembershipService>();
-            return new PlaceCache(
-                GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, new GrainDirectoryOptions { CacheSize = PlacesMax }),
-                services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
-                () => membership.CurrentSnapshot);
-        });
 
     public bool LookUp(GrainId key, [NotNullWhen(true)] out GrainAddress? result, out int version)
     {
