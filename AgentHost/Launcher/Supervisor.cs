@@ -91,14 +91,16 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         if (_listener < 0) return "cannot listen in " + arguments.RunDirectory;
         if (!_run.Record("launcher.pid", Native.getpid())) return "cannot write to " + arguments.RunDirectory;
         _control.Send("ready " + Native.getpid());
-        while (_control.IsOpen && !_control.MayStart)
+        while (_control.IsOpen && !_control.MayStart && !_wasTold)
         {
             var word = new Native.PollFd { Fd = _control.ReadFd, Events = Native.PollIn };
-            if (Native.poll(&word, 1, -1) > 0) _control.ReceiveKill();
+            if (Native.poll(&word, 1, -1) > 0) _wasTold = _control.ReceiveKill() >= 0;
         }
 
-        _refused = !_control.MayStart;
-        return _refused ? "its agent ended before its start" : "";
+        // A kill or the agent's end may have been read together with the start, and neither comes again.
+        if (!_control.IsOpen) Abandon();
+        _refused = _wasTold || !_control.MayStart;
+        return _wasTold ? "it was killed before its start" : _refused ? "its agent ended before its start" : "";
     }
 
     private void Wait()
@@ -123,7 +125,11 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
     {
         var grace = _control.ReceiveKill();
         if (grace >= 0) Terminate(grace);
-        if (_control.IsOpen) return;
+        if (!_control.IsOpen) Abandon();
+    }
+
+    private void Abandon()
+    {
         if (arguments.Checkpoint) _abandonedAt = Now + arguments.RecoveryTimeout;
         else _killAt = 0;
     }
