@@ -21,7 +21,9 @@ public sealed class PublishedSchedulerTests
         await client.Line("TASK_RUNNING 100");
         cluster.Silos[0].Signal("TERM");
         await client.Line("still TASK_RUNNING 100");
-        Assert.Equal([id, id], client.Printed.Split('\n').Where(line => line.StartsWith("subscribed ", StringComparison.Ordinal)).Select(line => line["subscribed ".Length..]));
+        var subscriptions = client.Printed.Split('\n').Where(line => line.StartsWith("subscribed ", StringComparison.Ordinal)).ToArray();
+        Assert.True(subscriptions.Length >= 2, client.Printed);
+        Assert.All(subscriptions, line => Assert.Equal($"subscribed {id}", line));
         await client.Type("kill\n");
         await client.Line("TASK_KILLED 100");
     }

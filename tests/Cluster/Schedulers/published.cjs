@@ -28,15 +28,31 @@ const note = (what, task) => {
   if (seen[what].size === count) console.log(what, count);
 };
 
+let isEnding = false;
+const kill = () => scheduler.launchedTasks.forEach(task => scheduler.kill(task.taskId, task.runtimeInfo.agentId));
+const toNextMaster = () => {
+  masters.push(masters.shift());
+  [scheduler.options.masterUrl, scheduler.options.port] = masters[0];
+  scheduler.generateRequestTemplate();
+};
+
 scheduler.on("ready", () => scheduler.subscribe());
-scheduler.on("subscribed", event => console.log("subscribed", event.frameworkId));
+scheduler.on("subscribed", event => {
+  console.log("subscribed", event.frameworkId);
+  // Kills may be lost with the stream that they belong to.
+  if (isEnding) kill();
+});
 scheduler.on("update", ({ status }) => note(status.reason === "REASON_RECONCILIATION" ? `still ${status.state}` : status.state, status.task_id.value));
 scheduler.on("error", error => {
   console.log("error", error.message ?? error);
-  if (error.message === "Long-running connection was closed!") {
-    masters.push(masters.shift());
-    [scheduler.options.masterUrl, scheduler.options.port] = masters[0];
-    scheduler.generateRequestTemplate();
+  if (error.message === "Long-running connection was closed!") toNextMaster();
+  // A stream at the living silo ends too, if the framework's grain was still with the one that leaves. The next master is then the one that has left, and the package gives up.
+  if (/^There was a problem with the request: .*ECONN/.test(error.message)) {
+    toNextMaster();
+    scheduler.subscribe();
   }
 });
-process.stdin.on("data", () => scheduler.launchedTasks.forEach(task => scheduler.kill(task.taskId, task.runtimeInfo.agentId)));
+process.stdin.on("data", () => {
+  isEnding = true;
+  kill();
+});
