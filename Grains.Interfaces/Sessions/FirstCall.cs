@@ -9,14 +9,13 @@ internal static class FirstCall
     /// <summary>In the call's request context. Its value is the grain's key, since a silo of an earlier release hands it on to whom that grain calls.</summary>
     public const string Header = "mesos.first";
 
-    /// <summary>Makes a call to a grain, marked if it is the first. The mark ends with this method, as all that an async method sets in its context.</summary>
-    public static async Task<T> Marked<T>(bool isFirst, IAddressable grain, Func<Task<T>> call)
-    {
-        if (isFirst)
-        {
-            RequestContext.Set(Header, grain.GetPrimaryKeyString());
-        }
+    /// <summary>Makes a call to a grain, marked if it is the first.</summary>
+    public static Task<T> Marked<T>(bool isFirst, IAddressable grain, Func<Task<T>> call) => isFirst ? Marked(grain, call) : call();
 
+    /// <summary>The mark ends with this method, as all that an async method sets in its context.</summary>
+    private static async Task<T> Marked<T>(IAddressable grain, Func<Task<T>> call)
+    {
+        RequestContext.Set(Header, grain.GetPrimaryKeyString());
         return await call();
     }
 }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace MesosOrleans.Sessions;
 
@@ -24,15 +25,22 @@ internal static class LateAnswer
     public static async Task<T> Await<T>(Task<T> call, Func<Task> callBehind, Func<bool> overdue, TimeSpan patience, TimeProvider time)
     {
         Task any = call;
-        for (var rounds = 1; !await EndsWithin(any, patience, time) && overdue(); rounds++)
+        for (var rounds = 1; ; rounds++)
         {
+            await Within(any, patience, time);
+            if (any.IsCompleted || !overdue())
+            {
+                break;
+            }
+
             if (BitOperations.IsPow2(rounds + 1))
             {
                 any = Task.WhenAny(any, Seen(callBehind()));
             }
         }
 
-        if (await EndsWithin(call, Grace, time))
+        await Within(call, Grace, time);
+        if (call.IsCompleted)
         {
             return await call;
         }
@@ -41,11 +49,9 @@ internal static class LateAnswer
         throw new TimeoutException("the call is taken for lost; its outcome is unknown");
     }
 
-    private static async Task<bool> EndsWithin(Task task, TimeSpan span, TimeProvider time)
-    {
-        await task.WaitAsync(span, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return task.IsCompleted;
-    }
+    /// <summary>Ends with the task or the time, and does not say which.</summary>
+    private static ConfiguredTaskAwaitable Within(Task task, TimeSpan span, TimeProvider time) =>
+        task.WaitAsync(span, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     /// <summary>Its failure tells only that it has ended: the next attempt meets the reason again.</summary>
     private static async Task Seen(Task task) => await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -204,7 +204,7 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
     };
 
     /// <summary>What the masters are shown: no update that is withheld, and each task as the updates before those have left it.</summary>
-    public AgentRegistration Registration(SlaveInfo info) => new()
+    public AgentRegistration Registration(SlaveInfo info) => _tasks.Count == 0 && _executors.IsEmpty ? new() { Info = info } : new()
     {
         Info = info,
         Tasks = [.. _tasks.Values.Select(entry => entry.Told)],

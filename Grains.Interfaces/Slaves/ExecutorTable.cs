@@ -9,8 +9,11 @@ public sealed class ExecutorTable
 {
     private readonly Dictionary<FrameworkId, Dictionary<ExecutorId, ExecutorInfo>> _frameworks = [];
 
+    /// <summary>There is none.</summary>
+    public bool IsEmpty => _frameworks.Count == 0;
+
     /// <summary>All, in no order.</summary>
-    public ImmutableArray<ExecutorInfo> All => [.. _frameworks.Values.SelectMany(executors => executors.Values)];
+    public ImmutableArray<ExecutorInfo> All => IsEmpty ? [] : [.. _frameworks.Values.SelectMany(executors => executors.Values)];
 
     /// <summary>Frameworks that have one.</summary>
     public ImmutableArray<FrameworkId> Frameworks => [.. _frameworks.Keys];

@@ -26,8 +26,8 @@ public sealed class PoolClient
             LateAnswer.Await(registrar.ReadmitAll(all), () => registrar.ReadmitAll([all[0]]), static () => true, Patience, time);
     }
 
-    /// <inheritdoc cref="IRegistrarGrain.Readmit"/>
-    public async Task<AdmitAnswer> Readmit(Readmission readmission) => (await _readmissions.Ask(readmission)).UnlessForbidden();
+    /// <summary>As <see cref="IRegistrarGrain.Readmit"/>, but that a slave is another principal's may also be said in the answer (<see cref="AdmitAnswer.UnlessForbidden"/>).</summary>
+    public Task<AdmitAnswer> Readmit(Readmission readmission) => _readmissions.Ask(readmission);
 
     /// <inheritdoc cref="IAllocatorGrain.ReportLedger"/>
     public Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report) => _ledgers.Ask(report);

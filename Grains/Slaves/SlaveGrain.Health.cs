@@ -163,7 +163,7 @@ public sealed partial class SlaveGrain
     {
         try
         {
-            var answer = await Readmit(_machine!.Info, _machine.Epoch.Number);
+            var answer = (await Readmit(_machine!.Info, _machine.Epoch.Number)).UnlessForbidden();
             if (answer.Refusal is { } refusal && _removed is null && !_machine.Removing)
             {
                 BeginRemoval(refusal);

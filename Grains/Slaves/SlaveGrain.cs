@@ -98,7 +98,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         ImmutableArray<FrameworkId> frameworks = [];
         if (_removed is null && _machine?.Removing != true)
         {
-            var admitted = await Readmit(registration.Info, registration.Number);
+            var admitted = (await Readmit(registration.Info, registration.Number)).UnlessForbidden();
             _removed ??= admitted.Refusal;
             frameworks = admitted.Frameworks;
         }

@@ -49,6 +49,17 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
     }
 
     [Fact]
+    public async Task A_registration_that_the_answer_to_a_shared_call_forbids_gets_no_session()
+    {
+        await using var busy = await OneSilo.Start(new MasterSettings(), new Forbidding(), new Turnstile(static () => Turnstile.PendingOfCalm + 1, TimeProvider.System));
+        var (slave, info) = (busy.Grains.Slave(new SlaveId("of-ada")), ASlave.Info());
+
+        await Assert.ThrowsAsync<NotAuthorizedException>(() => slave.Register(new AgentRegistration { Info = info }, null!).Soon());
+
+        Assert.Null((await slave.Describe()).RegisteredAt);
+    }
+
+    [Fact]
     public async Task Each_ledger_is_granted_what_it_has_free()
     {
         var (allocator, slave) = (_silo.Grains.Allocator(), ASlave.Registered().Machine);
@@ -133,4 +144,17 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
     }
 
     private async Task<SlaveInfo> Admit() => ASlave.Info() with { Id = (await Registrar.Admit(Guid.NewGuid(), ASlave.Info() with { Id = null })).SlaveId };
+
+    /// <summary>Answers a shared call as the registrar does for a slave of another principal.</summary>
+    private sealed class Forbidding : IIncomingGrainCallFilter
+    {
+        public async Task Invoke(IIncomingGrainCallContext context)
+        {
+            await context.Invoke();
+            if (context.MethodName == nameof(IRegistrarGrain.ReadmitAll))
+            {
+                context.Result = ImmutableArray.Create(new AdmitAnswer { Forbidden = "it belongs to another principal" });
+            }
+        }
+    }
 }
