@@ -16,13 +16,15 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     private readonly OldGarbagePace _oldPace = new();
     private int _fullCollections;
 
-    /// <summary>Once a collection leaves so many bytes they give way, for good. With a small heap on a busy machine that made the silo stand still for longer (docs/performance.md).</summary>
+    /// <summary>Once a collection leaves so many bytes the heap is large, and they give way, for good. With a small heap on a busy machine that made the silo stand still for longer (docs/performance.md).</summary>
     public long LargeHeap { get; init; } = 256 << 20;
+
+    private bool IsLarge => GC.GetGCMemoryInfo().HeapSizeBytes >= LargeHeap;
 
     /// <summary>What is done in each period.</summary>
     public void Look()
     {
-        if (_pace.IsDue(GC.CollectionCount(0), GC.GetTotalAllocatedBytes()))
+        if (_pace.IsDue(GC.CollectionCount(0), GC.GetTotalAllocatedBytes(), IsLarge))
         {
             // Only this form is carried out during a background collection, which lasts for many seconds: .NET makes a blocking one wait for its end, and skips one that is not compacting.
             GC.Collect(1, GCCollectionMode.Forced, blocking: false, compacting: true);
@@ -38,7 +40,7 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         if (GC.CollectionCount(2) is var full && full != _fullCollections && OperatingSystem.IsLinux())
         {
             _fullCollections = full;
-            if (GC.GetGCMemoryInfo().HeapSizeBytes >= LargeHeap)
+            if (IsLarge)
             {
                 GiveWay();
             }

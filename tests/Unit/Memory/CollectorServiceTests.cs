@@ -15,7 +15,7 @@ public sealed class CollectorServiceTests
     private const int NicestOfLinux = 19;
 
     [Fact]
-    public void Both_young_generations_are_collected_when_enough_is_new()
+    public void Both_young_generations_are_collected_when_a_burst_is_over()
     {
         // No thread can be made less nice again, and the other test begins with none that is.
         using var service = new CollectorService(TimeProvider.System, NullLogger<CollectorService>.Instance) { LargeHeap = long.MaxValue };
@@ -25,8 +25,9 @@ public sealed class CollectorServiceTests
         {
             service.Look();
             var (young, full) = (GC.CollectionCount(1), GC.CollectionCount(2));
-            for (var i = 0; i < 2 * CollectorPace.LeastBytes / 1024; i++)
+            for (var i = 0; i < 2 * CollectorPace.BurstBytes / 1024; i++)
                 GC.KeepAlive(new string('x', 512));
+            service.Look();
             Assert.Equal((young, full), (GC.CollectionCount(1), GC.CollectionCount(2)));
 
             service.Look();
