@@ -16,7 +16,7 @@ public static class StartProfile
     private static string? _record;
     private static bool _serves;
 
-    /// <summary>To be called once, early in <c>Main</c>.</summary>
+    /// <summary>To be called once, where the start begins: early in <c>Main</c>.</summary>
     public static void Begin()
     {
         _record = Environment.GetEnvironmentVariable(Variable);
@@ -38,7 +38,7 @@ public static class StartProfile
         }
     }
 
-    /// <summary>The program is told to end: what it needs for that is not worth preparing.</summary>
+    /// <summary>What the program needs from now on, as for its end, is not worth preparing.</summary>
     public static void End()
     {
         _serves = true;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Sessions;
@@ -23,10 +24,13 @@ internal static class SlavesBench
         var paused = await SiloMetrics.PausedSeconds(silos.First, cancel);
         var (cpu, first) = (silos.CpuSeconds, await SiloMetrics.Messages(silos.First, cancel));
         var begin = TimeProvider.System.GetTimestamp();
+        // As an agent does at its start, and within the measured time.
+        StartProfile.Begin();
         PutOffCollections(count);
         var isFloor = flags.Get(BenchFlags.FloorOfSlaves);
         var connecting = isFloor ? await CallOnce(silos.Masters, count, cancel) : (await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel)).Connecting;
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
+        StartProfile.End();
         var (spent, last, megabytes) = (silos.CpuSeconds - cpu, await SiloMetrics.Messages(silos.First, cancel), silos.ResidentMegabytes);
         paused = await SiloMetrics.PausedSeconds(silos.First, cancel) - paused;
         var after = await HeapFilter.Ask(silos.First, cancel);

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# deploy/ahead/record.sh SILO AGENT CLI: runs a cluster of the programs in these folders, with a few tasks, and puts what they loaded and compiled for it
+# deploy/ahead/record.sh SILO AGENT CLI [BENCH]: runs a cluster of the programs in these folders, with a few tasks, and puts what they loaded and compiled for it
 # beside the silo and the agent, as start.profile and, for what a silo does once its registrar answers, serve.profile: with them they start a quarter sooner. They fit these very assemblies and the .NET that ran them.
+# The bench gets a start.profile for its emulated agents, in a run of its own.
 set -euo pipefail
 
-silo="$1" agent="$2" cli="$3/MesosOrleans.Cli.dll"
+silo="$1" agent="$2" cli="$3/MesosOrleans.Cli.dll" bench="${4:-}"
 scratch="$(mktemp -d "${TMPDIR:-/tmp}/mesos-record.XXXXXX")"
 cluster=""
 end() {
@@ -13,7 +14,7 @@ end() {
 }
 trap 'end; rm -rf "$scratch"' EXIT
 
-rm -f "$silo"/*.profile "$agent"/*.profile
+rm -f "$silo"/*.profile "$agent"/*.profile ${bench:+"$bench/start.profile"}
 # All of it ends with this script even if that is killed: then nobody holds its standard input open any more.
 mkfifo "$scratch/alive"
 mkdir "$scratch/profiles"
@@ -34,4 +35,12 @@ end
 if [ -n "$(find "$scratch/profiles" -type f)" ]; then
     mv "$scratch/profiles/MesosOrleans.Silo"/{start,serve}.profile "$silo"
     mv "$scratch/profiles/MesosOrleans.AgentHost/start.profile" "$agent"
+    if [ -n "$bench" ]; then
+        # The bench kills its silo, which then leaves files. If this script is killed, it ends by itself within seconds.
+        TMPDIR="$scratch" MESOS_RECORD_START="$scratch/profiles" timeout 120 dotnet "$bench/MesosOrleans.Bench.dll" slaves --count=200 --replicas=0 8>&- > /dev/null &
+        cluster=$!
+        wait "$cluster"
+        cluster=""
+        mv "$scratch/profiles/MesosOrleans.Bench/start.profile" "$bench"
+    fi
 fi

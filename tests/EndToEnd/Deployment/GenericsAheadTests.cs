@@ -28,7 +28,7 @@ public sealed class GenericsAheadTests
     {
         var compiled = await Compiled(StartAndEnd);
 
-        const string Advice = "unless the build said that it has no code ahead of time, run deploy/ahead/generics.sh, and commit its lists";
+        const string Advice = "unless the build said that code is missing ahead of time, run deploy/ahead/generics.sh, and commit its lists";
         Assert.True(compiled.Length is > 0 and < CompiledMax, $"a silo compiled {compiled.Length} generic methods: {Advice}");
         var ofSerializer = compiled.Count(method => method.StartsWith("18 Orleans.Serialization:", StringComparison.Ordinal));
         Assert.True(ofSerializer < OfSerializerMax, $"a silo compiled {ofSerializer} generic methods of the serializer: {Advice}");

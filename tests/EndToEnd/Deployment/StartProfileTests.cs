@@ -64,6 +64,20 @@ public sealed class StartProfileTests : IDisposable
         Assert.Equal(recorded, Recorded());
     }
 
+    [Fact]
+    public async Task What_emulated_agents_compiled_is_there_when_those_of_the_next_bench_need_it()
+    {
+        await Run(
+            """
+            for program in Silo AgentHost Cli Bench; do mkdir "$1/$program"; cp -rp "$2/artifacts/bin/$program/release" "$1/$program"; done
+            rm -f "$1"/Bench/release/*.profile
+            "$2/deploy/ahead/record.sh" "$1"/{Silo,AgentHost,Cli,Bench}/release
+            MESOS_RECORD_START="$1/new" dotnet "$1/Bench/release/MesosOrleans.Bench.dll" slaves --count=10 --replicas=0
+            """);
+
+        Assert.InRange(Counter(Read("new/MesosOrleans.Bench/start.profile"), Played), 1, Count(Read("Bench/release/start.profile"), Methods));
+    }
+
     private static int Counter(byte[] profile, int at) => BinaryPrimitives.ReadUInt16LittleEndian(profile.AsSpan(at));
 
     private static int Count(byte[] profile, int at) => BinaryPrimitives.ReadInt32LittleEndian(profile.AsSpan(at));
