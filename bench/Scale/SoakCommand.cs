@@ -45,31 +45,30 @@ internal static class SoakCommand
             var elapsed = TimeProvider.System.GetElapsedTime(begin);
             if (tell)
                 await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{elapsed.TotalMinutes:0.0} min: {cluster.Program(0).ResidentMegabytes} MB resident"));
-            // A look collects all garbage, as nobody does in an operator's silo: so there are two, each after what is resident was measured.
             if (first is null && elapsed >= begun + window)
                 first = await Look(cluster, cancel);
         }
 
         var last = await Look(cluster, cancel);
         first ??= last;
-        await over.CancelAsync();
-        var (tasks, failed) = await load;
         var (before, after) = (resident.Median(begun, begun + window), resident.Median(time - window, time));
+        // This collects all garbage, as nobody does in an operator's silo: so it comes after all else was measured.
+        var heap = await HeapFilter.Ask(cluster.Program(0), cancel);
+        await over.CancelAsync();
+        var (tasks, refused, lost) = await load;
         return new JsonObject
         {
             ["bench"] = "soak",
             ["minutes"] = time.TotalMinutes,
             ["tasks"] = tasks,
             ["lost_with_agents"] = framework.Lost,
+            ["lost"] = lost,
             ["conflicting"] = framework.Conflicting,
-            ["refused_launches"] = framework.Refused + failed,
+            ["refused_launches"] = framework.Refused + refused,
             ["rss_mb_begun"] = before,
             ["rss_mb_end"] = after,
             ["rss_ratio"] = Math.Round(after / before, 3),
-            ["heap_mb_begun"] = first.Heap,
-            ["heap_mb_end"] = last.Heap,
-            ["kept_mb_begun"] = first.Kept,
-            ["kept_mb_end"] = last.Kept,
+            ["heap_mb_end"] = Math.Round(heap.InUse / 1048576.0, 1),
             ["handles_begun"] = first.Handles,
             ["handles_end"] = last.Handles,
             ["threads_begun"] = first.Threads,
@@ -81,22 +80,22 @@ internal static class SoakCommand
         };
     }
 
-    /// <summary>One framework after the other, so that there is a history too.</summary>
-    private static async Task<(int Tasks, int Failed)> Load(MasterConnection connection, CancellationToken over)
+    /// <summary>One framework after the other, so that there is a history too. Their agents are never killed, so no task that ran may be lost.</summary>
+    private static async Task<(int Tasks, int Refused, int Lost)> Load(MasterConnection connection, CancellationToken over)
     {
         const int Each = 5000;
-        var (tasks, failed) = (0, 0);
+        var (tasks, refused, lost) = (0, 0, 0);
         try
         {
             while (true)
             {
-                failed += (await new TasksBench(connection, Each, 256, Rate) { OnlyEmulated = true }.Run(over)).Failed;
-                tasks += Each;
+                var run = await new TasksBench(connection, Each, 256, Rate) { OnlyEmulated = true }.Run(over);
+                (tasks, refused, lost) = (tasks + Each, refused + run.Failed - run.FailedRunning, lost + run.FailedRunning);
             }
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {
-            return (tasks, failed);
+            return (tasks, refused, lost);
         }
     }
 
@@ -116,10 +115,8 @@ internal static class SoakCommand
     private static async Task<Sample> Look(FailoverCluster cluster, CancellationToken cancel)
     {
         var silo = cluster.Program(0);
-        var heap = Math.Round((await HeapFilter.Ask(silo, cancel)).InUse / 1048576.0, 1);
-        // Right after the collection: what .NET has taken to be quick is given back then.
-        return new Sample(heap, silo.ResidentMegabytes, silo.Handles, silo.Threads, await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
+        return new Sample(silo.Handles, silo.Threads, await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
     }
 
-    private sealed record Sample(double Heap, double Kept, int Handles, int Threads, double Log, double Tables);
+    private sealed record Sample(int Handles, int Threads, double Log, double Tables);
 }

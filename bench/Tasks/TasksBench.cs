@@ -12,8 +12,9 @@ namespace MesosOrleans.Bench.Tasks;
 /// <param name="Seconds">From the first launch to the last acknowledged end.</param>
 /// <param name="Latency">Milliseconds from launch (in an open loop: from the intended time of it) to RUNNING, as the scheduler sees it.</param>
 /// <param name="Failed">Tasks that ended otherwise than FINISHED.</param>
+/// <param name="FailedRunning">Those of them that had been told to run.</param>
 /// <param name="Accepts">How many offers the tasks were launched with.</param>
-internal sealed record TasksResult(double Seconds, Percentiles Latency, int Failed, int Accepts);
+internal sealed record TasksResult(double Seconds, Percentiles Latency, int Failed, int FailedRunning, int Accepts);
 
 /// <summary>A framework that goes on from one run of tasks to the next, and with it its grain, in the same silo.</summary>
 internal sealed class LastingFramework
@@ -41,6 +42,9 @@ internal sealed class TasksBench(
     /// <summary>The start of a task that does not count.</summary>
     private const long NoStart = long.MinValue;
 
+    /// <summary>In the place of its start once a task runs.</summary>
+    private const long Runs = long.MaxValue;
+
     private static readonly Resources Each = Resources.Parse("cpus:0.1;mem:1");
 
     private readonly Percentiles _latency = new();
@@ -55,6 +59,7 @@ internal sealed class TasksBench(
     private int _launched;
     private int _ended;
     private int _failed;
+    private int _failedRunning;
 
     /// <summary>Runs the tasks; null: each is a command.</summary>
     public ExecutorInfo? Executor { get; init; }
@@ -106,7 +111,7 @@ internal sealed class TasksBench(
         }
 
         await scheduler.Flush(cancel);
-        return new TasksResult(Stopwatch.GetElapsedTime(_begin).TotalSeconds, _latency, _failed, _accepts);
+        return new TasksResult(Stopwatch.GetElapsedTime(_begin).TotalSeconds, _latency, _failed, _failedRunning, _accepts);
     }
 
     private void Take(SchedulerEvent happening)
@@ -139,14 +144,19 @@ internal sealed class TasksBench(
 
     private void Note(TaskStatus status)
     {
-        if (status.State == TaskState.Running && _started.TryGetValue(status.TaskId, out var started) && started != NoStart)
+        if (status.State == TaskState.Running && _started.TryGetValue(status.TaskId, out var started))
         {
-            _latency.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
+            _started[status.TaskId] = Runs;
+            if (started is not (NoStart or Runs))
+            {
+                _latency.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
+            }
         }
-        else if (status.State.IsTerminal() && _started.Remove(status.TaskId))
+        else if (status.State.IsTerminal() && _started.Remove(status.TaskId, out started))
         {
             _ended++;
             _failed += status.State == TaskState.Finished ? 0 : 1;
+            _failedRunning += status.State != TaskState.Finished && started == Runs ? 1 : 0;
         }
     }
 
