@@ -19,8 +19,11 @@ internal sealed class BusyFramework
     private BusyFramework(MesosScheduler scheduler, Func<SlaveId, TimeSpan> time)
     {
         (_scheduler, _time) = (scheduler, time);
-        _ = Read();
+        Reading = Read();
     }
+
+    /// <summary>Ends only if the framework gets no more events, and so launches nothing any more.</summary>
+    public Task Reading { get; }
 
     /// <summary>Tasks that have not ended as they should.</summary>
     public int Failed { get; private set; }

@@ -46,7 +46,12 @@ internal static class LaunchesBench
         var (launch, wish) = await ProbeFramework.Run(connection, time, cancel);
         Array.ForEach(frameworks, framework => framework.Measure(null));
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
-        var figures = new JsonObject
+        if (Array.Find(frameworks, framework => framework.Reading.IsCompleted) is { } ended)
+        {
+            throw new InvalidOperationException("a framework lost its events, so the load was not whole", ended.Reading.Exception);
+        }
+
+        return new JsonObject
         {
             ["bench"] = "launches",
             ["slaves"] = slaves,
@@ -67,7 +72,6 @@ internal static class LaunchesBench
             ["bench_cores"] = Math.Round((Environment.CpuUsage.TotalTime - ownCpu).TotalSeconds / seconds, 2),
             ["bench_paused"] = Math.Round((GC.GetTotalPauseDuration() - ownPaused).TotalSeconds / seconds, 3),
         };
-        return figures;
     }
 
     /// <summary>One p99 of five minutes does not say whether a few seconds made it, or all.</summary>

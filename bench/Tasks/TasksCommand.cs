@@ -35,8 +35,7 @@ internal static class TasksCommand
         // A new framework may come to a silo that has never served one, and is not warm for it. With real agents it is new all the same: its executor's start counts.
         // One that outlived its scheduler would keep its offers from those that compare the APIs.
         var framework = isReal || flags.Get(BenchFlags.Api) == "http" ? null : new LastingFramework();
-        // Those that are launched first wait for their executor's process to start; all count for the tasks a second.
-        TasksBench Bench(int tasks, int inFlight, double? rate) => new(connection, tasks, inFlight, rate, uncounted: kind == "executor" ? Math.Min(inFlight, tasks / 2) : 0)
+        TasksBench Bench(int tasks, int inFlight, double? rate) => new(connection, tasks, inFlight, rate)
         {
             Executor = kind == "executor" ? InstantExecutor.Info : null,
             Framework = framework,
@@ -51,6 +50,12 @@ internal static class TasksCommand
         var figures = Figures(flags, warmUp, warm, count, result);
         figures["silo_us"] = Math.Round(1e6 * spent / count, 1);
         figures["silo_rss_mb"] = silos.ResidentMegabytes;
+        if (kind == "executor")
+        {
+            // Those that are launched first wait for their executor's process to start.
+            figures["later_p99_ms"] = result.Latency.After(Math.Min(flags.Get(BenchFlags.InFlight), result.Latency.Count / 2)).At(0.99);
+        }
+
         if (messages is { } first && sent is { } last)
         {
             figures["grain_calls"] = Math.Round((last.Calls - first.Calls) / count, 3);
