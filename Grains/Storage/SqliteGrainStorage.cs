@@ -8,7 +8,7 @@ namespace MesosOrleans.Storage;
 /// <summary>
 /// Grain state in a SQLite file: the embedded default, for one machine. The ETag is a number that each write raises; a write or clear
 /// succeeds only over the ETag that was read, whoever else wrote meanwhile. A state that was cleared keeps its row and its number, so that
-/// an old ETag never fits again.
+/// an old ETag does not fit again; after an hour a later clear deletes the row, as in <c>deploy/sql/cluster</c>.
 /// </summary>
 public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
 {
@@ -16,6 +16,13 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
         """
         CREATE TABLE grain_state (
             name TEXT NOT NULL, grain TEXT NOT NULL, etag INTEGER NOT NULL, payload BLOB, PRIMARY KEY (name, grain)) STRICT;
+        """,
+        """
+        ALTER TABLE grain_state ADD COLUMN modified INTEGER NOT NULL DEFAULT 0;
+        CREATE INDEX grain_state_cleared ON grain_state (modified) WHERE payload IS NULL;
+        CREATE TRIGGER forget_cleared_states AFTER UPDATE ON grain_state WHEN new.payload IS NULL BEGIN
+            DELETE FROM grain_state WHERE rowid IN (SELECT rowid FROM grain_state WHERE payload IS NULL AND modified < new.modified - 3600 LIMIT 100);
+        END;
         """])
     {
         // A write is a page or two, and a subscription waits for two writes.
@@ -77,8 +84,8 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
         var etag = expected is null ? 1 : long.Parse(expected, CultureInfo.InvariantCulture) + 1;
         // Without RETURNING: SQLite empties its journal only after a statement that has run to its end, and one whose row is just read has not.
         var changed = await _file.Run(_ => _file.Prepared(expected is null
-            ? "INSERT INTO grain_state VALUES ($name, $grain, $etag, $payload) ON CONFLICT DO NOTHING"
-            : "UPDATE grain_state SET etag = $etag, payload = $payload WHERE name = $name AND grain = $grain AND etag = $etag - 1",
+            ? "INSERT INTO grain_state VALUES ($name, $grain, $etag, $payload, unixepoch()) ON CONFLICT DO NOTHING"
+            : "UPDATE grain_state SET etag = $etag, payload = $payload, modified = unixepoch() WHERE name = $name AND grain = $grain AND etag = $etag - 1",
             ("$name", stateName), ("$grain", grainId.ToString()), ("$payload", payload), ("$etag", etag)).ExecuteNonQuery(),
             CancellationToken.None);
         if (changed == 0)

@@ -25,7 +25,7 @@ public sealed class GrainStorageQueriesTests(OneServer one)
     }
 
     [Fact]
-    public async Task A_cleared_state_keeps_its_version_so_that_an_old_one_never_fits_again()
+    public async Task A_cleared_state_keeps_its_version_so_that_an_old_one_does_not_fit_again()
     {
         var queries = await OrleansQueries.Load(await one.Database());
         await Write(queries, null, First);
@@ -35,6 +35,28 @@ public sealed class GrainStorageQueriesTests(OneServer one)
         Assert.Null(Assert.Single(await Read(queries))["PayloadBinary"]);
         Assert.Null(await Write(queries, null, First));
         Assert.Equal(3, await Write(queries, 2, Second));
+    }
+
+    [Theory]
+    [InlineData(50, "kept new old")]
+    [InlineData(70, "kept new")]
+    public async Task A_cleared_state_is_forgotten_after_an_hour_when_another_is_cleared(int minutes, string rows)
+    {
+        var database = await one.Database();
+        var queries = await OrleansQueries.Load(database);
+        await Write(queries, null, First, "kept");
+        await Write(queries, null, First, "old");
+        await queries.Value("ClearStorageKey", Identity(1, "old"));
+        // That so much time has passed is no clearing.
+        await using var pass = database.CreateCommand(
+            $"SET LOCAL session_replication_role = replica; UPDATE OrleansStorage SET ModifiedOn = ModifiedOn - interval '{minutes} minutes'");
+        await pass.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
+
+        await Write(queries, null, First, "new");
+        Assert.Equal(2, await queries.Value("ClearStorageKey", Identity(1, "new")));
+
+        await using var left = database.CreateCommand("SELECT string_agg(GrainIdExtensionString, ' ' ORDER BY GrainIdExtensionString) FROM OrleansStorage");
+        Assert.Equal(rows, await left.ExecuteScalarAsync(TestContext.Current.CancellationToken));
     }
 
     [Fact]

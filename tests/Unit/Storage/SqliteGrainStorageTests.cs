@@ -1,4 +1,5 @@
 using MesosOrleans.Storage;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Orleans.Serialization.Serializers;
@@ -79,7 +80,7 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cleared_state_is_new_and_its_old_etag_never_fits_again()
+    public async Task A_cleared_state_is_new_and_its_old_etag_does_not_fit_again()
     {
         var state = await Read();
         await Write(state, 1);
@@ -92,6 +93,31 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
         await Write(await Read(), 3);
         await Assert.ThrowsAsync<InconsistentStateException>(() => Write(stale, 4));
         Assert.Equal(3, (await Read()).State!.Count);
+    }
+
+    [Theory]
+    [InlineData(50, "2")]
+    [InlineData(70, null)]
+    public async Task A_cleared_state_is_forgotten_after_an_hour_when_another_is_cleared(int minutes, string? etag)
+    {
+        await Write(await Read(), 1);
+        await WriteAndClear("old");
+        await Reopen($"UPDATE grain_state SET modified = modified - {minutes * 60}");
+
+        await WriteAndClear("new");
+
+        Assert.Equal((etag, "2", 1), ((await Read("old")).ETag, (await Read("new")).ETag, (await Read()).State!.Count));
+    }
+
+    [Fact]
+    public async Task A_file_of_the_first_version_keeps_its_states()
+    {
+        await Write(await Read(), 4);
+        await Reopen("DROP TRIGGER forget_cleared_states; DROP INDEX grain_state_cleared; ALTER TABLE grain_state DROP COLUMN modified; PRAGMA user_version = 1");
+
+        await WriteAndClear("other");
+
+        Assert.Equal(4, (await Read()).State!.Count);
     }
 
     [Fact]
@@ -114,6 +140,25 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
         var state = new GrainState<Counted>();
         await _storage.ReadStateAsync(name, grain ?? Grain, state);
         return state;
+    }
+
+    private async Task Reopen(string change)
+    {
+        await _storage.DisposeAsync();
+        await using (var connection = new SqliteConnection($"Data Source={_file.Path};Pooling=False"))
+        {
+            connection.Open();
+            connection.Execute(change);
+        }
+
+        _storage = await Open();
+    }
+
+    private async Task WriteAndClear(string name)
+    {
+        var state = await Read(name);
+        await _storage.WriteStateAsync(name, Grain, state);
+        await _storage.ClearStateAsync(name, Grain, state);
     }
 
     private Task Write(GrainState<Counted> state, int count)
