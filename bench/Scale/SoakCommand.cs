@@ -22,6 +22,9 @@ internal static class SoakCommand
 
     private static readonly TimeSpan BetweenFailures = TimeSpan.FromSeconds(30);
 
+    /// <summary>So long the last framework may take; it has tasks for 25 s.</summary>
+    private static readonly TimeSpan LastTasks = TimeSpan.FromMinutes(2);
+
     /// <summary>What is resident is the median of so long: it rises and falls with each collection of garbage.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(2);
 
@@ -33,7 +36,7 @@ internal static class SoakCommand
         await using var agents = await BenchAgents.Emulated(cluster.Masters, EmulatedAgents, BenchAgents.Each, cancel);
         await using var framework = await FailoverFramework.Start(connection, LongTasks, cancel);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var load = Load(connection, over.Token);
+        var load = Load(connection, over.Token, cancel);
         var begin = TimeProvider.System.GetTimestamp();
         using var resident = new ResidentMemory(cluster.Program(0));
         var (begun, window) = time < 2 * Begun ? (time / 4, time / 4) : (Begun, Window);
@@ -55,6 +58,12 @@ internal static class SoakCommand
         // This collects all garbage, as nobody does in an operator's silo: so it comes after all else was measured.
         var heap = await HeapFilter.Ask(cluster.Program(0), cancel);
         await over.CancelAsync();
+        if (await Task.WhenAny(load, Task.Delay(LastTasks, cancel)) != load)
+        {
+            cancel.ThrowIfCancellationRequested();
+            throw new InvalidOperationException($"tasks of the load have not ended {LastTasks.TotalMinutes:0} minutes after the soak: it stood still, and a silo without load says nothing");
+        }
+
         var (tasks, refused, lost) = await load;
         return new JsonObject
         {
@@ -81,22 +90,17 @@ internal static class SoakCommand
     }
 
     /// <summary>One framework after the other, so that there is a history too. Their agents are never killed, so no task that ran may be lost.</summary>
-    private static async Task<(int Tasks, int Refused, int Lost)> Load(MasterConnection connection, CancellationToken over)
+    private static async Task<(int Tasks, int Refused, int Lost)> Load(MasterConnection connection, CancellationToken over, CancellationToken cancel)
     {
         const int Each = 5000;
         var (tasks, refused, lost) = (0, 0, 0);
-        try
+        while (!over.IsCancellationRequested)
         {
-            while (true)
-            {
-                var run = await new TasksBench(connection, Each, 256, Rate) { OnlyEmulated = true }.Run(over);
-                (tasks, refused, lost) = (tasks + Each, refused + run.Failed - run.FailedRunning, lost + run.FailedRunning);
-            }
+            var run = await new TasksBench(connection, Each, 256, Rate) { OnlyEmulated = true }.Run(cancel);
+            (tasks, refused, lost) = (tasks + Each, refused + run.Failed - run.FailedRunning, lost + run.FailedRunning);
         }
-        catch (OperationCanceledException) when (over.IsCancellationRequested)
-        {
-            return (tasks, refused, lost);
-        }
+
+        return (tasks, refused, lost);
     }
 
     private static async Task Fail(FailoverCluster cluster, int number, CancellationToken cancel)
