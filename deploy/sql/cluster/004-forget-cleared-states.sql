@@ -1,5 +1,5 @@
 -- The row of a framework that has ended keeps a stalled activation from writing its state anew. It stays for an hour, as long as Orleans
--- remembers a dead silo; then a later end deletes it, so that the table does not grow with each framework that ever was.
+-- remembers a dead silo at least; then a later end deletes it, so that the table does not grow with each framework that ever was.
 
 CREATE INDEX OrleansStorageCleared ON OrleansStorage (ModifiedOn) WHERE PayloadBinary IS NULL;
 
