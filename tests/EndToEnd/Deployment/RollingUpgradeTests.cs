@@ -65,7 +65,8 @@ public sealed class RollingUpgradeTests
             await framework.Launch(tasks.Select(task => TestFramework.Command(task, "sleep 0.2", "cpus:2;mem:32")));
             foreach (var task in tasks)
             {
-                Assert.Equal((task, TaskState.Finished), (task, (await framework.Reaches(task, TaskState.Finished)).State));
+                var end = await framework.Reaches(task, TaskState.Finished);
+                Assert.True(end.State == TaskState.Finished, $"{task} is {end.State}: {end.Message}");
             }
         }
     }
