@@ -20,6 +20,9 @@ internal static class SoakCommand
     /// <summary>By then it has seen all that it will see.</summary>
     private static readonly TimeSpan Begun = TimeSpan.FromMinutes(5);
 
+    /// <summary>The row of a dead silo or an ended framework stays for an hour, and PostgreSQL uses its room again only after a vacuum: so long the tables grow.</summary>
+    private static readonly TimeSpan Settled = TimeSpan.FromMinutes(70);
+
     private static readonly TimeSpan BetweenFailures = TimeSpan.FromSeconds(30);
 
     /// <summary>So long the last framework may take; it has tasks for 25 s.</summary>
@@ -40,20 +43,17 @@ internal static class SoakCommand
         var begin = TimeProvider.System.GetTimestamp();
         using var resident = new ResidentMemory(cluster.Program(0));
         var (begun, window) = time < 2 * Begun ? (time / 4, time / 4) : (Begun, Window);
-        Sample? first = null;
-        for (var failure = 0; TimeProvider.System.GetElapsedTime(begin) < time; failure++)
+        var samples = new List<Sample>();
+        for (var failure = 0; samples.Count == 0 || samples[^1].At < time; failure++)
         {
             await Task.Delay(BetweenFailures, cancel);
             await Fail(cluster, failure, cancel);
-            var elapsed = TimeProvider.System.GetElapsedTime(begin);
+            samples.Add(await Look(cluster, TimeProvider.System.GetElapsedTime(begin), cancel));
             if (tell)
-                await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{elapsed.TotalMinutes:0.0} min: {cluster.Program(0).ResidentMegabytes} MB resident"));
-            if (first is null && elapsed >= begun + window)
-                first = await Look(cluster, cancel);
+                await Console.Error.WriteLineAsync(samples[^1].ToString());
         }
 
-        var last = await Look(cluster, cancel);
-        first ??= last;
+        var (first, last) = (samples.First(sample => sample.At >= begun + window), samples[^1]);
         var (before, after) = (resident.Median(begun, begun + window), resident.Median(time - window, time));
         // This collects all garbage, as nobody does in an operator's silo: so it comes after all else was measured.
         var heap = await HeapFilter.Ask(cluster.Program(0), cancel);
@@ -85,6 +85,7 @@ internal static class SoakCommand
             ["log_mb_begun"] = first.Log,
             ["log_mb_end"] = last.Log,
             ["tables_mb_begun"] = first.Tables,
+            ["tables_mb_settled"] = time > Settled ? samples.First(sample => sample.At >= Settled).Tables : null,
             ["tables_mb_end"] = last.Tables,
         };
     }
@@ -116,11 +117,16 @@ internal static class SoakCommand
         await cluster.Restart(silo, cancel);
     }
 
-    private static async Task<Sample> Look(FailoverCluster cluster, CancellationToken cancel)
+    private static async Task<Sample> Look(FailoverCluster cluster, TimeSpan at, CancellationToken cancel)
     {
         var silo = cluster.Program(0);
-        return new Sample(silo.Handles, silo.Threads, await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
+        return new Sample(at, silo.ResidentMegabytes, silo.Handles, silo.Threads, await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
     }
 
-    private sealed record Sample(int Handles, int Threads, double Log, double Tables);
+    /// <summary>Sizes are in megabytes.</summary>
+    private sealed record Sample(TimeSpan At, double Resident, int Handles, int Threads, double Log, double Tables)
+    {
+        public override string ToString() =>
+            string.Create(CultureInfo.InvariantCulture, $"{At.TotalMinutes:0.0} min: {Resident} MB resident, {Handles} handles, {Threads} threads, log {Log:0.00} MB, tables {Tables:0.00} MB");
+    }
 }
