@@ -32,6 +32,11 @@ internal static class BenchCertificate
         {
             var path = Path.Combine(folder, name);
             File.WriteAllText(path, text);
+            if (!OperatingSystem.IsWindows())
+            {
+                File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+
             return path;
         }
     }
