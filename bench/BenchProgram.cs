@@ -164,8 +164,9 @@ internal sealed class BenchProgram : IAsyncDisposable
             }
         }
 
+        await _process.WaitForExitAsync(limit.Token);
         throw new InvalidOperationException(
-            string.Create(CultureInfo.InvariantCulture, $"{_project} ended before it was ready; its own message is above"));
+            string.Create(CultureInfo.InvariantCulture, $"{_project} ended with the code {_process.ExitCode} before it was ready; its own message, if it has one, is above"));
     }
 
     /// <summary>The other programs lie beside this one: <c>artifacts/bin/PROJECT/CONFIGURATION/</c>.</summary>

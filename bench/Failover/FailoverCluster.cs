@@ -35,7 +35,7 @@ internal sealed class FailoverCluster : IAsyncDisposable
             cluster._database = await cluster._server.CreateDatabase("mesos");
             await Task.WhenAll(Enumerable.Range(0, SiloCount).Select(cluster.StartSilo));
             var agents = Enumerable.Range(0, AgentCount).Select(_ => BenchProgram.Agent(
-                cluster.Masters, "--resources=cpus:64;mem:65536;disk:65536", "--registration_backoff_factor=50ms", "--quiet"));
+                cluster.Masters, "--resources=cpus:64;mem:65536;disk:65536", "--registration_backoff_factor=50ms"));
             cluster._agents.AddRange(await Task.WhenAll(agents));
             return cluster;
         }
