@@ -83,13 +83,13 @@ public sealed class TestFramework : IAsyncDisposable
     public IReadOnlyList<TaskState> EndsOf(string task) =>
         [.. StatusesOf(task).Select(status => status.State).Where(state => state.IsTerminal())];
 
-    /// <summary>The next offer that is not used yet; it is the caller's then.</summary>
-    public async Task<Offer> Offer()
+    /// <summary>The next offer that is not used yet, and fits; it is the caller's then.</summary>
+    public async Task<Offer> Offer(Predicate<Offer>? fits = null)
     {
         Offer? taken = null;
         await Until("an offer", () =>
         {
-            taken = _offers.FirstOrDefault();
+            taken = _offers.Find(fits ?? (_ => true));
             return taken is not null && _offers.Remove(taken);
         });
         return taken!;

@@ -1,3 +1,4 @@
+using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using Xunit;
@@ -26,7 +27,7 @@ public sealed class RollingUpgradeTests
         await using (var framework = await TestFramework.Subscribe(
             cluster.Masters, new FrameworkInfo { Name = "lasting", Checkpoint = true, FailoverTimeout = 600 }))
         {
-            await Upgrade(cluster, framework);
+            await Upgrade(cluster, framework, slaves);
         }
 
         Assert.Equal(slaves, await cluster.Slaves(1));
@@ -34,7 +35,7 @@ public sealed class RollingUpgradeTests
         Assert.Equal("as before", await cluster.FormerCommand("execute", $"--master={cluster.Masters}", "--name=former", "--command=echo as before"));
     }
 
-    private static async Task Upgrade(MixedCluster cluster, TestFramework framework)
+    private static async Task Upgrade(MixedCluster cluster, TestFramework framework, string[] slaves)
     {
         // One for each agent: two do not fit on one.
         string[] lasting = ["lasting-1", "lasting-2"];
@@ -58,17 +59,35 @@ public sealed class RollingUpgradeTests
             Assert.Equal(TaskState.Killed, (await framework.Reaches(task, TaskState.Killed)).State);
         }
 
-        // Again one for each agent.
-        async Task Works(string when)
+        Task Works(string when) => Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, when)));
+    }
+
+    /// <summary>
+    /// Offers end with the slave's session and with the framework's, and it may hear of that only after the new program has said that it is ready. A task that is launched with such an offer is lost before it runs,
+    /// and a scheduler takes the next. No other loss is forgiven.
+    /// </summary>
+    private static async Task FinishesOn(TestFramework framework, string slave, string when)
+    {
+        var task = TestFramework.Command(when, "sleep 0.2", "cpus:2;mem:64") with { SlaveId = new SlaveId(slave) };
+        var (offer, subscriptions) = await Next();
+        for (var number = 1; ; number++)
         {
-            string[] tasks = [$"{when}-1", $"{when}-2"];
-            await framework.Launch(tasks.Select(task => TestFramework.Command(task, "sleep 0.2", "cpus:2;mem:32")));
-            foreach (var task in tasks)
+            var id = $"{when}-{slave}-{number}";
+            framework.Scheduler.Accept(offer, [task with { TaskId = new TaskId(id) }], Filters.None);
+            var end = await framework.Reaches(id, TaskState.Finished);
+            if (end.State == TaskState.Finished)
             {
-                var end = await framework.Reaches(task, TaskState.Finished);
-                Assert.True(end.State == TaskState.Finished, $"{task} is {end.State}: {end.Message}");
+                return;
             }
+
+            var sessions = (offer.SlaveEpoch, subscriptions);
+            (offer, subscriptions) = await Next();
+            var wasStale = sessions != (offer.SlaveEpoch, subscriptions) && framework.StatusesOf(id) is [{ State: TaskState.Lost }];
+            Assert.True(wasStale, $"{id} is {end.State}: {end.Message}");
         }
+
+        async Task<(Offer, int)> Next() =>
+            (await framework.Offer(made => made.SlaveId == task.SlaveId && made.Resources.Contains(task.Resources)), framework.Events.OfType<SchedulerEvent.Subscribed>().Count());
     }
 
     private static async Task<string> Build(string folder)
