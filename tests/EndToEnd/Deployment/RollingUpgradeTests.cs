@@ -63,7 +63,7 @@ public sealed class RollingUpgradeTests
     }
 
     /// <summary>
-    /// Offers end with the slave's session and with the framework's, and it may hear of that only after the new program has said that it is ready. A task that is launched with such an offer is lost before it runs,
+    /// Offers are rescinded, or end with the slave's session or the framework's, and it may hear of that only after the new program has said that it is ready. A task that is launched with such an offer is lost before it runs,
     /// and a scheduler takes the next. No other loss is forgiven.
     /// </summary>
     private static async Task FinishesOn(TestFramework framework, string slave, string when)
@@ -80,10 +80,10 @@ public sealed class RollingUpgradeTests
                 return;
             }
 
-            var sessions = (offer.SlaveEpoch, subscriptions);
+            var (used, sessions) = (offer.Id, (offer.SlaveEpoch, subscriptions));
             (offer, subscriptions) = await Next();
-            var wasStale = sessions != (offer.SlaveEpoch, subscriptions) && framework.StatusesOf(id) is [{ State: TaskState.Lost }];
-            Assert.True(wasStale, $"{id} is {end.State}: {end.Message}");
+            var wasStale = sessions != (offer.SlaveEpoch, subscriptions) || framework.Events.Any(told => told is SchedulerEvent.OfferRescinded gone && gone.OfferId == used);
+            Assert.True(wasStale && framework.StatusesOf(id) is [{ State: TaskState.Lost }], $"{id} is {end.State}: {end.Message}");
         }
 
         async Task<(Offer, int)> Next() =>
