@@ -100,10 +100,8 @@ internal sealed partial class EffectsService(
 
     private void Start(AgentAction.Start start)
     {
-        // Directories that are used again are not to be collected (rule 11.2).
         var executor = start.Executor;
-        collector.Unschedule(executor.Sandbox.Framework);
-        collector.Unschedule(executor.Sandbox.Executor);
+        collector.Unschedule(executor.Sandbox.Directory);
         var run = new RunKey(executor.Framework.Id, executor.Id, executor.Container);
         containers.Start(executor.Sandbox, settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run)));
     }

@@ -82,7 +82,7 @@ internal sealed partial class RecoveryService(
         await End(found.Values, cancel);
         checkpoints.ForgetSlave(null);
         checkpoints.RemoveSlaves(except: null);
-        SandboxStore.Leave(settings.WorkDirectory, new HashSet<string>(), collector);
+        collector.Inherit();
     }
 
     private async Task TakeOver(RecoveryPlan.TakeOver over, CancellationToken cancel)
@@ -95,6 +95,7 @@ internal sealed partial class RecoveryService(
 
         var found = await containerizer.Recover(known, cancel);
         await End(over.Leftovers.Select(run => found.GetValueOrDefault(run.Container)).OfType<IContainer>(), cancel);
+        Keep(over);
         Restore(over, found);
         foreach (var run in over.Leftovers)
         {
@@ -102,9 +103,21 @@ internal sealed partial class RecoveryService(
         }
 
         checkpoints.RemoveSlaves(except: over.Slave.Id);
-        var live = executors.Read(machine => machine.LiveExecutors.Select(executor => executor.Sandbox.Directory).ToHashSet());
-        live.Add(SandboxPath.OfSlave(settings.WorkDirectory, over.Slave.Id!.Value));
-        SandboxStore.Leave(settings.WorkDirectory, live, collector);
+        collector.Inherit();
+    }
+
+    /// <summary>What the machine is about to know it gives to the collector itself, when it has ended.</summary>
+    private void Keep(RecoveryPlan.TakeOver over)
+    {
+        var slave = over.Slave.Id!.Value;
+        collector.Unschedule(SandboxPath.OfSlave(settings.WorkDirectory, slave));
+        foreach (var framework in over.Frameworks)
+        {
+            foreach (var executor in framework.Executors)
+            {
+                collector.Unschedule(SandboxOf(slave, framework.Info.Id!.Value, executor).Directory);
+            }
+        }
     }
 
     /// <summary>All at once: a framework of which a part is back might end with that part, and its checkpoints with it.</summary>

@@ -30,14 +30,14 @@ internal sealed class GcSchedule(TimeSpan delay, decimal headroom)
     /// <summary>False if it was not scheduled.</summary>
     public bool Unschedule(string path) => _modified.Remove(path, out var modified) && _oldestFirst.Remove((modified, path));
 
-    /// <summary>Takes out what is older than its delay, oldest first.</summary>
-    public IReadOnlyList<string> TakeDue(DateTimeOffset now) => TakeOlderThan(delay, now);
+    /// <summary>Takes out what is older than its delay, oldest first, and at most so many.</summary>
+    public IReadOnlyList<string> TakeDue(DateTimeOffset now, int most = int.MaxValue) => TakeOlderThan(delay, now, most);
 
-    /// <summary>Takes out what is at least so old, oldest first.</summary>
-    public IReadOnlyList<string> TakeOlderThan(TimeSpan age, DateTimeOffset now)
+    /// <summary>Takes out what is at least so old, oldest first, and at most so many.</summary>
+    public IReadOnlyList<string> TakeOlderThan(TimeSpan age, DateTimeOffset now, int most = int.MaxValue)
     {
         var taken = new List<string>();
-        while (_oldestFirst.Count > 0 && After(_oldestFirst.Min.Modified, age) <= now)
+        while (taken.Count < most && _oldestFirst.Count > 0 && After(_oldestFirst.Min.Modified, age) <= now)
         {
             var (_, path) = _oldestFirst.Min;
             Unschedule(path);

@@ -12,8 +12,13 @@ internal interface IGarbageCollector
     void Schedule(string path, DateTimeOffset modified);
 
     /// <summary>
-    /// Takes the directory back because it is about to be used again. False if it was not scheduled: it is in use, was never there, or is
-    /// gone already; so create it after this call, not before.
+    /// Takes the directory back, and all that it lies in, because it is about to be used (rule 11.2). It may be gone already; so create it after this call, not before.
     /// </summary>
-    bool Unschedule(string path);
+    void Unschedule(string path);
+
+    /// <summary>
+    /// Has the sandboxes of former processes scheduled, and what they lie in; but not what this process has taken back, before or after this call. Called once, it returns at once: there may be
+    /// so many that the masters would give the slave up before all are found.
+    /// </summary>
+    void Inherit();
 }

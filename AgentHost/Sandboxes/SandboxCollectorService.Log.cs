@@ -13,4 +13,7 @@ internal sealed partial class SandboxCollectorService
 
     [LoggerMessage(303, LogLevel.Warning, "The time of {Path} cannot be set: {Reason}")]
     private static partial void LogCannotTouch(ILogger log, string path, string reason);
+
+    [LoggerMessage(304, LogLevel.Warning, "{Path} cannot be read, so the sandboxes in it are not collected: {Reason}")]
+    private static partial void LogCannotSurvey(ILogger log, string path, string reason);
 }

@@ -20,15 +20,21 @@ internal sealed partial class SandboxCollectorService(
 {
     private const UnixFileMode OwnersOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    /// <summary>So many are taken at a time: tasks wait to start and end while they are moved.</summary>
+    private const int Batch = 256;
+
     private readonly Lock _gate = new();
     private readonly GcSchedule _schedule = new(settings.Delay, settings.Headroom);
     private readonly Channel<bool> _earlier = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly TaskCompletionSource _inherits = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string _trash = Path.Combine(settings.WorkDirectory, "gc");
     private DateTimeOffset _nextLook = DateTimeOffset.MaxValue;
 
+    /// <summary>What this process has used, which the survey passes over; null once that is done.</summary>
+    private HashSet<string>? _own = [];
+
     public void Schedule(string path, DateTimeOffset modified)
     {
-        bool isEarlier;
         lock (_gate)
         {
             try
@@ -41,23 +47,23 @@ internal sealed partial class SandboxCollectorService(
                 LogCannotTouch(log, path, e.Message);
             }
 
-            _schedule.Schedule(path, modified);
-            isEarlier = _schedule.NextDue < _nextLook;
-        }
-
-        if (isEarlier)
-        {
-            _earlier.Writer.TryWrite(true);
+            Add(path, modified);
         }
     }
 
-    public bool Unschedule(string path)
+    public void Unschedule(string path)
     {
         lock (_gate)
         {
-            return _schedule.Unschedule(path);
+            for (var used = path; used?.Length > settings.WorkDirectory.Length; used = Path.GetDirectoryName(used))
+            {
+                _schedule.Unschedule(used);
+                _own?.Add(used);
+            }
         }
     }
+
+    public void Inherit() => _inherits.SetResult();
 
     /// <summary>How many directories wait for their end.</summary>
     public int Scheduled
@@ -75,13 +81,7 @@ internal sealed partial class SandboxCollectorService(
     {
         try
         {
-            // What a former agent has moved away and did not get to delete.
-            await Empty(stop);
-            while (true)
-            {
-                await Collect(stop);
-                await Wait(stop);
-            }
+            await Task.WhenAll(Inherited(stop), Collecting(stop));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -89,22 +89,75 @@ internal sealed partial class SandboxCollectorService(
         }
     }
 
-    private async Task Collect(CancellationToken stop)
+    /// <summary>Under the lock.</summary>
+    private void Add(string path, DateTimeOffset modified)
     {
-        var used = Used();
-        var bin = Path.Combine(_trash, Guid.NewGuid().ToString("N"));
-        int moved;
+        _schedule.Schedule(path, modified);
+        if (_schedule.NextDue < _nextLook)
+        {
+            _earlier.Writer.TryWrite(true);
+        }
+    }
+
+    private async Task Inherited(CancellationToken stop)
+    {
+        await _inherits.Task.WaitAsync(stop);
+
+        // Not on a thread of the pool, which it might hold for minutes.
+        await Task.Factory.StartNew(
+            () => SandboxStore.Survey(settings.WorkDirectory, Found, (path, reason) => LogCannotSurvey(log, path, reason)), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         lock (_gate)
         {
-            var now = time.GetUtcNow();
-            var age = _schedule.AllowedAge(used);
-            moved = Move([.. _schedule.TakeDue(now), .. _schedule.TakeOlderThan(age, now)], bin);
+            _own = null;
         }
+
+        void Found(string path, DateTimeOffset modified)
+        {
+            stop.ThrowIfCancellationRequested();
+            lock (_gate)
+            {
+                if (!_own!.Contains(path))
+                {
+                    Add(path, modified);
+                }
+            }
+        }
+    }
+
+    private async Task Collecting(CancellationToken stop)
+    {
+        // What a former agent has moved away and did not get to delete.
+        await Empty(stop);
+        while (true)
+        {
+            await Collect(stop);
+            await Wait(stop);
+        }
+    }
+
+    private async Task Collect(CancellationToken stop)
+    {
+        var (used, now, moved) = (Used(), time.GetUtcNow(), 0);
+        string[] taken;
+        do
+        {
+            var bin = Path.Combine(_trash, Guid.NewGuid().ToString("N"));
+            lock (_gate)
+            {
+                taken = [.. _schedule.TakeDue(now, Batch), .. _schedule.TakeOlderThan(_schedule.AllowedAge(used), now, Batch)];
+                moved += Move(taken, bin);
+            }
+
+            if (taken.Length > 0)
+            {
+                await Empty(stop);
+            }
+        }
+        while (taken.Length >= Batch);
 
         if (moved > 0)
         {
             LogCollected(log, moved, used);
-            await Empty(stop);
         }
     }
 
@@ -121,7 +174,7 @@ internal sealed partial class SandboxCollectorService(
         }
     }
 
-    private int Move(IReadOnlyList<string> paths, string bin)
+    private int Move(string[] paths, string bin)
     {
         var moved = 0;
         foreach (var path in paths)

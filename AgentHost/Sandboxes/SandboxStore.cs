@@ -30,37 +30,38 @@ internal static partial class SandboxStore
         }
     }
 
-    /// <summary>Lets everything below a work directory be collected that nothing uses any more: runs, and what has only such ones, up to the slave.</summary>
+    /// <summary>Tells of each directory of a slave, a framework, an executor or a run below a work directory. Takes as long as there are sandboxes, and changes nothing.</summary>
     /// <param name="workDirectory">Full path.</param>
-    /// <param name="live">Full paths of what is in use: runs, and the directory of the slave, which has some sooner or later.</param>
-    /// <param name="collector">Takes the others.</param>
-    public static void Leave(string workDirectory, IReadOnlySet<string> live, IGarbageCollector collector) =>
-        UnusedSince(workDirectory, ["slaves", "frameworks", "executors", "runs"], live, collector);
+    /// <param name="found">Given its full path, and when it or the newest of these in it was modified.</param>
+    /// <param name="unreadable">Given the path of one that cannot be listed, and why; the others are told of all the same.</param>
+    public static void Survey(string workDirectory, Action<string, DateTimeOffset> found, Action<string, string> unreadable) =>
+        Newest(workDirectory, ["slaves", "frameworks", "executors", "runs"], found, unreadable);
 
-    /// <summary>When the newest of a directory was modified, after what of it is unused was given away; null if something is in use.</summary>
-    private static DateTimeOffset? UnusedSince(string directory, ReadOnlySpan<string> below, IReadOnlySet<string> live, IGarbageCollector collector)
+    private static DateTimeOffset Newest(string directory, ReadOnlySpan<string> below, Action<string, DateTimeOffset> found, Action<string, string> unreadable)
     {
-        DateTimeOffset newest = Directory.GetLastWriteTimeUtc(directory);
-        var isUsed = live.Contains(directory);
-        if (below.IsEmpty)
+        DateTimeOffset newest;
+        IEnumerable<string> children;
+        try
         {
-            return isUsed ? null : newest;
+            newest = Directory.GetLastWriteTimeUtc(directory);
+            children = below.IsEmpty ? [] : Below(Path.Combine(directory, below[0]), "*");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            unreadable(directory, e.Message);
+
+            // Its age is not known, so neither it nor what it lies in is ever old enough.
+            return DateTimeOffset.MaxValue;
         }
 
-        foreach (var child in Below(Path.Combine(directory, below[0]), "*"))
+        foreach (var child in children)
         {
-            if (UnusedSince(child, below[1..], live, collector) is { } since)
-            {
-                collector.Schedule(child, since);
-                newest = since > newest ? since : newest;
-            }
-            else
-            {
-                isUsed = true;
-            }
+            var modified = Newest(child, below[1..], found, unreadable);
+            found(child, modified);
+            newest = modified > newest ? modified : newest;
         }
 
-        return isUsed ? null : newest;
+        return newest;
     }
 
     /// <summary>Full paths of all sandboxes that are there, of every slave ID; links are none.</summary>

@@ -9,5 +9,11 @@ internal sealed class KeptSandboxes : IGarbageCollector
     {
     }
 
-    public bool Unschedule(string path) => false;
+    public void Unschedule(string path)
+    {
+    }
+
+    public void Inherit()
+    {
+    }
 }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Protocol;
+using MesosOrleans.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -56,13 +58,31 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task One_look_at_a_full_disk_deletes_more_than_are_moved_at_a_time()
+    {
+        await _collector.StopAsync(TestContext.Current.CancellationToken);
+        _collector.Dispose();
+        _collector = Collector();
+        var runs = Enumerable.Range(1000, 600).Select(number => Run($"{number}")).ToArray();
+        foreach (var run in runs)
+        {
+            _collector.Schedule(run, _time.GetUtcNow());
+        }
+
+        Volatile.Write(ref _isFull, true);
+        await _collector.StartAsync(TestContext.Current.CancellationToken);
+
+        await Eventually.Holds("all are gone", () => !runs.Any(Directory.Exists));
+    }
+
+    [Fact]
     public async Task What_is_used_again_stays_and_what_is_not_goes()
     {
         var (used, unused) = (Run("used"), Run("unused"));
         _collector.Schedule(used, _time.GetUtcNow());
         _collector.Schedule(unused, _time.GetUtcNow());
-        Assert.True(_collector.Unschedule(used));
-        Assert.False(_collector.Unschedule(Path.Combine(_work, "never")));
+        _collector.Schedule(Path.GetDirectoryName(used)!, _time.GetUtcNow());
+        _collector.Unschedule(used);
         _time.Advance(Delay);
 
         await Gone(unused);
@@ -109,6 +129,38 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         await _collector.StartAsync(TestContext.Current.CancellationToken);
 
         await Gone(left);
+    }
+
+    [Fact]
+    public async Task Former_sandboxes_are_found_while_the_agent_goes_on_and_what_it_uses_meanwhile_stays()
+    {
+        await _collector.StopAsync(TestContext.Current.CancellationToken);
+        _collector.Dispose();
+        _collector = Collector();
+        Sandbox("s0", "a", "1");
+        var (formerRun, recovered) = (Sandbox("s1", "a", "1"), Sandbox("s1", "b", "1"));
+        _collector.Unschedule(recovered.Directory);
+        _collector.Inherit();
+        Assert.Equal(0, _collector.Scheduled);
+
+        var again = Sandbox("s1", "a", "2");
+        _collector.Unschedule(again.Directory);
+        var halfMade = Directory.CreateDirectory(Path.Combine(_work, "slaves", "s2")).FullName;
+        _collector.Unschedule(Path.Combine(halfMade, "frameworks", "f"));
+        _time.SetUtcNow(Directory.GetLastWriteTimeUtc(halfMade) + (2 * Delay));
+        await _collector.StartAsync(TestContext.Current.CancellationToken);
+
+        await Gone(formerRun.Directory);
+        await Gone(SandboxPath.OfSlave(_work, new SlaveId("s0")));
+        Assert.Equal(["s1", "s2"], Directory.GetDirectories(Path.Combine(_work, "slaves")).Select(Path.GetFileName).Order());
+        Assert.Equal([again.Directory, recovered.Directory], SandboxStore.All(_work).Order());
+    }
+
+    private SandboxPath Sandbox(string slave, string executor, string run)
+    {
+        var sandbox = SandboxPath.Of(_work, new SlaveId(slave), new FrameworkId("f"), new ExecutorId(executor), new ContainerId(run));
+        SandboxStore.Create(sandbox);
+        return sandbox;
     }
 
     private SandboxCollectorService Collector() => new(
