@@ -59,7 +59,7 @@ public sealed class SqliteLogStore : IReplicaStore
     /// <exception cref="StoreException">The file is damaged, of a newer program, of another kind, or in use.</exception>
     public static async Task<SqliteLogStore> Open(string path, string log, Guid incarnation, CancellationToken cancellation)
     {
-        var store = new SqliteLogStore(await SqliteFileStore.Open(path, Schema, cancellation), log);
+        var store = new SqliteLogStore(await Task.Run(() => SqliteFileStore.Open(path, Schema), cancellation), log);
         try
         {
             store._id = await store._file.Run(connection => store.Create(connection, incarnation), cancellation);

@@ -35,18 +35,20 @@ internal sealed class SqliteFileStore : IAsyncDisposable
 
     public string Path { get; }
 
-    /// <summary>Opens or makes the file; <see cref="StoreException"/> says what is wrong with one that cannot be used.</summary>
-    public static async Task<SqliteFileStore> Open(string path, SqliteSchema schema, CancellationToken cancellation)
+    /// <summary>Opens or makes the file, on the caller's thread; <see cref="StoreException"/> says what is wrong with one that cannot be used.</summary>
+    public static SqliteFileStore Open(string path, SqliteSchema schema)
     {
         var file = new SqliteFileStore(path, schema);
         try
         {
-            await file.Run(file.Prepare, cancellation);
+            file.Prepare(file._connection);
             return file;
         }
-        catch
+        catch (Exception exception)
         {
-            await file.DisposeAsync();
+            file._connection.Dispose();
+            if (exception is SqliteException refusal)
+                throw file.Explain(refusal);
             throw;
         }
     }
@@ -88,7 +90,7 @@ internal sealed class SqliteFileStore : IAsyncDisposable
         _gate.Release();
     }
 
-    private bool Prepare(SqliteConnection connection)
+    private void Prepare(SqliteConnection connection)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
         connection.Open();
@@ -114,7 +116,6 @@ internal sealed class SqliteFileStore : IAsyncDisposable
 
         if (version < _schema.Versions.Count)
             Migrate(connection, version);
-        return true;
     }
 
     private void Migrate(SqliteConnection connection, int version)

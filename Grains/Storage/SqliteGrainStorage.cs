@@ -41,8 +41,8 @@ public sealed class SqliteGrainStorage : IGrainStorage, IAsyncDisposable
     }
 
     /// <exception cref="StoreException">The file is damaged, of a newer program, of another kind, or in use.</exception>
-    public static async Task<SqliteGrainStorage> Open(string path, Serializer serializer, IActivatorProvider activators, CancellationToken cancellation) =>
-        new(await SqliteFileStore.Open(path, Schema, cancellation), serializer, activators);
+    public static SqliteGrainStorage Open(string path, Serializer serializer, IActivatorProvider activators) =>
+        new(SqliteFileStore.Open(path, Schema), serializer, activators);
 
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {

@@ -9,15 +9,13 @@ namespace MesosOrleans.Storage;
 public static class SqliteStorageHosting
 {
     /// <summary>
-    /// Keeps the states that name this provider in a SQLite file, which is opened at once: a file that cannot be used ends the start.
+    /// Keeps the states that name this provider in a SQLite file, which is opened when the first is asked for.
     /// </summary>
     /// <param name="silo">The silo that is being configured.</param>
     /// <param name="name">The provider's name, as in [PersistentState("state", "name")].</param>
     /// <param name="path">The file, e.g. grains.db under --work_dir; made if it is not there.</param>
     public static ISiloBuilder AddSqliteGrainStorage(this ISiloBuilder silo, string name, string path) => silo.ConfigureServices(services =>
         services.AddGrainStorage(name, (provider, _) =>
-            // Away from the caller's scheduler: the first to ask is a grain, and waits here.
-            Task.Run(() => SqliteGrainStorage.Open(
-                path, provider.GetRequiredService<Serializer>(), provider.GetRequiredService<IActivatorProvider>(), CancellationToken.None))
-                .GetAwaiter().GetResult()));
+            // On the thread of the first grain that asks: were it to wait for another of the pool, there might be none until the pool has grown.
+            SqliteGrainStorage.Open(path, provider.GetRequiredService<Serializer>(), provider.GetRequiredService<IActivatorProvider>())));
 }

@@ -16,7 +16,11 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
     private readonly TemporaryFile _file = new("grains.db");
     private SqliteGrainStorage _storage = null!;
 
-    public async ValueTask InitializeAsync() => _storage = await Open();
+    public ValueTask InitializeAsync()
+    {
+        _storage = Open();
+        return ValueTask.CompletedTask;
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -36,7 +40,7 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
     {
         await Write(await Read(), 4);
         await _storage.DisposeAsync();
-        _storage = await Open();
+        _storage = Open();
         var state = await Read();
         Assert.Equal((true, 4), (state.RecordExists, state.State!.Count));
     }
@@ -128,12 +132,12 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
         {
         }
 
-        var failure = await Assert.ThrowsAsync<StoreException>(() => Open(file.Path));
+        var failure = Assert.Throws<StoreException>(() => Open(file.Path));
         Assert.Contains("not a grain storage", failure.Message, StringComparison.Ordinal);
     }
 
-    private Task<SqliteGrainStorage> Open(string? path = null) => SqliteGrainStorage.Open(
-        path ?? _file.Path, Services.GetRequiredService<Serializer>(), Services.GetRequiredService<IActivatorProvider>(), default);
+    private SqliteGrainStorage Open(string? path = null) => SqliteGrainStorage.Open(
+        path ?? _file.Path, Services.GetRequiredService<Serializer>(), Services.GetRequiredService<IActivatorProvider>());
 
     private async Task<GrainState<Counted>> Read(string name = "state", GrainId? grain = null)
     {
@@ -151,7 +155,7 @@ public sealed class SqliteGrainStorageTests : IAsyncLifetime
             connection.Execute(change);
         }
 
-        _storage = await Open();
+        _storage = Open();
     }
 
     private async Task WriteAndClear(string name)
