@@ -12,7 +12,8 @@ internal interface IGarbageCollector
     void Schedule(string path, DateTimeOffset modified);
 
     /// <summary>
-    /// Takes the directory back, and all that it lies in, because it is about to be used (rule 11.2). It may be gone already; so create it after this call, not before.
+    /// Takes the directory of a run, an executor, a framework or a slave back, and those of them that it lies in, because it is about to be used (rule 11.2). It may be gone already; so create it after this call, not before.
+    /// What is in use from a former process is taken back before anything is scheduled or inherited: from then on all else on the disk counts as unused.
     /// </summary>
     void Unschedule(string path);
 

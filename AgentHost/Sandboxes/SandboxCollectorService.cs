@@ -8,7 +8,11 @@ namespace MesosOrleans.AgentHost.Sandboxes;
 /// <param name="Delay"><c>--gc_delay</c>.</param>
 /// <param name="Headroom"><c>--gc_disk_headroom</c>.</param>
 /// <param name="DiskWatchInterval"><c>--disk_watch_interval</c>.</param>
-internal sealed record CollectorSettings(string WorkDirectory, TimeSpan Delay, decimal Headroom, TimeSpan DiskWatchInterval);
+internal sealed record CollectorSettings(string WorkDirectory, TimeSpan Delay, decimal Headroom, TimeSpan DiskWatchInterval)
+{
+    /// <summary>So many paths are kept in memory, two for a task; a survey is made at most once for so many that go.</summary>
+    public int Held { get; init; } = 4096;
+}
 
 /// <summary>
 /// Carries a <see cref="GcSchedule"/> out. A directory is moved away first, under the lock, so that whoever unschedules one has it whole or finds its
@@ -24,14 +28,11 @@ internal sealed partial class SandboxCollectorService(
     private const int Batch = 256;
 
     private readonly Lock _gate = new();
-    private readonly GcSchedule _schedule = new(settings.Delay, settings.Headroom);
+    private readonly GcSchedule _schedule = new(settings.Delay, settings.Headroom, settings.Held);
     private readonly Channel<bool> _earlier = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-    private readonly TaskCompletionSource _inherits = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string _trash = Path.Combine(settings.WorkDirectory, "gc");
     private DateTimeOffset _nextLook = DateTimeOffset.MaxValue;
-
-    /// <summary>What this process has used, which the survey passes over; null once that is done.</summary>
-    private HashSet<string>? _own = [];
+    private DateTimeOffset _nextSurvey = DateTimeOffset.MinValue;
 
     public void Schedule(string path, DateTimeOffset modified)
     {
@@ -39,7 +40,7 @@ internal sealed partial class SandboxCollectorService(
         {
             try
             {
-                // So that the age is known after a restart, too.
+                // So that the age is known to a survey, of this process or the next.
                 Directory.SetLastWriteTimeUtc(path, modified.UtcDateTime);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -47,7 +48,11 @@ internal sealed partial class SandboxCollectorService(
                 LogCannotTouch(log, path, e.Message);
             }
 
-            Add(path, modified);
+            _schedule.Schedule(path, modified);
+            if (_schedule.NextDue < _nextLook)
+            {
+                _earlier.Writer.TryWrite(true);
+            }
         }
     }
 
@@ -55,24 +60,32 @@ internal sealed partial class SandboxCollectorService(
     {
         lock (_gate)
         {
-            for (var used = path; used?.Length > settings.WorkDirectory.Length; used = Path.GetDirectoryName(used))
+            // Every second level ("runs", "executors") is never scheduled, so it would be in use for ever.
+            for (var used = path; used?.Length > settings.WorkDirectory.Length; used = Path.GetDirectoryName(Path.GetDirectoryName(used)))
             {
                 _schedule.Unschedule(used);
-                _own?.Add(used);
             }
         }
     }
 
-    public void Inherit() => _inherits.SetResult();
+    public void Inherit()
+    {
+        lock (_gate)
+        {
+            _schedule.Inherit();
+        }
 
-    /// <summary>How many directories wait for their end.</summary>
-    public int Scheduled
+        _earlier.Writer.TryWrite(true);
+    }
+
+    /// <summary>How many paths are in memory: of directories that wait for their end, and of those in use.</summary>
+    public (int Scheduled, int InUse) Paths
     {
         get
         {
             lock (_gate)
             {
-                return _schedule.Count;
+                return (_schedule.Count, _schedule.InUse);
             }
         }
     }
@@ -81,7 +94,14 @@ internal sealed partial class SandboxCollectorService(
     {
         try
         {
-            await Task.WhenAll(Inherited(stop), Collecting(stop));
+            // What a former agent has moved away and did not get to delete.
+            await Empty(stop);
+            while (true)
+            {
+                await Collect(stop);
+                await Survey(stop);
+                await Wait(stop);
+            }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -89,71 +109,58 @@ internal sealed partial class SandboxCollectorService(
         }
     }
 
-    /// <summary>Under the lock.</summary>
-    private void Add(string path, DateTimeOffset modified)
+    /// <summary>Goes through the sandboxes on the disk, if one that is not held may be old enough. What is, goes on the way, so one survey is enough however many they are.</summary>
+    private async Task Survey(CancellationToken stop)
     {
-        _schedule.Schedule(path, modified);
-        if (_schedule.NextDue < _nextLook)
-        {
-            _earlier.Writer.TryWrite(true);
-        }
-    }
-
-    private async Task Inherited(CancellationToken stop)
-    {
-        await _inherits.Task.WaitAsync(stop);
-
-        // Not on a thread of the pool, which it might hold for minutes.
-        await Task.Factory.StartNew(
-            () => SandboxStore.Survey(settings.WorkDirectory, Found, (path, reason) => LogCannotSurvey(log, path, reason)), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var (used, now) = (Used(), time.GetUtcNow());
         lock (_gate)
         {
-            _own = null;
-        }
-
-        void Found(string path, DateTimeOffset modified)
-        {
-            stop.ThrowIfCancellationRequested();
-            lock (_gate)
+            if (now < _nextSurvey || !_schedule.BeginSurvey(_schedule.AllowedAge(used), now))
             {
-                if (!_own!.Contains(path))
-                {
-                    Add(path, modified);
-                }
+                return;
             }
         }
-    }
 
-    private async Task Collecting(CancellationToken stop)
-    {
-        // What a former agent has moved away and did not get to delete.
-        await Empty(stop);
-        while (true)
+        using var batches = SandboxStore.Survey(settings.WorkDirectory, (path, reason) => LogCannotSurvey(log, path, reason)).Chunk(Batch).GetEnumerator();
+
+        // Not on a thread of the pool, which a slow disk might hold for seconds.
+        while (await Task.Factory.StartNew(batches.MoveNext, stop, TaskCreationOptions.LongRunning, TaskScheduler.Default))
         {
+            lock (_gate)
+            {
+                Array.ForEach(batches.Current, found => _schedule.Found(found.Path, found.Modified));
+            }
+
             await Collect(stop);
-            await Wait(stop);
         }
+
+        lock (_gate)
+        {
+            _schedule.EndSurvey();
+        }
+
+        _nextSurvey = time.GetUtcNow() + settings.DiskWatchInterval;
     }
 
     private async Task Collect(CancellationToken stop)
     {
         var (used, now, moved) = (Used(), time.GetUtcNow(), 0);
-        string[] taken;
+        IReadOnlyList<string> taken;
         do
         {
             var bin = Path.Combine(_trash, Guid.NewGuid().ToString("N"));
             lock (_gate)
             {
-                taken = [.. _schedule.TakeDue(now, Batch), .. _schedule.TakeOlderThan(_schedule.AllowedAge(used), now, Batch)];
+                taken = _schedule.TakeOlderThan(_schedule.AllowedAge(used), now, Batch);
                 moved += Move(taken, bin);
             }
 
-            if (taken.Length > 0)
+            if (taken.Count > 0)
             {
                 await Empty(stop);
             }
         }
-        while (taken.Length >= Batch);
+        while (taken.Count >= Batch);
 
         if (moved > 0)
         {
@@ -174,7 +181,7 @@ internal sealed partial class SandboxCollectorService(
         }
     }
 
-    private int Move(string[] paths, string bin)
+    private int Move(IReadOnlyList<string> paths, string bin)
     {
         var moved = 0;
         foreach (var path in paths)
@@ -193,7 +200,7 @@ internal sealed partial class SandboxCollectorService(
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // As in Mesos it is forgotten.
+                // As in Mesos it is forgotten; a survey may find it again.
                 LogCannotDelete(log, path, e.Message);
             }
         }

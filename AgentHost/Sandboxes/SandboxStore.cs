@@ -8,6 +8,8 @@ internal static partial class SandboxStore
 {
     private const UnixFileMode OwnersOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    private static readonly string[] Levels = ["slaves", "frameworks", "executors", "runs"];
+
     /// <summary>Makes the directory, which is its owner's alone, and points the link at it.</summary>
     public static void Create(SandboxPath sandbox)
     {
@@ -30,38 +32,55 @@ internal static partial class SandboxStore
         }
     }
 
-    /// <summary>Tells of each directory of a slave, a framework, an executor or a run below a work directory. Takes as long as there are sandboxes, and changes nothing.</summary>
+    /// <summary>
+    /// Each directory of a slave, a framework, an executor or a run below a work directory, after those in it: its full path, and when it or the newest of these was modified.
+    /// Reads the disk as it is enumerated, and changes nothing.
+    /// </summary>
     /// <param name="workDirectory">Full path.</param>
-    /// <param name="found">Given its full path, and when it or the newest of these in it was modified.</param>
-    /// <param name="unreadable">Given the path of one that cannot be listed, and why; the others are told of all the same.</param>
-    public static void Survey(string workDirectory, Action<string, DateTimeOffset> found, Action<string, string> unreadable) =>
-        Newest(workDirectory, ["slaves", "frameworks", "executors", "runs"], found, unreadable);
+    /// <param name="unreadable">Given the path of one that cannot be listed, and why; the others come all the same.</param>
+    public static IEnumerable<(string Path, DateTimeOffset Modified)> Survey(string workDirectory, Action<string, string> unreadable) =>
+        Survey(workDirectory, 0, unreadable).SkipLast(1);
 
-    private static DateTimeOffset Newest(string directory, ReadOnlySpan<string> below, Action<string, DateTimeOffset> found, Action<string, string> unreadable)
+    private static IEnumerable<(string Path, DateTimeOffset Modified)> Survey(string directory, int level, Action<string, string> unreadable)
     {
-        DateTimeOffset newest;
-        IEnumerable<string> children;
-        try
+        var newest = DateTimeOffset.MinValue;
+        using var children = Children().GetEnumerator();
+        while (Next())
+        {
+            foreach (var found in Survey(children.Current, level + 1, unreadable))
+            {
+                newest = found.Modified > newest ? found.Modified : newest;
+                yield return found;
+            }
+        }
+
+        yield return (directory, newest);
+
+        IEnumerable<string> Children()
         {
             newest = Directory.GetLastWriteTimeUtc(directory);
-            children = below.IsEmpty ? [] : Below(Path.Combine(directory, below[0]), "*");
+            foreach (var child in level < Levels.Length ? Below(Path.Combine(directory, Levels[level]), "*") : [])
+            {
+                yield return child;
+            }
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+
+        bool Next()
         {
-            unreadable(directory, e.Message);
+            try
+            {
+                return children.MoveNext();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+            {
+                // The last is a time beyond the calendar, which a task may give its sandbox.
+                unreadable(directory, e.Message);
 
-            // Its age is not known, so neither it nor what it lies in is ever old enough.
-            return DateTimeOffset.MaxValue;
+                // Its age is not known, so neither it nor what it lies in is ever old enough.
+                newest = DateTimeOffset.MaxValue;
+                return false;
+            }
         }
-
-        foreach (var child in children)
-        {
-            var modified = Newest(child, below[1..], found, unreadable);
-            found(child, modified);
-            newest = modified > newest ? modified : newest;
-        }
-
-        return newest;
     }
 
     /// <summary>Full paths of all sandboxes that are there, of every slave ID; links are none.</summary>
@@ -80,7 +99,7 @@ internal static partial class SandboxStore
     {
         try
         {
-            return [.. new DirectoryInfo(parent).EnumerateDirectories(name).Where(directory => directory.LinkTarget is null).Select(directory => directory.FullName)];
+            return new DirectoryInfo(parent).EnumerateDirectories(name).Where(directory => directory.LinkTarget is null).Select(directory => directory.FullName);
         }
         catch (DirectoryNotFoundException)
         {

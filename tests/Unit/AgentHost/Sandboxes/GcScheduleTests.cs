@@ -9,7 +9,7 @@ public sealed class GcScheduleTests
     private static readonly DateTimeOffset Start = new(2014, 6, 3, 0, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan Week = TimeSpan.FromDays(7);
 
-    private readonly GcSchedule _schedule = new(Week, headroom: 0.1m);
+    private readonly GcSchedule _schedule = new(Week, headroom: 0.1m, capacity: 2);
 
     [Theory]
     [InlineData(0, 0.9)]
@@ -26,8 +26,8 @@ public sealed class GcScheduleTests
         _schedule.Schedule("/w/a", Start);
 
         Assert.Equal(Start + Week, _schedule.NextDue);
-        Assert.Empty(_schedule.TakeDue(Start + Week - TimeSpan.FromTicks(1)));
-        Assert.Equal(["/w/a"], _schedule.TakeDue(Start + Week));
+        Assert.Empty(_schedule.TakeOlderThan(Week, Start + Week - TimeSpan.FromTicks(1)));
+        Assert.Equal(["/w/a"], _schedule.TakeOlderThan(Week, Start + Week));
         Assert.Null(_schedule.NextDue);
     }
 
@@ -47,7 +47,7 @@ public sealed class GcScheduleTests
 
         Assert.True(_schedule.Unschedule("/w/a"));
         Assert.False(_schedule.Unschedule("/w/a"));
-        Assert.Empty(_schedule.TakeDue(DateTimeOffset.MaxValue));
+        Assert.Empty(_schedule.TakeOlderThan(Week, DateTimeOffset.MaxValue));
     }
 
     [Fact]
@@ -56,27 +56,54 @@ public sealed class GcScheduleTests
         _schedule.Schedule("/w/a", Start);
         _schedule.Schedule("/w/a", Start + Week);
 
-        Assert.Empty(_schedule.TakeDue(Start + Week));
-        Assert.Equal(["/w/a"], _schedule.TakeDue(Start + Week + Week));
+        Assert.Empty(_schedule.TakeOlderThan(Week, Start + Week));
+        Assert.Equal(["/w/a"], _schedule.TakeOlderThan(Week, Start + Week + Week));
     }
 
     [Fact]
     public void A_delay_of_for_ever_is_one()
     {
-        var schedule = new GcSchedule(TimeSpan.MaxValue, headroom: 0);
+        var schedule = new GcSchedule(TimeSpan.MaxValue, headroom: 0, capacity: 2);
         schedule.Schedule("/w/a", Start);
 
-        Assert.Empty(schedule.TakeDue(Start.AddYears(1000)));
+        Assert.Empty(schedule.TakeOlderThan(TimeSpan.MaxValue, Start.AddYears(1000)));
     }
 
     [Fact]
-    public void Whatever_comes_and_goes_exactly_what_is_old_enough_is_taken()
+    public void Only_the_oldest_are_held_and_a_survey_begins_when_the_next_is_old_enough()
     {
-        var step = Gen.Select(Gen.Int[0, 5], Gen.Int[0, 20], Gen.Int[0, 2]);
-        step.Array[0, 40].Sample(steps =>
+        foreach (var day in (int[])[2, 0, 3, 1])
         {
-            var schedule = new GcSchedule(Week, 0);
-            var expected = new Dictionary<string, DateTimeOffset>();
+            _schedule.Schedule($"/w/{day}", Start.AddDays(day));
+        }
+
+        Assert.Equal(["/w/0", "/w/1"], _schedule.TakeOlderThan(Week, DateTimeOffset.MaxValue));
+        Assert.False(_schedule.BeginSurvey(Week, Start.AddDays(2) + Week - TimeSpan.FromTicks(1)));
+        Assert.True(_schedule.BeginSurvey(Week, Start.AddDays(2) + Week));
+        _schedule.EndSurvey();
+        Assert.False(_schedule.BeginSurvey(Week, DateTimeOffset.MaxValue));
+    }
+
+    [Fact]
+    public void The_time_that_a_survey_has_read_does_not_count_for_what_has_ended_since()
+    {
+        _schedule.Unschedule("/w/a");
+        _schedule.Inherit();
+        Assert.True(_schedule.BeginSurvey(Week, Start + Week));
+        _schedule.Schedule("/w/a", Start + Week);
+        _schedule.Found("/w/a", Start);
+
+        Assert.Empty(_schedule.TakeOlderThan(Week, Start + Week));
+    }
+
+    [Fact]
+    public void Whatever_comes_and_goes_and_however_few_are_held_exactly_what_is_unused_and_old_enough_is_taken()
+    {
+        var step = Gen.Select(Gen.Int[0, 7], Gen.Int[0, 20], Gen.Int[0, 2]);
+        Gen.Select(Gen.Int[1, 8], step.Array[0, 40]).Sample((capacity, steps) =>
+        {
+            var schedule = new GcSchedule(Week, 0, capacity);
+            var disk = new Dictionary<string, (DateTimeOffset Modified, bool IsUsed)>();
             foreach (var (path, days, what) in steps)
             {
                 var (name, time) = ($"/w/{path}", Start.AddDays(days));
@@ -84,21 +111,40 @@ public sealed class GcScheduleTests
                 {
                     case 0:
                         schedule.Schedule(name, time);
-                        expected[name] = time;
+                        disk[name] = (time, false);
                         break;
                     case 1:
-                        Assert.Equal(expected.Remove(name), schedule.Unschedule(name));
+                        schedule.Unschedule(name);
+                        disk[name] = (time, true);
                         break;
                     default:
-                        var due = expected.Where(entry => entry.Value + Week <= time).OrderBy(entry => entry.Value)
-                            .ThenBy(entry => entry.Key, StringComparer.Ordinal).Select(entry => entry.Key).ToList();
-                        Assert.Equal(due, schedule.TakeDue(time));
-                        due.ForEach(gone => expected.Remove(gone));
+                        var due = disk.Where(entry => !entry.Value.IsUsed && entry.Value.Modified + Week <= time).Select(entry => entry.Key).Order().ToList();
+                        Assert.Equal(due, Collect(time).Order());
                         break;
                 }
+
+                Assert.InRange(schedule.Count, 0, capacity);
             }
 
-            Assert.Equal(expected.Count, schedule.Count);
+            List<string> Collect(DateTimeOffset now)
+            {
+                var taken = new List<string>();
+                Take();
+                if (schedule.BeginSurvey(Week, now))
+                {
+                    foreach (var (name, (modified, _)) in disk.ToList())
+                    {
+                        schedule.Found(name, modified);
+                        Take();
+                    }
+
+                    schedule.EndSurvey();
+                }
+
+                return taken;
+
+                void Take() => taken.AddRange(schedule.TakeOlderThan(Week, now).Where(disk.Remove));
+            }
         });
     }
 }

@@ -81,7 +81,7 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         var (used, unused) = (Run("used"), Run("unused"));
         _collector.Schedule(used, _time.GetUtcNow());
         _collector.Schedule(unused, _time.GetUtcNow());
-        _collector.Schedule(Path.GetDirectoryName(used)!, _time.GetUtcNow());
+        _collector.Schedule(Path.GetFullPath("../..", used), _time.GetUtcNow());
         _collector.Unschedule(used);
         _time.Advance(Delay);
 
@@ -116,7 +116,7 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         _time.Advance(Delay);
 
         await Gone(run);
-        Assert.Equal(0, _collector.Scheduled);
+        Assert.Equal(0, _collector.Paths.Scheduled);
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         var (formerRun, recovered) = (Sandbox("s1", "a", "1"), Sandbox("s1", "b", "1"));
         _collector.Unschedule(recovered.Directory);
         _collector.Inherit();
-        Assert.Equal(0, _collector.Scheduled);
+        Assert.Equal(0, _collector.Paths.Scheduled);
 
         var again = Sandbox("s1", "a", "2");
         _collector.Unschedule(again.Directory);
@@ -156,6 +156,72 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         Assert.Equal([again.Directory, recovered.Directory], SandboxStore.All(_work).Order());
     }
 
+    [Fact]
+    public async Task More_sandboxes_than_are_held_in_memory_all_go_and_what_is_used_or_young_stays()
+    {
+        await _collector.StopAsync(TestContext.Current.CancellationToken);
+        _collector.Dispose();
+        _collector = Collector(held: 300);
+        var used = Sandbox("s", "used", "1");
+        _collector.Unschedule(used.Directory);
+        Array.ForEach([used.Directory, used.Executor], path => Directory.SetLastWriteTimeUtc(path, _time.GetUtcNow().UtcDateTime));
+        var old = Enumerable.Range(0, 500).Select(number => Ended($"{number}")).ToArray();
+        _time.Advance(Delay);
+        var young = Ended("young");
+        // In use: the slave, the framework, one executor and its run.
+        Assert.Equal((300, 4), _collector.Paths);
+
+        await _collector.StartAsync(TestContext.Current.CancellationToken);
+
+        await Eventually.Holds("the old ones are gone, the young one is held", () => !old.Any(sandbox => Directory.Exists(sandbox.Executor)) && _collector.Paths.Scheduled == 2);
+        Assert.Equal([used.Directory, young.Directory], SandboxStore.All(_work).Order());
+    }
+
+    [Fact]
+    public void A_survey_goes_on_after_what_cannot_be_read_and_never_finds_that_old()
+    {
+        var (sound, broken) = (Sandbox("s", "sound", "1"), Sandbox("s", "broken", "1"));
+        Directory.Delete(broken.Runs, recursive: true);
+        File.CreateSymbolicLink(broken.Runs, broken.Runs);
+        var unreadable = new List<string>();
+
+        var found = SandboxStore.Survey(_work, (path, _) => unreadable.Add(path)).ToDictionary();
+
+        Assert.Equal([broken.Executor], unreadable);
+        Assert.Equal(
+            [SandboxPath.OfSlave(_work, new SlaveId("s")), broken.Framework, broken.Executor],
+            found.Where(directory => directory.Value == DateTimeOffset.MaxValue).Select(directory => directory.Key).Order());
+        Assert.Equal(Directory.GetLastWriteTimeUtc(sound.Directory), found[sound.Directory]);
+    }
+
+    [Fact]
+    public void A_sandbox_with_a_time_beyond_the_calendar_does_not_end_a_survey()
+    {
+        // Other file systems do not keep such a time.
+        var work = Directory.CreateDirectory($"/dev/shm/mesos-gc-{Guid.NewGuid():N}").FullName;
+        try
+        {
+            var slave = Directory.CreateDirectory(SandboxPath.OfSlave(work, new SlaveId("s"))).FullName;
+            using var touch = System.Diagnostics.Process.Start("touch", ["-d", "@999999999999", slave]);
+            touch.WaitForExit();
+
+            Assert.Equal([(slave, DateTimeOffset.MaxValue)], SandboxStore.Survey(work, (_, _) => { }));
+        }
+        finally
+        {
+            Directory.Delete(work, recursive: true);
+        }
+    }
+
+    private SandboxPath Ended(string executor)
+    {
+        var sandbox = Sandbox("s", executor, "1");
+        _collector.Unschedule(sandbox.Directory);
+        _collector.Schedule(sandbox.Directory, _time.GetUtcNow());
+        _collector.Schedule(sandbox.Executor, _time.GetUtcNow());
+        return sandbox;
+    }
+
     private SandboxPath Sandbox(string slave, string executor, string run)
     {
         var sandbox = SandboxPath.Of(_work, new SlaveId(slave), new FrameworkId("f"), new ExecutorId(executor), new ContainerId(run));
@@ -163,8 +229,8 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         return sandbox;
     }
 
-    private SandboxCollectorService Collector() => new(
-        new CollectorSettings(_work, Delay, 0.1m, Look),
+    private SandboxCollectorService Collector(int held = 1000) => new(
+        new CollectorSettings(_work, Delay, 0.1m, Look) { Held = held },
         new ProgramClient(
             new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance), ImmutableSortedDictionary<string, string>.Empty.Add("PATH", "/usr/bin:/bin")),
         _ => Volatile.Read(ref _isFull) ? 1 : 0, _time, NullLogger<SandboxCollectorService>.Instance);
