@@ -132,7 +132,7 @@ internal static class ExamplesCommand
                 await cluster.Restart(silo, cancel);
                 break;
             case "agent":
-                await cluster.RestartAgent(random.Next(FailoverCluster.AgentCount));
+                await cluster.Agent(random.Next(FailoverCluster.AgentCount)).Restart();
                 break;
             case "keeper":
                 await keeper.Restart();

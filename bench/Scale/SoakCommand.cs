@@ -8,8 +8,8 @@ using MesosOrleans.Flags;
 namespace MesosOrleans.Bench.Scale;
 
 /// <summary>
-/// <c>mesos bench soak</c>: three silos over PostgreSQL, agents that run commands, emulated ones, and a steady load on both. Every half minute an agent or one of two silos is killed and comes back. The third silo
-/// stays, and must not grow.
+/// <c>mesos bench soak</c>: three silos over PostgreSQL, agents that run commands, emulated ones, and a steady load on both. Every half minute one of three agents or one of two silos is killed and comes back. The fourth
+/// agent and the third silo stay, and must not grow.
 /// </summary>
 internal static class SoakCommand
 {
@@ -42,6 +42,7 @@ internal static class SoakCommand
         var load = Load(connection, over.Token, cancel);
         var begin = TimeProvider.System.GetTimestamp();
         using var resident = new ResidentMemory(cluster.Program(0));
+        using var ofAgent = new ResidentMemory(cluster.Agent(0));
         var (begun, window) = time < 2 * Begun ? (time / 4, time / 4) : (Begun, Window);
         var samples = new List<Sample>();
         for (var failure = 0; samples.Count == 0 || samples[^1].At < time; failure++)
@@ -55,6 +56,7 @@ internal static class SoakCommand
 
         var (first, last) = (samples.First(sample => sample.At >= begun + window), samples[^1]);
         var (before, after) = (resident.Median(begun, begun + window), resident.Median(time - window, time));
+        var (agentBefore, agentAfter) = (ofAgent.Median(begun, begun + window), ofAgent.Median(time - window, time));
         // This collects all garbage, as nobody does in an operator's silo: so it comes after all else was measured.
         var heap = await HeapFilter.Ask(cluster.Program(0), cancel);
         await over.CancelAsync();
@@ -78,10 +80,17 @@ internal static class SoakCommand
             ["rss_mb_end"] = after,
             ["rss_ratio"] = Math.Round(after / before, 3),
             ["heap_mb_end"] = Math.Round(heap.InUse / 1048576.0, 1),
-            ["handles_begun"] = first.Handles,
-            ["handles_end"] = last.Handles,
-            ["threads_begun"] = first.Threads,
-            ["threads_end"] = last.Threads,
+            ["handles_begun"] = first.Silo.Handles,
+            ["handles_end"] = last.Silo.Handles,
+            ["threads_begun"] = first.Silo.Threads,
+            ["threads_end"] = last.Silo.Threads,
+            ["agent_rss_mb_begun"] = agentBefore,
+            ["agent_rss_mb_end"] = agentAfter,
+            ["agent_rss_ratio"] = Math.Round(agentAfter / agentBefore, 3),
+            ["agent_handles_begun"] = first.Agent.Handles,
+            ["agent_handles_end"] = last.Agent.Handles,
+            ["agent_threads_begun"] = first.Agent.Threads,
+            ["agent_threads_end"] = last.Agent.Threads,
             ["log_mb_begun"] = first.Log,
             ["log_mb_end"] = last.Log,
             ["tables_mb_begun"] = first.Tables,
@@ -108,7 +117,7 @@ internal static class SoakCommand
     {
         if (number % 2 == 0)
         {
-            await cluster.RestartAgent(number / 2 % FailoverCluster.AgentCount);
+            await cluster.Agent(1 + (number / 2 % (FailoverCluster.AgentCount - 1))).Restart();
             return;
         }
 
@@ -117,16 +126,20 @@ internal static class SoakCommand
         await cluster.Restart(silo, cancel);
     }
 
-    private static async Task<Sample> Look(FailoverCluster cluster, TimeSpan at, CancellationToken cancel)
-    {
-        var silo = cluster.Program(0);
-        return new Sample(at, silo.ResidentMegabytes, silo.Handles, silo.Threads, await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
-    }
+    private static async Task<Sample> Look(FailoverCluster cluster, TimeSpan at, CancellationToken cancel) =>
+        new(at, Size.Of(cluster.Program(0)), Size.Of(cluster.Agent(0)), await cluster.LogMegabytes(cancel), await cluster.TableMegabytes(cancel));
 
-    /// <summary>Sizes are in megabytes.</summary>
-    private sealed record Sample(TimeSpan At, double Resident, int Handles, int Threads, double Log, double Tables)
+    /// <summary>The log and the tables are in megabytes.</summary>
+    private sealed record Sample(TimeSpan At, Size Silo, Size Agent, double Log, double Tables)
     {
         public override string ToString() =>
-            string.Create(CultureInfo.InvariantCulture, $"{At.TotalMinutes:0.0} min: {Resident} MB resident, {Handles} handles, {Threads} threads, log {Log:0.00} MB, tables {Tables:0.00} MB");
+            string.Create(CultureInfo.InvariantCulture, $"{At.TotalMinutes:0.0} min: silo {Silo}; agent {Agent}; log {Log:0.00} MB, tables {Tables:0.00} MB");
+    }
+
+    private sealed record Size(double ResidentMegabytes, int Handles, int Threads)
+    {
+        public static Size Of(BenchProgram program) => new(program.ResidentMegabytes, program.Handles, program.Threads);
+
+        public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{ResidentMegabytes} MB resident, {Handles} handles, {Threads} threads");
     }
 }
