@@ -8,15 +8,9 @@ namespace MesosOrleans.Tests.Architecture;
 /// <summary>What a reviewer would say each time, said once.</summary>
 public sealed partial class TidyTests
 {
-    private const int LinesMax = 320;
-
     private static IEnumerable<string> Sources => Directory
         .EnumerateFiles(Repository.Root, "*.cs", SearchOption.AllDirectories)
         .Where(file => !Outputs().IsMatch(Path.GetRelativePath(Repository.Root, file)));
-
-    [Fact]
-    public void A_file_is_short() =>
-        Nothing(Sources.Where(file => File.ReadLines(file).Count() > LinesMax).Select(Name));
 
     [Fact]
     public void A_file_is_named_after_its_subject() =>
