@@ -22,6 +22,7 @@ internal sealed class PostgresKeeper : IAsyncDisposable
                         && echo "host all all samenet scram-sha-256" >> data/pg_hba.conf && echo done ;;
                 copy) rm -rf data && cp -r "$rest" data && echo done ;;
                 identify) "$bin/pg_resetwal" -D data > log 2>&1 && echo done ;;
+                follow) "$bin/pg_basebackup" -d "$rest" -D data -R -c fast --no-sync > log 2>&1 && echo done ;;
                 start)
                     # Without the wait a killed server would stay as a zombie, and the next would take it for alive.
                     [ -z "$server" ] || wait "$server" 2> /dev/null
@@ -81,6 +82,9 @@ internal sealed class PostgresKeeper : IAsyncDisposable
 
     /// <summary>Writes the write-ahead log anew, so that it bears the identifier of <c>pg_control</c>.</summary>
     public Task Identify() => Do("identify");
+
+    /// <summary>Takes a base backup of the primary at this libpq connection string, set up to stream from that primary.</summary>
+    public Task Follow(string primary) => Do($"follow {primary}");
 
     /// <summary>Starts the server and answers its process ID at once.</summary>
     public async Task<int> StartServer(string arguments) => int.Parse(await Ask($"start {arguments}"), CultureInfo.InvariantCulture);

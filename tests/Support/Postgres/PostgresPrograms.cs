@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 
 namespace MesosOrleans.Tests.Support.Postgres;
@@ -10,6 +11,22 @@ internal static class PostgresPrograms
     /// <summary>The folder of <c>initdb</c> and <c>postgres</c>.</summary>
     /// <exception cref="FileNotFoundException">PostgreSQL is not installed; the message says how to.</exception>
     public static string Folder { get; } = Find();
+
+    /// <summary>Runs a client program with the given standard input, and returns its standard output.</summary>
+    public static async Task<string> Run(string program, string input, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(Path.Combine(Folder, program), arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.StandardInput.WriteAsync(input);
+        process.StandardInput.Close();
+        await process.WaitForExitAsync();
+        return process.ExitCode == 0 ? await output : throw new InvalidOperationException($"{program} failed: {await errors}");
+    }
 
     private static string Find()
     {

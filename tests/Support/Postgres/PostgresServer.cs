@@ -24,7 +24,7 @@ public sealed class PostgresServer : IAsyncDisposable
         _settings = settings;
     }
 
-    /// <summary>The same for the server's life.</summary>
+    /// <summary>Only <see cref="TakeAddressOf"/> changes the port.</summary>
     public int Port { get; private set; }
 
     /// <summary>Process ID of the postmaster, 0 while it does not run.</summary>
@@ -40,13 +40,73 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Starts one there.</summary>
     /// <param name="place">Where.</param>
     /// <param name="settings">As above.</param>
-    public static async Task<PostgresServer> Start(PostgresPlace place, params string[] settings)
+    public static Task<PostgresServer> Start(PostgresPlace place, params string[] settings) =>
+        Start(place, PostgresTemplate.CopyTo, settings);
+
+    /// <summary>Starts an asynchronous streaming standby of this server on another port of loopback.</summary>
+    public Task<PostgresServer> StartStandby() => Start(PostgresPlace.Loopback, keeper => keeper.Follow(Libpq("postgres")), []);
+
+    /// <summary>Shuts down cleanly. A connected standby receives every commit before this returns.</summary>
+    public async Task Stop()
+    {
+        if (_pid != 0)
+        {
+            ServerProcesses.Signal("INT", [_pid]);
+            await Eventually.Holds("the server has shut down", () => !ServerProcesses.IsAlive(_pid));
+            _pid = 0;
+        }
+    }
+
+    /// <summary>Makes this standby a primary, on its own port.</summary>
+    public Task Promote() => Execute("SELECT pg_promote()");
+
+    /// <summary>Stops this primary and promotes its standby, which keeps its own port. No commit is lost.</summary>
+    public async Task SwitchOverTo(PostgresServer standby)
+    {
+        await Execute("""
+            DO $$ BEGIN
+                WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE state = 'streaming') LOOP
+                    PERFORM pg_sleep(0.02), pg_stat_clear_snapshot();
+                END LOOP;
+            END $$
+            """);
+        await Stop();
+        await standby.Promote();
+    }
+
+    /// <summary>Kills the other server and restarts this one on its port, as when a virtual IP address moves.</summary>
+    public async Task TakeAddressOf(PostgresServer other)
+    {
+        await other.Kill();
+        await Stop();
+        Port = other.Port;
+        await StartServer();
+    }
+
+    /// <summary>Returns the SQL script that <c>pg_dump</c> writes for a database.</summary>
+    public Task<string> Dump(string database) => PostgresPrograms.Run("pg_dump", "", "-d", Libpq(database));
+
+    /// <summary>Drops the database if it exists, creates it again and loads a <see cref="Dump"/> in one transaction.</summary>
+    public async Task Restore(string database, string dump)
+    {
+        // The dump is loaded under another name, so that a connected program never sees the database empty.
+        var loading = $"{database}_loading";
+        await CreateDatabase(loading);
+        await PostgresPrograms.Run("psql", dump, "-X", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-f", "-", "-d", Libpq(loading));
+        await Execute($"DROP DATABASE IF EXISTS \"{database}\" WITH (FORCE)");
+        await Execute($"ALTER DATABASE \"{loading}\" RENAME TO \"{database}\"");
+    }
+
+    private string Libpq(string database) =>
+        $"host={_keeper.Data} port={Port} user=postgres password={PostgresTemplate.Password} dbname={database}";
+
+    private static async Task<PostgresServer> Start(PostgresPlace place, Func<PostgresKeeper, Task> createData, string[] settings)
     {
         var server = new PostgresServer(
             await PostgresKeeper.Start(place), place.Address, string.Concat(settings.Select(setting => $" -c {setting}")));
         try
         {
-            await PostgresTemplate.CopyTo(server._keeper);
+            await createData(server._keeper);
             for (var start = 1; ; start++)
             {
                 server.Port = place.Port > 0 ? place.Port : FreePorts.Next();
