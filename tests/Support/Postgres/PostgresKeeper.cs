@@ -22,7 +22,7 @@ internal sealed class PostgresKeeper : IAsyncDisposable
                         && echo "host all all samenet scram-sha-256" >> data/pg_hba.conf && echo done ;;
                 copy) rm -rf data && cp -r "$rest" data && echo done ;;
                 identify) "$bin/pg_resetwal" -D data > log 2>&1 && echo done ;;
-                follow) "$bin/pg_basebackup" -d "$rest" -D data -R -c fast --no-sync > log 2>&1 && echo done ;;
+                follow) "$bin/pg_basebackup" -d "$rest" -D data -R -c fast --no-sync > log 2>&1 && rm -f data/.s.PGSQL.* && echo done ;;
                 start)
                     # Without the wait a killed server would stay as a zombie, and the next would take it for alive.
                     [ -z "$server" ] || wait "$server" 2> /dev/null
