@@ -41,14 +41,14 @@ internal static class AgentHosting
         try
         {
             // The port first: a refusal leaves no directory behind.
-            var port = Ports.Claim(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)))[0];
+            using var reserved = new PortReservation(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)));
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
             using var tls = TlsFlags.IdentityOf(flags);
             using var log = new EarlyLog();
-            await using var app = Build(flags, work.Path, port, startedAt, AgentMaster.Seek(flags, tls, log));
+            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log));
             ParentWatch.Start(app.Lifetime.StopApplication);
             // Only a started host heeds signals: who reads that the agent waits for a master can end it in order.
-            await ProcessHost.Run(app, () => log.PassTo(app.Services.GetRequiredService<ILoggerFactory>()));
+            await reserved.Guard(ProcessHost.Run(app, () => log.PassTo(app.Services.GetRequiredService<ILoggerFactory>())));
             return app.Services.GetRequiredService<AgentEnd>().Code;
         }
         catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or IsolatorException or ContainerizerException or CredentialsException

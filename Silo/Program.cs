@@ -29,7 +29,8 @@ try
 {
     var started = TimeProvider.System.GetUtcNow();
     // The ports first: a refusal leaves no directory behind.
-    var addresses = SiloAddresses.Claim(flags);
+    using var ports = SiloAddresses.Reserve(flags);
+    var addresses = SiloAddresses.Of(flags, ports);
     using var tls = TlsFlags.IdentityOf(flags);
     var address = $"{(tls is null ? "http" : "https")}://{addresses.Advertised}:{addresses.Http}";
     using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
@@ -69,7 +70,7 @@ try
     _ = app.Services.GetRequiredService<AuthorizationService>();
     await app.Services.GetRequiredService<RegistrarLogHomeStore>().Check(CancellationToken.None);
     ParentWatch.Start(app.Lifetime.StopApplication);
-    await ProcessHost.Run(app, () => Console.WriteLine($"silo ready: {address}"));
+    await ports.Guard(ProcessHost.Run(app, () => Console.WriteLine($"silo ready: {address}")));
     return app.Services.GetRequiredService<SiloEnd>().ExitCode;
 }
 catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or ClusterDatabaseException or StoreException

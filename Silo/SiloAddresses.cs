@@ -16,14 +16,16 @@ internal sealed record SiloAddresses(IPAddress Listen, IPAddress Advertised, int
 {
     /// <summary>Takes what the flags say, and free ports for zeros.</summary>
     /// <exception cref="PortInUseException">A port is taken.</exception>
-    public static SiloAddresses Claim(FlagValues flags)
+    public static PortReservation Reserve(FlagValues flags) => new(
+        flags.Get(SiloFlags.Ip),
+        (SiloFlags.Port.Name, flags.Get(SiloFlags.Port)),
+        (SiloFlags.SiloPort.Name, flags.Get(SiloFlags.SiloPort)),
+        (SiloFlags.GatewayPort.Name, flags.Get(SiloFlags.GatewayPort)));
+
+    /// <summary>The addresses for the ports that <see cref="Reserve"/> returned.</summary>
+    public static SiloAddresses Of(FlagValues flags, PortReservation reservation)
     {
-        var listen = flags.Get(SiloFlags.Ip);
-        var ports = Ports.Claim(
-            listen,
-            (SiloFlags.Port.Name, flags.Get(SiloFlags.Port)),
-            (SiloFlags.SiloPort.Name, flags.Get(SiloFlags.SiloPort)),
-            (SiloFlags.GatewayPort.Name, flags.Get(SiloFlags.GatewayPort)));
+        var (listen, ports) = (flags.Get(SiloFlags.Ip), reservation.Ports);
         return new SiloAddresses(listen, listen.Equals(IPAddress.Any) ? OwnAddress() : listen, ports[0], ports[1], ports[2]);
     }
 

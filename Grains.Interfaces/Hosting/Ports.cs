@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 
 namespace MesosOrleans.Hosting;
 
@@ -7,38 +6,14 @@ namespace MesosOrleans.Hosting;
 public static class Ports
 {
     /// <summary>The ports to use: those given, and a free one for each 0. All are free at the time of the call and different from each other.</summary>
+    /// <remarks>Another process may be given one of them afterwards; <see cref="PortReservation"/> prevents that.</remarks>
     /// <param name="address">Where they will be bound.</param>
     /// <param name="wanted">The flag that each comes from, and its value.</param>
     /// <exception cref="PortInUseException">One of them is taken, or the address is not one of this machine.</exception>
     public static int[] Claim(IPAddress address, params ReadOnlySpan<(string Flag, int Port)> wanted)
     {
-        var listeners = new List<TcpListener>(wanted.Length);
-        try
-        {
-            foreach (var (flag, port) in wanted)
-            {
-                var listener = new TcpListener(address, port);
-                listeners.Add(listener);
-                try
-                {
-                    listener.Start();
-                }
-                catch (SocketException e)
-                {
-                    throw new PortInUseException(
-                        $"--{flag}={port} cannot be used on {address}: {e.Message}; another process may have it. Give another port, or 0 for a free one");
-                }
-            }
-
-            return [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
-        }
-        finally
-        {
-            foreach (var listener in listeners)
-            {
-                listener.Dispose();
-            }
-        }
+        using var reservation = new PortReservation(address, wanted);
+        return [.. reservation.Ports];
     }
 }
 
