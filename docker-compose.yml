@@ -47,7 +47,7 @@ x-silo: &silo
     - cluster_database
     - log_replicas
   healthcheck:
-    test: ["CMD", "/opt/mesos-orleans/bin/healthy", "5050", "/master/health"]
+    test: ["CMD", "/opt/mesos-orleans/bin/healthy", "5050", "/master/ready"]
     interval: 5s
     timeout: 5s
     retries: 24

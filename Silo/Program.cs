@@ -32,6 +32,7 @@ try
     using var ports = SiloAddresses.Reserve(flags);
     var addresses = SiloAddresses.Of(flags, ports);
     using var tls = TlsFlags.IdentityOf(flags);
+    await using var startup = new StartupServer(addresses, tls, TimeProvider.System);
     var address = $"{(tls is null ? "http" : "https")}://{addresses.Advertised}:{addresses.Http}";
     using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
     await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } given
@@ -61,6 +62,8 @@ try
     builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.Http}");
     builder.AddOrleansOfMesos(flags, addresses, cluster, work, database, tls);
     builder.AddWebUi(new WebOptions(flags.Get(SiloFlags.OrleansDashboard), !flags.Get(SecurityFlags.Authenticate), tls));
+    // The last hosted service starts after Orleans and just before Kestrel.
+    builder.Services.AddSingleton<IHostedService>(startup);
 
     await using var app = builder.Build();
     app.MapMesosEndpoints(new AttachedFiles("/master/log", ProcessLog.FileOf(flags, "silo")), flags.Get(ProcessFlags.MaxOpenPerClient));

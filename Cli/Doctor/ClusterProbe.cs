@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net;
 using System.Net.Sockets;
 using MesosOrleans.Connection;
 using Npgsql;
@@ -11,16 +12,28 @@ internal static class ClusterProbe
     private const int PostgresPort = 5432;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>One master: whether it answers, and how far its clock is from this one.</summary>
+    /// <summary>One master: whether it is ready, and how far its clock is from this one.</summary>
     public static async Task<Finding> Master(Uri master, TlsIdentity? tls, TimeProvider time, CancellationToken cancel)
     {
         using var http = new HttpClient(tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = Patience };
         try
         {
+            using var ready = await http.GetAsync(new Uri(master, "master/ready"), cancel);
+            if (ready.StatusCode == HttpStatusCode.ServiceUnavailable)
+            {
+                return DoctorRules.NotReady(master.Authority, await ready.Content.ReadAsStringAsync(cancel));
+            }
+
             var before = time.GetUtcNow();
             using var answer = await http.GetAsync(new Uri(master, "master/health"), cancel);
             answer.EnsureSuccessStatusCode();
             var after = time.GetUtcNow();
+            // A silo without the readiness endpoint answers 404 or 401 there, and reports its trouble in the body of this answer.
+            if (!ready.IsSuccessStatusCode && await answer.Content.ReadAsStringAsync(cancel) is { Length: > 0 } trouble)
+            {
+                return DoctorRules.NotReady(master.Authority, trouble);
+            }
+
             var middle = before + ((after - before) / 2);
             // The header has whole seconds, cut off.
             return answer.Headers.Date is { } date

@@ -97,6 +97,11 @@ internal static class DoctorRules
         : new Finding("clock skew", Verdict.Bad, string.Create(CultureInfo.InvariantCulture, $"the clock of {who} is {skew.TotalSeconds:+0;-0} s from this one"),
             "keep both right with NTP: time-outs are taken by each machine's own clock, and logs cannot be compared");
 
+    /// <summary>A master that answers and cannot serve.</summary>
+    public static Finding NotReady(string who, string reasons) => new(
+        "master", Verdict.Bad, $"{who} is not ready: {reasons.Trim().ReplaceLineEndings("; ")}",
+        "read the silo's log, and check its databases with --cluster_database, --log_replicas and 'mesos log status'");
+
     /// <summary>A master that cannot be asked.</summary>
     public static Finding Unreachable(string who, string problem) =>
         new("master", Verdict.Bad, $"{who} does not answer: {problem}", "see that the silo runs there, with an --ip that others reach, and that no firewall is between");

@@ -131,7 +131,8 @@ internal static class MachineProbe
             try
             {
                 using var answer = await http.GetAsync(new Uri($"http://{host}:{port}/{path}"), cancel);
-                if (answer.IsSuccessStatusCode)
+                if (answer.IsSuccessStatusCode
+                    || (await answer.Content.ReadAsStringAsync(cancel)).StartsWith("the silo is starting", StringComparison.Ordinal))
                 {
                     return name;
                 }

@@ -49,6 +49,7 @@ internal static class MesosEndpoints
 
         app.MapWebUi();
         app.MapHealth();
+        app.MapReady();
         app.MapRedirect();
         app.MapObserve();
         app.MapShutdown();

@@ -25,7 +25,7 @@ ENTRYPOINT ["mesos"]
 FROM runtime AS silo
 USER 1654:1654
 EXPOSE 5050 5052 5053
-HEALTHCHECK --interval=5s --timeout=5s --start-period=60s CMD ["/opt/mesos-orleans/bin/healthy", "5050", "/master/health"]
+HEALTHCHECK --interval=5s --timeout=5s --start-period=60s CMD ["/opt/mesos-orleans/bin/healthy", "5050", "/master/ready"]
 CMD ["silo", "--ip=0.0.0.0", "--work_dir=/var/lib/mesos"]
 
 # Root, since tasks run as the users that their frameworks name.

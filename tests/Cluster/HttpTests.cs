@@ -19,6 +19,7 @@ public sealed class HttpTests(SharedCluster shared)
     public async Task A_silo_and_an_agent_say_that_they_are_healthy()
     {
         Assert.Equal(HttpStatusCode.OK, (await Get("/master/health")).StatusCode);
+        await Eventually.Holds("the silo is ready", async () => (await Get("/master/ready")).StatusCode == HttpStatusCode.OK);
         Assert.Equal(HttpStatusCode.OK, (await Get("/slave(1)/health", AgentAddress)).StatusCode);
     }
 

@@ -9,6 +9,7 @@ internal static class SiloRoutes
     {
         // Whether it lives, and where agents and frameworks can authenticate: they could not before they know.
         ["/master/health"] = HttpAccess.Open,
+        ["/master/ready"] = HttpAccess.Open,
         ["/master/gateways"] = HttpAccess.Open,
         ["/master/version"] = HttpAccess.Open,
         ["/ui/login"] = HttpAccess.Open,
