@@ -1,4 +1,5 @@
 using MesosOrleans.Cli.Processes;
+using MesosOrleans.Flags;
 
 namespace MesosOrleans.Cli.Local;
 
@@ -33,9 +34,10 @@ internal sealed class LocalCluster(LocalPlan plan, bool isVerbose) : IAsyncDispo
         var address = LocalPlan.Reachable(await Until(_silo, SiloStarting, cancel));
         for (var number = 1; number <= plan.Agents; number++)
         {
+            // The ACLs are meant for the silo, and an agent refuses them.
             _agents.Add(ChildProcess.Start(
                 LocalPlan.AgentName(number), OtherProgram.Agent.CommandLine(plan.AgentArguments(number, address)), plan.AgentLog(number),
-                [AgentReady], isVerbose));
+                [AgentReady], isVerbose, withheld: SecurityFlags.Acls.Variable));
         }
 
         await Until(_silo, SiloReady, cancel);

@@ -34,7 +34,9 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <param name="logPath">Appended to.</param>
     /// <param name="marks">How the lines of its output begin that say how far it is, see <see cref="Line"/>.</param>
     /// <param name="isVerbose">Shows its output.</param>
-    public static ChildProcess Start(string name, string[] line, string logPath, IEnumerable<string> marks, bool isVerbose)
+    /// <param name="withheld">A variable, in any letter case, that the child does not inherit.</param>
+    public static ChildProcess Start(
+        string name, string[] line, string logPath, IEnumerable<string> marks, bool isVerbose, string? withheld = null)
     {
         var start = new ProcessStartInfo(line[0], line[1..])
         {
@@ -42,6 +44,11 @@ internal sealed class ChildProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        foreach (var variable in start.Environment.Keys.Where(key => key.Equals(withheld, StringComparison.OrdinalIgnoreCase)).ToList())
+        {
+            start.Environment.Remove(variable);
+        }
+
         start.Environment[ParentWatch.Variable] = "1";
         var log = new StreamWriter(logPath, append: true) { AutoFlush = true };
         try

@@ -19,7 +19,9 @@ internal sealed class UserSettingsFile(string path)
 
     public void Write(ImmutableDictionary<string, string> settings)
     {
-        var root = File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path), documentOptions: Lenient)!.AsObject() : [];
+        var root = File.Exists(path)
+            ? JsonNode.Parse(CommentedText.BlankCommentLines(File.ReadAllText(path)), documentOptions: Lenient)!.AsObject()
+            : [];
         foreach (var old in root.Select(entry => entry.Key).Where(key => key.Equals("Mesos", StringComparison.OrdinalIgnoreCase)).ToList())
         {
             root.Remove(old);

@@ -14,7 +14,7 @@ internal static class TaskEnvironment
     {
         try
         {
-            using var document = JsonDocument.Parse(json);
+            using var document = JsonDocument.Parse(json, new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip });
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 throw new FormatException($"'{json}' is no JSON object: {Expected}");

@@ -12,7 +12,8 @@ internal static class TaskFlags
 {
     public static readonly Flag<string> Name = Flag.Required("name", FlagKinds.Word, "Name of the task, for people.").FromCommandLineOnly();
 
-    public static readonly Flag<string> Command = Flag.Required("command", FlagKinds.Word, "Shell command that the task runs.").FromCommandLineOnly();
+    public static readonly Flag<string> Command = Flag.Required("command", FlagKinds.Word, "Shell command that the task runs.")
+        .FromCommandLineOnly().AsVerbatim();
 
     public static readonly Flag<Resources> Resources = Flag.Of("resources",
         new FlagKind<Resources>("RESOURCES", "resources, for example cpus:1;mem:128", ParseResources), "cpus:1;mem:128",

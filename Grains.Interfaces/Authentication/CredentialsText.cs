@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MesosOrleans.Flags;
 
 namespace MesosOrleans.Authentication;
 
 /// <summary>
-/// The text of a credentials file in either of Mesos's forms (rule 19.8): a line <c>principal secret</c> each, split at spaces, blank lines skipped; or the JSON
+/// The text of a credentials file in either of Mesos's forms (rule 19.8): a line <c>principal secret</c> each, split at spaces
+/// and tabs, with the comments of <see cref="CommentedText"/>; or the JSON
 /// <c>{"credentials": [{"principal": "p", "secret": "s"}]}</c>, of which an agent's file may hold one alone. What is wrong is told by its line or number: the text itself may be a secret.
 /// </summary>
 public static class CredentialsText
@@ -24,7 +26,13 @@ public static class CredentialsText
             throw new FormatException($"the text has more than {LengthMax} characters; {Expected}");
         }
 
-        var found = text.AsSpan().TrimStart() is ['{', ..] ? FromJson(text) : FromLines(text);
+        if (text.Contains('\0', StringComparison.Ordinal))
+        {
+            throw new FormatException("the text has NUL characters; save the file as UTF-8");
+        }
+
+        var isJson = CommentedText.Lines(text).FirstOrDefault().Text is ['{', ..] or ['/', '*', ..];
+        var found = isJson ? FromJson(text) : FromLines(text);
         if (found.IsEmpty)
         {
             throw new FormatException($"there is no credential in it; {Expected}");
@@ -44,14 +52,13 @@ public static class CredentialsText
     private static ImmutableArray<Credential> FromLines(string text)
     {
         var found = ImmutableArray.CreateBuilder<Credential>();
-        var number = 0;
-        foreach (var line in text.Split('\n'))
+        foreach (var (number, line) in CommentedText.Lines(text))
         {
-            number++;
-            switch (line.TrimEnd('\r').Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            // A generated secret may begin with a comment mark, so in the secret's place only a lone mark begins a comment.
+            var fields = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+                .TakeWhile((word, index) => index == 1 ? word is not ("#" or ";" or "//") : !CommentedText.IsComment(word));
+            switch (fields.ToArray())
             {
-                case []:
-                    break;
                 case [var principal, var secret]:
                     found.Add(new Credential(principal, secret));
                     break;
@@ -67,8 +74,8 @@ public static class CredentialsText
     {
         try
         {
-            using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 8, AllowDuplicateProperties = false });
-            return document.RootElement.TryGetProperty("credentials", out var list)
+            using var document = CommentedText.ParseJson(text);
+            return document.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("credentials", out var list)
                 ? [.. Items(list).Select((item, index) => One(item, $"credential {index + 1}"))]
                 : [One(document.RootElement, "the credential")];
         }

@@ -17,7 +17,7 @@ public static class AppSettings
     {
         try
         {
-            using var document = JsonDocument.Parse(json, Lenient);
+            using var document = JsonDocument.Parse(CommentedText.BlankCommentLines(json), Lenient);
             return Section(document.RootElement, path);
         }
         catch (JsonException problem)

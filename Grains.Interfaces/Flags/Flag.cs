@@ -64,6 +64,12 @@ public abstract partial class Flag
         return name.ToLowerInvariant().Replace('-', '_');
     }
 
+    /// <summary>A <c>file://</c> value keeps its comment lines.</summary>
+    internal bool IsVerbatim { get; private protected init; }
+
+    /// <summary>The flag that this one switches on when it is true.</summary>
+    internal Flag<bool>? Implied { get; private protected init; }
+
     internal abstract object? DefaultValue { get; }
 
     /// <exception cref="FormatException">The text is no value of this flag.</exception>
@@ -100,6 +106,8 @@ public sealed class Flag<T> : Flag
         IsCommandLineOnly = other.IsCommandLineOnly;
         IsPath = other.IsPath;
         Letter = other.Letter;
+        IsVerbatim = other.IsVerbatim;
+        Implied = other.Implied;
     }
 
     /// <inheritdoc/>
@@ -119,6 +127,11 @@ public sealed class Flag<T> : Flag
     /// <summary>The same definition, which can also be written <c>-f</c>, or <c>-n VALUE</c> and <c>-nVALUE</c> if it is not boolean.</summary>
     /// <param name="letter">One that no other flag of the set has; here its case counts.</param>
     public Flag<T> WithLetter(char letter) => new(this) { Letter = letter };
+
+    /// <summary>The same definition, whose <c>file://</c> value keeps the lines that begin with <c>#</c>, as a script needs.</summary>
+    public Flag<T> AsVerbatim() => new(this) { IsVerbatim = true };
+
+    internal Flag<T> Implying(Flag<bool> other) => new(this) { Implied = other };
 
     internal Flag<T> AsRequired() => new(this) { IsRequired = true };
 

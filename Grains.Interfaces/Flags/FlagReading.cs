@@ -7,7 +7,8 @@ internal static class FlagReading
 
     /// <exception cref="FlagException">A value that cannot be read.</exception>
     public static FlagValues Values(
-        FlagSet set, IEnumerable<GivenFlag> given, IReadOnlyList<string> positional, Func<string, string>? readFile)
+        FlagSet set, IEnumerable<GivenFlag> given, IReadOnlyList<string> positional, Func<string, string>? readFile,
+        IReadOnlyDictionary<string, string?> environment)
     {
         var values = set.Flags.ToDictionary(
             flag => flag.Key,
@@ -20,7 +21,30 @@ internal static class FlagReading
             values[one.Flag.Key] = new FlagValue(one.Flag, one.Raw, text, Convert(one, text), one.Source);
         }
 
-        return new FlagValues(set, values, positional);
+        var warnings = ApplyImplications(values);
+        return new FlagValues(set, values, positional) { Environment = environment, Warnings = [.. warnings] };
+    }
+
+    // These flags switch authentication on, so true wins over false whatever their sources. Returns a warning for each overruled false.
+    private static List<string> ApplyImplications(Dictionary<string, FlagValue> values)
+    {
+        var warnings = new List<string>();
+        foreach (var group in values.Values.Where(one => one.Source != FlagSource.Default).ToLookup(one => one.Flag.Implied ?? one.Flag))
+        {
+            if (group.FirstOrDefault(value => value.Value is true) is not { } enabled || !values.ContainsKey(group.Key.Key))
+            {
+                continue;
+            }
+
+            values[group.Key.Key] = enabled with { Flag = group.Key };
+            foreach (var overruled in group.Where(value => value.Value is false))
+            {
+                values[overruled.Flag.Key] = enabled with { Flag = overruled.Flag };
+                warnings.Add($"--{overruled.Flag.Name}=false has no effect, because --{enabled.Flag.Name} switches it on too");
+            }
+        }
+
+        return warnings;
     }
 
     /// <exception cref="FlagException">A required flag is missing, or values do not go together.</exception>
@@ -31,7 +55,7 @@ internal static class FlagReading
             throw new FlagException($"--{missing.Name} is required: {missing.Expectation}");
         }
 
-        foreach (var rule in set.Rules)
+        foreach (var rule in set.Rules.Prepend(UnsupportedProtection.ValidateTls))
         {
             if (rule(values) is { } problem)
             {
@@ -70,7 +94,7 @@ internal static class FlagReading
 
         try
         {
-            var content = readFile(path);
+            var content = one.Flag.IsVerbatim ? readFile(path) : CommentedText.FlagValue(readFile(path));
             return content.EndsWith("\r\n", StringComparison.Ordinal) ? content[..^2] : content.EndsWith('\n') ? content[..^1] : content;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)

@@ -18,7 +18,8 @@ namespace MesosOrleans.Flags;
 /// environment can hold what is usual and a command line what is not. The same flag twice on the command line is an error as there.
 /// </para>
 /// <para>
-/// A value <c>file://PATH</c> of any flag stands for the content of that file, without its final newline (Mesos reads so from 0.22 on).
+/// A value <c>file://PATH</c> of any flag stands for the content of that file, without its <c>#</c> lines and its final newline
+/// (Mesos reads so from 0.22 on).
 /// </para>
 /// </remarks>
 public sealed class FlagSet
@@ -119,7 +120,7 @@ public sealed class FlagSet
 
     /// <summary>Reads the values of these flags. Pure: whatever it looks at is an argument.</summary>
     /// <param name="args">The command line without the program's name.</param>
-    /// <param name="environment">Environment variables; those that are no <c>MESOS_NAME</c> of a flag in the set are ignored.</param>
+    /// <param name="environment">Environment variables; one that sets no flag of the set is ignored, unless it asks for protection.</param>
     /// <param name="settings">The section <c>Mesos</c> of <c>appsettings.json</c>, name to text; unknown names are ignored.</param>
     /// <param name="readFile">Reads a whole file for a <c>file://</c> value; null refuses these.</param>
     /// <returns>The values. If help or version is asked for, nothing else was looked at.</returns>
@@ -131,18 +132,19 @@ public sealed class FlagSet
         Func<string, string>? readFile = null)
     {
         ArgumentNullException.ThrowIfNull(args);
+        environment ??= ImmutableDictionary<string, string?>.Empty;
         var line = CommandLine.Read(this, args);
         if (line.OnlyAsks)
         {
             var asked = line.Given.Where(one => one.Flag == Help || one.Flag == Version);
-            return FlagReading.Values(this, asked, line.Positional, readFile: null);
+            return FlagReading.Values(this, asked, line.Positional, readFile: null, environment);
         }
 
         var given = line.Given
-            .Concat(FlagSources.FromEnvironment(this, environment ?? ImmutableDictionary<string, string?>.Empty))
+            .Concat(FlagSources.FromEnvironment(this, environment))
             .Concat(FlagSources.FromSettings(this, settings ?? ImmutableDictionary<string, string>.Empty))
             .DistinctBy(one => one.Flag.Key);
-        var values = FlagReading.Values(this, given, line.Positional, readFile);
+        var values = FlagReading.Values(this, given, line.Positional, readFile, environment);
         FlagReading.Demand(this, values);
         return values;
     }

@@ -17,6 +17,12 @@ public sealed class FlagValues
     /// <summary>The set that was read.</summary>
     public FlagSet Set { get; }
 
+    /// <summary>The variables that the flags were read with, for rules about those that set no flag.</summary>
+    internal IReadOnlyDictionary<string, string?> Environment { get; init; } = ImmutableDictionary<string, string?>.Empty;
+
+    /// <summary>A sentence for each flag that was given and has no effect.</summary>
+    internal ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>The arguments that are no flags, in their order.</summary>
     public ImmutableArray<string> Positional { get; }
 

@@ -69,6 +69,10 @@ public static class ProgramFlags
             else
             {
                 values = read;
+                foreach (var warning in read.Warnings)
+                {
+                    errors.WriteLine($"{set.Name}: {warning}");
+                }
             }
         }
         catch (FlagException problem)

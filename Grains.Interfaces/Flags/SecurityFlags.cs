@@ -25,6 +25,26 @@ public static class SecurityFlags
     public static readonly Flag<bool> AuthenticateHttp = Flag.Bool("authenticate_http", false,
         "Answers only authenticated people and tools over HTTP, and asks for a login in the web UI; at the agent those who show a pass of a silo. Needs --credentials at the silo, --credential or --http_credentials at the agent.");
 
+    /// <summary>A flag of Mesos 1.x that switches <see cref="AuthenticateSlaves"/> on.</summary>
+    public static readonly Flag<bool?> AuthenticateAgents = Flag.OptionalValue("authenticate_agents", FlagKinds.Bool,
+        "The name of --authenticate_slaves in Mesos 1.x.").Implying(AuthenticateSlaves);
+
+    /// <summary>A flag of Mesos 1.x that switches <see cref="Authenticate"/> on.</summary>
+    public static readonly Flag<bool?> AuthenticateFrameworks = Flag.OptionalValue("authenticate_frameworks", FlagKinds.Bool,
+        "The name of --authenticate in Mesos 1.x.").Implying(Authenticate);
+
+    /// <summary>A flag of Mesos 1.x that switches <see cref="Authenticate"/> on.</summary>
+    public static readonly Flag<bool?> AuthenticateHttpFrameworks = Flag.OptionalValue("authenticate_http_frameworks", FlagKinds.Bool,
+        "Switches --authenticate on, which covers HTTP frameworks and all others.").Implying(Authenticate);
+
+    /// <summary>A flag of Mesos 1.x that switches <see cref="AuthenticateHttp"/> on.</summary>
+    public static readonly Flag<bool?> AuthenticateHttpReadOnly = Flag.OptionalValue("authenticate_http_readonly", FlagKinds.Bool,
+        "Switches --authenticate_http on, which covers both reading and writing.").Implying(AuthenticateHttp);
+
+    /// <summary>A flag of Mesos 1.x that switches <see cref="AuthenticateHttp"/> on.</summary>
+    public static readonly Flag<bool?> AuthenticateHttpReadWrite = Flag.OptionalValue("authenticate_http_readwrite", FlagKinds.Bool,
+        "Switches --authenticate_http on, which covers both reading and writing.").Implying(AuthenticateHttp);
+
     /// <summary>Whether strangers are let in knowingly.</summary>
     public static readonly Flag<bool> Insecure = Flag.Bool("insecure", false,
         "Listens also where other machines reach it without knowing who they are, or without TLS. For networks that keep strangers out by themselves.");
@@ -46,7 +66,11 @@ public static class SecurityFlags
         "File with the one principal and secret to authenticate with: 'principal secret', or JSON.").AsPath();
 
     /// <summary>Those of the silo.</summary>
-    public static ImmutableArray<Flag> All { get; } = [Authenticate, AuthenticateSlaves, AuthenticateHttp, Credentials, Acls, Insecure];
+    public static ImmutableArray<Flag> All { get; } =
+    [
+        Authenticate, AuthenticateSlaves, AuthenticateHttp, Credentials, Acls, Insecure,
+        AuthenticateAgents, AuthenticateFrameworks, AuthenticateHttpFrameworks, AuthenticateHttpReadOnly, AuthenticateHttpReadWrite,
+    ];
 
     /// <summary>What the file of <see cref="Credential"/> says now; null if none was given. That others can read it is told on standard error.</summary>
     /// <param name="values">Of a set that has the flag.</param>
@@ -74,6 +98,7 @@ public static class SecurityFlags
         ArgumentNullException.ThrowIfNull(values);
         return (values.Get(Authenticate) || values.Get(AuthenticateSlaves) || values.Get(AuthenticateHttp)) && values.Get(Credentials) is null
             ? "--authenticate, --authenticate_slaves and --authenticate_http need the principals and their secrets: give --credentials=PATH"
+                + ImpliedBy(values)
             : null;
     }
 
@@ -101,6 +126,10 @@ public static class SecurityFlags
         return values.Get(AuthenticateHttp) ? null : Strangers(values, $"--{AuthenticateHttp.Name}");
     }
 
+    private static string ImpliedBy(FlagValues values) => string.Concat(values.Set.Flags.OfType<Flag<bool?>>()
+        .Where(flag => flag.Implied is not null && values.Get(flag) is true)
+        .Select(flag => $"; --{flag.Name} ({flag.Variable}) switches --{flag.Implied!.Name} on"));
+
     private static string? Strangers(FlagValues values, string missing) => IPAddress.IsLoopback(values.Get(ProcessFlags.Ip)) || values.Get(Insecure)
         ? null
         : $"--ip={values.Get(ProcessFlags.Ip)} lets other machines in, and without {missing} whoever comes would be served: give {missing}, "
@@ -112,6 +141,7 @@ public static class SecurityFlags
         ArgumentNullException.ThrowIfNull(values);
         return values.Get(AuthenticateHttp) && values.Get(Credential) is null && values.Get(HttpCredentials) is null
             ? "--authenticate_http needs to know somebody: give --credential=PATH, so that silos can vouch for people, or --http_credentials=PATH"
+                + ImpliedBy(values)
             : null;
     }
 }

@@ -139,7 +139,7 @@ public static class SiloFlags
         .. SecurityFlags.All, .. TlsFlags.All,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
-        .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone);
+        .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).WithRule(UnsupportedProtection.ValidateSilo);
 
     private static string? WeightsHaveRoles(FlagValues values) => WeightsText.UnknownRole(values.Get(Weights), values.Get(Roles));
 

@@ -21,7 +21,8 @@ public static class SecurityHosting
         services.AddSingleton(provider => new CredentialsSource(credentials, provider));
         services.AddSingleton<AuthenticationService>();
         services.AddSingleton(provider => new AuthorizationService(
-            acls, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AuthorizationService>>()));
+            acls, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AuthorizationService>>(),
+            settings.Http));
         services.AddSingleton<IIncomingGrainCallFilter, GrainDoorService>();
     }
 

@@ -6,7 +6,7 @@ namespace MesosOrleans.Authorization;
 
 /// <summary>
 /// Reads ACLs from the JSON of Mesos (rules 19.9 and 19.11): <c>{"permissive": false, "run_tasks": [{"principals": {"values": ["ads"]}, "users": {"type": "ANY"}}]}</c>.
-/// Mesos passes over what it does not know; here an unknown action or part of a rule is an error, since a misspelt rule would silently protect nothing.
+/// Mesos passes over what it does not know; here an unknown key at any depth is an error, since a misspelt rule would protect nothing.
 /// </summary>
 public static class AclsText
 {
@@ -14,7 +14,7 @@ public static class AclsText
     public const int LengthMax = 4 << 20;
 
     /// <summary>True for what is meant to be ACLs, and no path of a file.</summary>
-    public static bool IsJson(string text) => text.AsSpan().TrimStart() is ['{', ..];
+    public static bool IsJson(string text) => CommentedText.Lines(text).FirstOrDefault().Text is ['{', ..] or ['/', '*', ..];
 
     /// <exception cref="FormatException">The text is malformed; the message says where and what is expected.</exception>
     public static Acls Parse(string text)
@@ -27,7 +27,7 @@ public static class AclsText
 
         try
         {
-            using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 8, AllowDuplicateProperties = false });
+            using var document = CommentedText.ParseJson(text);
             return Read(document.RootElement);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
@@ -99,7 +99,10 @@ public static class AclsText
             throw Bad($"{where} says for nobody: expected one of {string.Join(", ", action.Subjects)}");
         }
 
-        return new Acl([.. action.Subjects.Select(subject => EntityOf(rule, subject, where))], EntityOf(rule, action.Object, where));
+        var acl = new Acl([.. action.Subjects.Select(subject => EntityOf(rule, subject, where))], EntityOf(rule, action.Object, where));
+        return !action.IsHttp && action.Subjects.Append(action.Object).FirstOrDefault(key => !rule.TryGetProperty(key, out _)) is { } absent
+            ? throw Bad($"{where}.{absent} is missing, so the rule would never apply; give its values or its type")
+            : acl;
     }
 
     private static Entity EntityOf(JsonElement rule, string name, string where)
@@ -114,16 +117,27 @@ public static class AclsText
             throw Bad($"{where}.{name} is no object with values or a type");
         }
 
-        return (entity.TryGetProperty("type", out var type) ? type.GetString() : "SOME") switch
+        var place = $"{where}.{name}";
+        if (entity.EnumerateObject().Select(part => part.Name).FirstOrDefault(key => key is not ("type" or "values")) is { } unknown)
         {
+            throw Bad($"{place} has the unknown key '{unknown}'; expected type or values");
+        }
+
+        var values = entity.TryGetProperty("values", out var list) ? Values(list, place) : null;
+        return (entity.TryGetProperty("type", out var type) ? type.ToString() : "SOME") switch
+        {
+            "ANY" or "NONE" when values is [_, ..] => throw Bad($"{place} has values, which the type {type} ignores; give one of them"),
             "ANY" => Entity.Any,
             "NONE" => Entity.None,
-            "SOME" => Entity.Some(entity.TryGetProperty("values", out var values)
-                ? values.EnumerateArray().Select(value => value.GetString() ?? throw Bad($"{where}.{name} has a value that is no text"))
-                : []),
-            _ => throw Bad($"{where}.{name} has an unknown type; expected SOME, ANY or NONE"),
+            "SOME" => Entity.Some(values ?? throw Bad($"{place} names nobody; expected values, or the type ANY or NONE")),
+            _ => throw Bad($"{place} has an unknown type; expected SOME, ANY or NONE"),
         };
     }
+
+    private static string[] Values(JsonElement list, string place) =>
+        list.ValueKind == JsonValueKind.Array && list.EnumerateArray().All(value => value.ValueKind == JsonValueKind.String)
+            ? [.. list.EnumerateArray().Select(value => value.GetString()!)]
+            : throw Bad($"{place}.values is not a list of strings");
 
     private static bool Flag(JsonElement value) => value.ValueKind is JsonValueKind.True or JsonValueKind.False
         ? value.GetBoolean()

@@ -9,27 +9,24 @@ public sealed partial class AuthorizationService
 {
     private readonly Func<Acls> _current;
     private readonly ILogger _log;
+    private readonly bool _authenticatesHttp;
     private volatile Verdict? _last;
 
     /// <param name="acls">ACLs as JSON, or the path of a file that holds them and is read again when it changes; null: nothing is forbidden.</param>
     /// <param name="time">Times how often the file is looked at.</param>
     /// <param name="log">Told of refusals and of changes.</param>
-    /// <exception cref="AclsException">They cannot be read.</exception>
-    public AuthorizationService(string? acls, TimeProvider time, ILogger<AuthorizationService> log)
+    /// <param name="authenticatesHttp">Whether <c>--authenticate_http</c> is on.</param>
+    /// <exception cref="AclsException">They cannot be read, or have rules that would not be enforced.</exception>
+    public AuthorizationService(string? acls, TimeProvider time, ILogger<AuthorizationService> log, bool authenticatesHttp = true)
     {
-        _log = log;
+        (_log, _authenticatesHttp) = (log, authenticatesHttp);
         try
         {
-            _current = acls is null ? () => Acls.Empty : AclsText.IsJson(acls) ? Always(AclsText.Parse(acls)) : File(acls, time, log);
+            _current = acls is null ? () => Acls.Empty : AclsText.IsJson(acls) ? Always(Parse(acls)) : File(acls, time, log);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {
             throw new AclsException($"the ACLs cannot be used: {e.Message}", e);
-        }
-
-        foreach (var action in _current().Rules.Keys.Where(action => !action.IsAsked))
-        {
-            LogNotAsked(log, action.Name);
         }
     }
 
@@ -67,19 +64,35 @@ public sealed partial class AuthorizationService
     /// <summary>Whose sandboxes a principal (null: one that nobody knows) may read. The agents keep to it, and write down refusals.</summary>
     public SandboxRights SandboxesOf(string? principal) => Authorizer.SandboxesOf(_current(), principal);
 
+    private Acls Parse(string text)
+    {
+        var acls = AclsText.Parse(text);
+        foreach (var (action, _) in acls.Rules.Where(rules => !rules.Value.IsEmpty))
+        {
+            if (!action.IsAsked)
+            {
+                throw new FormatException($"rules for {action} are not enforced; use get_endpoints and change_endpoints instead");
+            }
+
+            if (!_authenticatesHttp && (action == AclAction.GetEndpoints || action == AclAction.ChangeEndpoints))
+            {
+                throw new FormatException($"rules for {action} are enforced only with --authenticate_http; give it, or remove the rules");
+            }
+        }
+
+        return acls;
+    }
+
     private static Func<Acls> Always(Acls acls) => () => acls;
 
-    private static Func<Acls> File(string path, TimeProvider time, ILogger log)
+    private Func<Acls> File(string path, TimeProvider time, ILogger log)
     {
-        var file = new WatchedFileStore<Acls>(path, AclsText.Parse, time, log);
+        var file = new WatchedFileStore<Acls>(path, Parse, time, log);
         return () => file.Current;
     }
 
     [LoggerMessage(611, LogLevel.Warning, "Refused by --acls: principal {Principal}, action {Action}, object {Object}")]
     private static partial void LogRefused(ILogger log, string principal, string action, string @object);
-
-    [LoggerMessage(612, LogLevel.Warning, "--acls has rules for {Action}, which nothing asks yet: they protect nothing")]
-    private static partial void LogNotAsked(ILogger log, string action);
 
     private sealed record Verdict(Acls By, (AclAction, string?, string?) Question, bool Allows);
 }

@@ -29,7 +29,7 @@ public sealed class RunOptionsTests
     [Fact]
     public void A_file_of_variables_has_one_a_line_with_comments_and_a_bad_line_is_named_by_its_number()
     {
-        var variables = EnvironmentText.Parse("# a comment\nA=b=c\r\n\nEMPTY=\n");
+        var variables = EnvironmentText.Parse("# a comment\n  #OLD=1\nA=b=c\r\n\nEMPTY=\n");
 
         Assert.Equal([new("A", "b=c"), new("EMPTY", "")], variables);
         Assert.Equal("expected NAME=VALUE in line 2", Assert.Throws<FormatException>(() => EnvironmentText.Parse("A=b\nsecret")).Message);

@@ -9,8 +9,20 @@ public sealed class CredentialsTextTests
     [InlineData("ada s3cret\nbob hush\n")]
     [InlineData("\n  ada   s3cret  \r\n\n bob hush")]
     [InlineData("""{"credentials": [{"principal": "ada", "secret": "s3cret"}, {"principal": "bob", "secret": "hush", "more": 1}]}""")]
+    [InlineData("# operators\nada s3cret # on call\n  #eve old\n// others\n;eve old\n\uFEFF# appended\nbob hush")]
+    [InlineData("ada\ts3cret\t\rbob \t hush\u00a0\r")]
+    [InlineData("""
+        # operators
+        {"credentials": [{"principal": "ada", "secret": "s3cret"}, {"principal": "bob", "secret": "hush"},
+          // {"principal": "eve", "secret": "old"}
+        ]}
+        """)]
     public void Both_forms_say_the_same(string text) =>
         Assert.Equal([new Credential("ada", "s3cret"), new Credential("bob", "hush")], CredentialsText.Parse(text));
+
+    [Theory, InlineData("a#b"), InlineData("#ab"), InlineData("//a;b")]
+    public void A_secret_may_contain_comment_marks(string secret) =>
+        Assert.Equal(new Credential("ada", secret), CredentialsText.ParseOne($"ada {secret} # note"));
 
     [Fact]
     public void An_agents_file_holds_one_alone()
@@ -23,7 +35,9 @@ public sealed class CredentialsTextTests
     [Theory]
     [InlineData("ada s3cret\nbob two hush", "line 2 has 3 words")]
     [InlineData("ada", "line 1 has 1 words")]
-    [InlineData("ada\ts3cret", "line 1 has 1 words")]
+    [InlineData("# operators\nada # hush", "line 2 has 1 words")]
+    [InlineData("#bob hush", "no credential")]
+    [InlineData("a\0 \0b\0", "save the file as UTF-8")]
     [InlineData(" \n", "no credential")]
     [InlineData("""{"credentials": []}""", "no credential")]
     [InlineData("""{"credentials": 7}""", "no list")]

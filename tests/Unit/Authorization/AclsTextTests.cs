@@ -30,6 +30,15 @@ public sealed class AclsTextTests
     }
 
     [Fact]
+    public void A_rule_in_a_comment_does_not_count()
+    {
+        var acls = AclsText.Parse("# closed\n{\n\"permissive\": false, // for now\n  # \"run_tasks\": [],\n/* \"kill_tasks\": [] */}");
+
+        Assert.False(acls.Permissive);
+        Assert.Empty(acls.Rules);
+    }
+
+    [Fact]
     public void Nothing_said_is_permissive() => Assert.True(AclsText.Parse("{}").Permissive);
 
     [Fact]
@@ -46,7 +55,12 @@ public sealed class AclsTextTests
     [InlineData("""{"run_tasks": [{"principal": {"type": "ANY"}}]}""", "run_tasks[0] has no 'principal'")]
     [InlineData("""{"run_tasks": [{"principals": ["ads"]}]}""", "run_tasks[0].principals is no object")]
     [InlineData("""{"run_tasks": [{"principals": {"type": "ALL"}}]}""", "unknown type")]
-    [InlineData("""{"run_tasks": [{"principals": {"values": [7]}}]}""", "Invalid ACLs format")]
+    [InlineData("""{"run_tasks": [{"principals": {"values": [7]}}]}""", "run_tasks[0].principals.values is not a list of strings")]
+    [InlineData("""{"run_tasks": [{"principals": {"value": ["ads"]}}]}""", "run_tasks[0].principals has the unknown key 'value'")]
+    [InlineData("""{"run_tasks": [{"users": {"Type": "NONE", "values": []}}]}""", "run_tasks[0].users has the unknown key 'Type'")]
+    [InlineData("""{"run_tasks": [{"principals": {"type": "NONE"}}]}""", "run_tasks[0].users is missing")]
+    [InlineData("""{"run_tasks": [{"principals": {}}]}""", "run_tasks[0].principals names nobody")]
+    [InlineData("""{"run_tasks": [{"principals": {"type": "ANY", "values": ["ads"]}}]}""", "which the type ANY ignores")]
     [InlineData("""{"run_tasks": [], "run_tasks": []}""", "Invalid ACLs format")]
     [InlineData("""{"receive_offers": [], "register_frameworks": []}""", "under two names")]
     [InlineData("""{"http_get": [{"urls": {"type": "ANY"}}]}""", "http_get[0] says for nobody")]

@@ -37,6 +37,20 @@ public sealed class AuthorizationServiceTests
         Assert.False(service.Allows(AclAction.RunTasks, "ann", "guest"));
     }
 
+    [Theory]
+    [InlineData("http_get", "ips", "urls", "http_get are not enforced")]
+    [InlineData("get_endpoints", "principals", "paths", "only with --authenticate_http")]
+    [InlineData("change_endpoints", "principals", "paths", "only with --authenticate_http")]
+    public void Rules_that_would_not_be_enforced_are_refused(string action, string subject, string target, string message)
+    {
+        var acls = $$$"""{"{{{action}}}": [{"{{{subject}}}": {"type": "NONE"}, "{{{target}}}": {"type": "ANY"}}]}""";
+
+        var refusal = Assert.Throws<AclsException>(
+            () => new AuthorizationService(acls, _time, NullLogger<AuthorizationService>.Instance, authenticatesHttp: false));
+
+        Assert.Contains(message, refusal.Message, StringComparison.Ordinal);
+    }
+
     private static string OnlyAsGuest(string principal) =>
         $$$"""{"permissive": false, "run_tasks": [{"principals": {"values": ["{{{principal}}}"]}, "users": {"values": ["guest"]}}]}""";
 
