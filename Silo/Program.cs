@@ -25,6 +25,9 @@ if (!ProgramFlags.Read(SiloFlags.Set, args, out var flags, out var exitCode))
     return exitCode;
 }
 
+// The watch may cancel this source until the process ends, so it is not disposed.
+var stop = new CancellationTokenSource();
+ParentWatch.Start(stop.Cancel);
 try
 {
     var started = TimeProvider.System.GetUtcNow();
@@ -36,7 +39,7 @@ try
     var address = $"{(tls is null ? "http" : "https")}://{addresses.Advertised}:{addresses.Http}";
     using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
     await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } given
-        ? await ClusterDatabase.Open(given, flags.Get(SiloFlags.Cluster), CancellationToken.None)
+        ? await DatabaseWait.Until(cancel => ClusterDatabase.Open(given, flags.Get(SiloFlags.Cluster), cancel), flags, stop)
         : null;
     var cluster = database?.Cluster ?? SiloCluster.Of(work);
     // Who starts agents with it need not wait until it serves: they ask until it does.
@@ -72,9 +75,13 @@ try
     TlsFlags.CheckKey(flags, app.Logger);
     _ = app.Services.GetRequiredService<AuthorizationService>();
     await app.Services.GetRequiredService<RegistrarLogHomeStore>().Check(CancellationToken.None);
-    ParentWatch.Start(app.Lifetime.StopApplication);
+    await using var stopping = stop.Token.Register(app.Lifetime.StopApplication);
     await ports.Guard(ProcessHost.Run(app, () => Console.WriteLine($"silo ready: {address}")));
     return app.Services.GetRequiredService<SiloEnd>().ExitCode;
+}
+catch (OperationCanceledException) when (stop.IsCancellationRequested)
+{
+    return 0;
 }
 catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or ClusterDatabaseException or StoreException
     or CredentialsException or AclsException or TlsException)

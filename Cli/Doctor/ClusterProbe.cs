@@ -72,6 +72,7 @@ internal static class ClusterProbe
         try
         {
             var words = new NpgsqlConnectionStringBuilder(connection) { Host = host, Port = port, Pooling = false };
+            words.Remove("Target Session Attributes");
             await using var login = new NpgsqlConnection(words.ConnectionString);
             await login.OpenAsync(limit.Token);
             return DoctorRules.Database($"{address}/{login.Database}", null);

@@ -12,7 +12,8 @@ public static class FlagKinds
 {
     private const string PortExpected = "a whole number from 0 to 65535 (0 takes a free port), for example 5050";
     private const string ConnectionExpected =
-        "a connection string of PostgreSQL, for example Host=10.0.0.1;Port=5432;Database=mesos;Username=mesos;Password=...";
+        "a connection string of PostgreSQL, for example Host=10.0.0.1;Port=5432;Database=mesos;Username=mesos;Password=..., "
+        + "or a URI such as postgresql://mesos@10.0.0.1,10.0.0.2/mesos";
     private const NumberStyles Signed = NumberStyles.AllowLeadingSign;
     private const NumberStyles SignedDecimal = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint;
 
@@ -146,6 +147,7 @@ public static class FlagKinds
     {
         try
         {
+            text = PostgresUri.IsUri(text) ? PostgresUri.Parse(text).ConnectionString : text;
             var words = new DbConnectionStringBuilder { ConnectionString = text };
             return words.ContainsKey("Host") || words.ContainsKey("Server") ? text : throw new FormatException($"it names no Host: expected {ConnectionExpected}");
         }

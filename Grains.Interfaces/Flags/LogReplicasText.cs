@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Data.Common;
-using System.Globalization;
 
 namespace MesosOrleans.Flags;
 
 /// <summary>
-/// The text of <c>--log_replicas</c>: databases of PostgreSQL, with commas between or one on each line. Each is a URI, in which a comma is
-/// <c>%2C</c>, or a connection string of Npgsql, in which it needs a list of lines.
+/// The text of <c>--log_replicas</c>: databases of PostgreSQL, with commas between or one on each line. Each is a URI or a
+/// connection string of Npgsql, and may list hosts. Any other comma is <c>%2C</c> in a URI, and needs lines in a connection string.
 /// </summary>
 public static class LogReplicasText
 {
@@ -15,8 +14,6 @@ public static class LogReplicasText
 
     private const string ExpectedOne = "one replica as 'mesos log status' names it, HOST:PORT/DATABASE, or its database: "
         + "postgresql://mesos@10.0.0.4/mesos or Host=10.0.0.4;Database=mesos;Username=mesos";
-
-    private static readonly string[] Schemes = ["postgresql", "postgres"];
 
     /// <summary>The kind of a flag that holds replicas; its values are connection strings of Npgsql, also of those that were given as URIs.</summary>
     public static FlagKind<ImmutableArray<string>> Kind { get; } = new("CONNECTIONS", Expected, Parse);
@@ -33,7 +30,7 @@ public static class LogReplicasText
     {
         ArgumentNullException.ThrowIfNull(text);
         var lines = text.Contains('\n', StringComparison.Ordinal);
-        var items = text.Split(lines ? '\n' : ',', StringSplitOptions.TrimEntries | (lines ? StringSplitOptions.RemoveEmptyEntries : StringSplitOptions.None));
+        var items = lines ? [.. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)] : Split(text);
         var words = items.Select((item, i) => ReadOne(item, i + 1)).ToList();
         var places = words.ConvertAll(Place);
         return places.GroupBy(place => place).FirstOrDefault(place => place.Count() > 1) is { } twice
@@ -55,12 +52,15 @@ public static class LogReplicasText
     {
         try
         {
-            var words = Uri.TryCreate(item, UriKind.Absolute, out var uri) && Schemes.Contains(uri.Scheme)
-                ? OfUri(uri) : new DbConnectionStringBuilder { ConnectionString = item };
+            var words = PostgresUri.IsUri(item) ? PostgresUri.Parse(item) : new DbConnectionStringBuilder { ConnectionString = item };
             if (Value(words, "Host", "Server") is { Length: > 0 } && Value(words, "Database", "DB") is { Length: > 0 })
                 return words;
         }
-        catch (Exception exception) when (exception is ArgumentException or UriFormatException)
+        catch (FormatException exception)
+        {
+            throw new FormatException($"in its entry {number}, {exception.Message}", exception);
+        }
+        catch (ArgumentException)
         {
             // Its message repeats the text.
         }
@@ -68,33 +68,30 @@ public static class LogReplicasText
         throw new FormatException($"its entry {number} names no host and database: expected {Expected}");
     }
 
-    private static DbConnectionStringBuilder OfUri(Uri uri)
+    /// <summary>Splits at commas, except at those within the list of one replica's hosts.</summary>
+    private static List<string> Split(string text)
     {
-        var words = new DbConnectionStringBuilder { ["Host"] = uri.IdnHost };
-        if (uri.Port > 0)
-            words["Port"] = uri.Port.ToString(CultureInfo.InvariantCulture);
-        words["Database"] = Uri.UnescapeDataString(uri.AbsolutePath.TrimStart('/'));
-        var user = uri.UserInfo.Split(':', 2);
-        if (user[0].Length > 0)
-            words["Username"] = Uri.UnescapeDataString(user[0]);
-        if (user.Length > 1)
-            words["Password"] = Uri.UnescapeDataString(user[1]);
-        foreach (var option in uri.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries))
+        List<string> items = [];
+        foreach (var piece in text.Split(',', StringSplitOptions.TrimEntries))
         {
-            var pair = option.Split('=', 2);
-            words[Option(Uri.UnescapeDataString(pair[0]))] = Uri.UnescapeDataString(pair.Length > 1 ? pair[1] : "");
+            if (items.Count > 0 && EndsInHosts(items[^1]) && !StartsEntry(piece))
+                items[^1] += $",{piece}";
+            else
+                items.Add(piece);
         }
 
-        return words;
+        return items;
     }
 
-    /// <summary>The two that libpq calls otherwise and that are used most.</summary>
-    private static string Option(string name) => name switch
-    {
-        "sslmode" => "SSL Mode",
-        "sslrootcert" => "Root Certificate",
-        _ => name,
-    };
+    private static bool EndsInHosts(string item) =>
+        !PostgresUri.IsUri(item) ? Keyword(item.Split(';')[^1]) is "host" or "server"
+        : item.Contains('?', StringComparison.Ordinal) ? Keyword(item.Split('?', '&')[^1]) is "host" or "port"
+        : item.AsSpan().Count('/') == 2;
+
+    private static bool StartsEntry(string piece) => piece.Length == 0 || PostgresUri.IsUri(piece) || Keyword(piece) is not null;
+
+    private static string? Keyword(string text) =>
+        text.Split('=', 2) is [var name, _] && name.All(c => char.IsAsciiLetter(c) || c == ' ') ? name.Trim().ToLowerInvariant() : null;
 
     private static string Place(DbConnectionStringBuilder words) =>
         $"{Value(words, "Host", "Server")}:{Value(words, "Port") ?? "5432"}/{Value(words, "Database", "DB")}".ToLowerInvariant();

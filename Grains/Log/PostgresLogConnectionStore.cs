@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using MesosOrleans.Storage;
 using Npgsql;
 
@@ -14,13 +13,14 @@ internal sealed class PostgresLogConnectionStore : IAsyncDisposable
     // A server that hangs holds up nobody for longer.
     private static readonly TimeSpan Usual = TimeSpan.FromSeconds(2);
 
-    // One commits, one reads; the others are for a server that hangs: Npgsql tries for a while to call back what it was given up for.
+    // One connection commits; the others read and sweep.
     private const int ConnectionsMax = 8;
 
-    private const string Settings = """
-        SELECT set_config('synchronous_commit', 'on', false), set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
-            set_config('enable_seqscan', 'off', false), set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
-        """;
+    private static readonly (string, string)[] Settings =
+    [
+        ("plan_cache_mode", "force_generic_plan"), ("jit", "off"),
+        ("enable_seqscan", "off"), ("enable_hashjoin", "off"), ("enable_mergejoin", "off"),
+    ];
 
     private const string Place = """
         SELECT (SELECT system_identifier FROM pg_control_system()) || '/' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) || '/'
@@ -35,32 +35,24 @@ internal sealed class PostgresLogConnectionStore : IAsyncDisposable
         WHERE r.place <> EXCLUDED.place
         """;
 
-    private readonly NpgsqlDataSource _source;
+    private readonly PostgresDatabase _database;
     private readonly NpgsqlConnectionStringBuilder _words;
     private readonly string _log;
     private readonly Func<Guid> _draw;
-    private readonly TimeSpan _patience;
-    private NpgsqlConnection? _kept;
 
     public PostgresLogConnectionStore(string connection, string log, Func<Guid> draw, TimeSpan? patience)
     {
-        _patience = patience ?? Usual;
         _words = PostgresReplicaAddressStore.Words(connection);
         Name = PostgresReplicaAddressStore.Name(_words);
         _log = log;
         _draw = draw;
-        _words.Timeout = (int)_patience.TotalSeconds;
-        _words.CommandTimeout = (int)_patience.TotalSeconds;
-        _words.CancellationTimeout = -1;
-        _words.MaxPoolSize = ConnectionsMax;
-        _words.NoResetOnClose = true;
-        _words.MaxAutoPrepare = 16;
-        _words.AutoPrepareMinUsages = 2;
-        _words.ApplicationName ??= "mesos log";
         _words.IncludeErrorDetail = false;
-        _source = new NpgsqlDataSourceBuilder(_words.ConnectionString)
-            .UsePhysicalConnectionInitializer(_ => throw new NotSupportedException("Replicas are opened asynchronously."), Begin)
-            .Build();
+        _database = new PostgresDatabase(_words.ConnectionString, new PostgresOptions("mesos log", patience ?? Usual)
+        {
+            MaxConnections = ConnectionsMax,
+            ServerSettings = Settings,
+            Initialize = Begin,
+        });
     }
 
     public string Name { get; }
@@ -69,76 +61,31 @@ internal sealed class PostgresLogConnectionStore : IAsyncDisposable
     /// <exception cref="NoAnswerException">It does not answer now.</exception>
     /// <exception cref="StoreException">It must not or cannot be used until somebody changes something.</exception>
     public Task<T> Use<T>(Func<NpgsqlConnection, CancellationToken, Task<T>> use, CancellationToken cancellation) =>
-        Bounded(Lend(use, cancellation), cancellation);
+        Explained(_database.Use(connection => use(connection, CancellationToken.None), cancellation));
 
-    /// <summary>
-    /// The same over one connection that the caller keeps for itself, since a server's process that has just answered answers soonest; for
-    /// one call at a time. It is given up after a failure.
-    /// </summary>
-    public async Task<T> UseKept<T>(Func<NpgsqlConnection, CancellationToken, Task<T>> use)
-    {
-        var kept = Interlocked.Exchange(ref _kept, null);
-        var lent = LendKept(kept, use);
-        try
-        {
-            (var result, _kept) = await Bounded(lent, CancellationToken.None);
-            return result;
-        }
-        catch
-        {
-            // Given up, it may still end well.
-            _ = lent.ContinueWith(late => late.Result.Connection.DisposeAsync(), TaskContinuationOptions.OnlyOnRanToCompletion);
-            throw;
-        }
-    }
+    /// <summary>The same over the connection that is kept for commits.</summary>
+    public Task<T> UseKept<T>(Func<NpgsqlConnection, CancellationToken, Task<T>> use) =>
+        Explained(_database.UseKept(connection => use(connection, CancellationToken.None)));
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_kept is not null)
-            await _kept.DisposeAsync();
-        await _source.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => _database.DisposeAsync();
 
-    private async Task<T> Bounded<T>(Task<T> lent, CancellationToken cancellation)
+    private async Task<T> Explained<T>(Task<T> call)
     {
         try
         {
-            return await lent.WaitAsync(_patience, cancellation);
+            return await call;
         }
-        catch (Exception exception) when (exception is NpgsqlException or SocketException or TimeoutException or IOException)
+        catch (Exception exception) when (PostgresErrors.IsFailure(exception))
         {
-            // One that was given up ends later, and nobody asks how.
-            _ = lent.ContinueWith(given => given.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
             throw PostgresRefusalStore.Explain(exception, Name, _words);
         }
-    }
-
-    private async Task<(T Result, NpgsqlConnection Connection)> LendKept<T>(NpgsqlConnection? kept, Func<NpgsqlConnection, CancellationToken, Task<T>> use)
-    {
-        var connection = kept ?? await _source.OpenConnectionAsync();
-        try
-        {
-            return (await use(connection, CancellationToken.None), connection);
-        }
-        catch
-        {
-            await connection.DisposeAsync();
-            throw;
-        }
-    }
-
-    private async Task<T> Lend<T>(Func<NpgsqlConnection, CancellationToken, Task<T>> use, CancellationToken cancellation)
-    {
-        await using var connection = await _source.OpenConnectionAsync(cancellation);
-        return await use(connection, cancellation);
     }
 
     private async Task Begin(NpgsqlConnection connection)
     {
         await Check(connection);
-        await PostgresSchemaStore.Migrate(connection, "log", "replica of the log", CancellationToken.None);
-        await using var settings = new NpgsqlCommand(Settings, connection);
-        await settings.ExecuteNonQueryAsync();
+        await PostgresSchemaStore.Apply(connection, "log", "replica of the log");
+        await CheckHosts(connection);
         await using var where = new NpgsqlCommand(Place, connection);
         var place = (string)(await where.ExecuteScalarAsync())!;
         var none = Ensemble.None;
@@ -157,10 +104,27 @@ internal sealed class PostgresLogConnectionStore : IAsyncDisposable
         await open.ExecuteNonQueryAsync();
     }
 
+    /// <summary>If one list of hosts held two members of the ensemble, one server could vote under both names.</summary>
+    private async Task CheckHosts(NpgsqlConnection connection)
+    {
+        var names = PostgresReplicaAddressStore.Aliases(_words.ConnectionString).Select(alias => alias.Name).ToList();
+        if (names.Count == 1)
+            return;
+
+        await using var command = new NpgsqlCommand("SELECT members FROM log_replica WHERE name = $1", connection);
+        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = _log });
+        if (await command.ExecuteScalarAsync() is string members
+            && LogText.ReadEnsemble(members).Members.Intersect(names).ToList() is { Count: > 1 } shared)
+        {
+            throw new StoreException($"{string.Join(" and ", shared)} are separate replicas of the log, but a list of hosts names "
+                + "one primary and its standbys. Give each replica an entry of its own in --log_replicas.");
+        }
+    }
+
     private async Task Check(NpgsqlConnection connection)
     {
         await using var command = new NpgsqlCommand(
-            "SELECT current_setting('fsync'), current_setting('full_page_writes'), pg_is_in_recovery()", connection);
+            "SELECT current_setting('fsync'), current_setting('full_page_writes')", connection);
         await using var reader = await command.ExecuteReaderAsync();
         await reader.ReadAsync();
         foreach (var (setting, value) in new[] { ("fsync", reader.GetString(0)), ("full_page_writes", reader.GetString(1)) })
@@ -170,12 +134,6 @@ internal sealed class PostgresLogConnectionStore : IAsyncDisposable
                 throw new StoreException($"{Name}: the server runs with {setting}={value} and may lose in a crash what it has confirmed; "
                     + $"set {setting} = on in its postgresql.conf and reload it.");
             }
-        }
-
-        if (reader.GetBoolean(2))
-        {
-            throw new StoreException($"{Name}: the server is a standby, which takes no writes; name its primary, "
-                + "or promote it if the primary is gone for good.");
         }
     }
 }

@@ -122,6 +122,8 @@ internal sealed class PostgresLogLaneStore : IAsyncDisposable
         try
         {
             results = await _connections.UseKept((connection, token) => Run(connection, batch, token));
+            if (batch.Exists(commit => commit.Change.Metadata.Begin > commit.Was.Metadata.Begin))
+                _sweep.Begin();
             for (var i = 0; i < results.Count; i++)
                 results[i] ??= new CommitResult(false, await _load(batch[i], CancellationToken.None));
         }
@@ -166,8 +168,6 @@ internal sealed class PostgresLogLaneStore : IAsyncDisposable
             await reader.NextResultAsync(cancellation);
         }
 
-        if (commits.Exists(commit => commit.Change.Metadata.Begin > commit.Was.Metadata.Begin))
-            _sweep.Begin();
         return results;
     }
 }

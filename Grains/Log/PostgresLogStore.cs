@@ -32,11 +32,11 @@ public sealed class PostgresLogStore : IReplicaStore
     private readonly PostgresLogRowsStore _rows;
     private readonly string _log;
 
-    /// <param name="connection">A connection string of Npgsql that names one server.</param>
+    /// <param name="connection">A connection string of Npgsql that names a server, or a primary and its standbys.</param>
     /// <param name="log">The log's name: several logs in one database are kept apart by it.</param>
     /// <param name="draw">Draws the incarnation of new tables.</param>
     /// <param name="patience">How long a call waits for the server, in whole seconds; null: as a silo does, which others wait for.</param>
-    /// <exception cref="Storage.StoreException">The connection string is none, or names several servers.</exception>
+    /// <exception cref="Storage.StoreException">The connection string is invalid.</exception>
     public PostgresLogStore(string connection, string log, Func<Guid> draw, TimeSpan? patience = null)
     {
         _connections = new PostgresLogConnectionStore(connection, log, draw, patience);

@@ -6,35 +6,38 @@ namespace MesosOrleans.Log;
 
 /// <summary>
 /// The name of a replica in PostgreSQL, <c>host:port/database</c>, and the connection string that leads there. The name stands in the
-/// ensemble, the rest (user, password, TLS) is for each process to know.
+/// ensemble, the rest (user, password, TLS) is for each process to know. A replica with standbys is named after its first host.
 /// </summary>
 internal static class PostgresReplicaAddressStore
 {
-    /// <exception cref="StoreException">It is none, or names no server or several.</exception>
+    /// <exception cref="StoreException">It is none, or names no server.</exception>
     public static NpgsqlConnectionStringBuilder Words(string connection)
     {
-        NpgsqlConnectionStringBuilder words;
-        try
-        {
-            words = new NpgsqlConnectionStringBuilder(connection);
-        }
-        catch (Exception exception) when (exception is ArgumentException or FormatException or InvalidCastException)
-        {
-            // What was not understood may be a part of a password.
-            throw new StoreException("A connection string of a log replica has a word that Npgsql does not know, or a value that it does not take.");
-        }
-
-        if (string.IsNullOrWhiteSpace(words.Host) || words.Host.Contains(',', StringComparison.Ordinal))
-            throw new StoreException($"A log replica is one database on one server; '{words.Host}' is not the host of one.");
+        var words = PostgresDatabase.Parse(connection);
+        _ = PostgresAddress.AllOf(words);
         return words;
     }
 
     public static string Name(NpgsqlConnectionStringBuilder words)
     {
-        var host = words.Host!.ToLowerInvariant();
+        // The name of a single host is stored in ensembles, so its spelling must not change.
+        var (host, port) = PostgresAddress.AllOf(words) is [var first, _, ..] ? first : new PostgresAddress(words.Host!, words.Port);
+        host = host.ToLowerInvariant();
         if (host.Contains(':', StringComparison.Ordinal) && !host.StartsWith('['))
             host = $"[{host}]";
-        return string.Create(CultureInfo.InvariantCulture, $"{host}:{words.Port}/{words.Database ?? words.Username}");
+        return string.Create(CultureInfo.InvariantCulture, $"{host}:{port}/{words.Database ?? words.Username}");
+    }
+
+    /// <summary>Every name that the replica can have in an ensemble, each with a connection string that has that host first.</summary>
+    public static IEnumerable<(string Name, string Connection)> Aliases(string connection)
+    {
+        var words = Words(connection);
+        var hosts = words.Host!.Split(',');
+        for (var first = 0; first < hosts.Length; first++)
+        {
+            words.Host = string.Join(',', hosts[first..].Concat(hosts[..first]));
+            yield return (Name(words), words.ConnectionString);
+        }
     }
 
     /// <summary>The same user, password and options, and the server and database of the name.</summary>

@@ -26,18 +26,18 @@ public sealed class PostgresReplicasStore : IAsyncDisposable
     /// <exception cref="StoreException">One is no connection string, or two lead to one database.</exception>
     public PostgresReplicasStore(IReadOnlyList<string> connections, string log, Func<Guid> draw, string? newcomer = null, TimeSpan? patience = null)
     {
-        var named = connections.Select(connection => (Name: PostgresReplicaAddressStore.Name(PostgresReplicaAddressStore.Words(connection)), connection)).ToList();
+        var named = connections.SelectMany(PostgresReplicaAddressStore.Aliases).ToList();
         if (named.GroupBy(one => one.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
             throw new StoreException($"The log replica {twice.Key} is named twice; each replica is a database of its own, on a server of its own.");
 
-        _connections = named.ToImmutableDictionary(one => one.Name, one => one.connection);
+        _connections = named.ToImmutableDictionary(one => one.Name, one => one.Connection);
         if (newcomer is not null && !IsName(newcomer))
             _connections = _connections.SetItem(NameOf(newcomer), newcomer);
         _credentials = connections[0];
         _log = log;
         _draw = draw;
         _patience = patience;
-        Directory = new LogDirectory([.. named.Select(one => one.Name)], Open);
+        Directory = new LogDirectory([.. connections.Select(NameOf)], Open);
     }
 
     public LogDirectory Directory { get; }

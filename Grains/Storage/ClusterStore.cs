@@ -1,9 +1,10 @@
+using System.Data.Common;
 using Npgsql;
 
 namespace MesosOrleans.Storage;
 
 /// <summary>The cluster database's one row about the cluster itself.</summary>
-public sealed class ClusterStore(NpgsqlDataSource database)
+public sealed class ClusterStore(DbDataSource database)
 {
     private const string Columns = "cluster_id, service_id, display_name, log_id";
 
@@ -42,5 +43,5 @@ public sealed class ClusterStore(NpgsqlDataSource database)
             : null;
     }
 
-    private static string? Text(NpgsqlDataReader reader, int column) => reader.IsDBNull(column) ? null : reader.GetString(column);
+    private static string? Text(DbDataReader reader, int column) => reader.IsDBNull(column) ? null : reader.GetString(column);
 }

@@ -12,6 +12,10 @@ public static class PostgresSchemaStore
     // Drawn at random, so that other users of advisory locks in the database do not meet it.
     private const long LockKey = 0x4D65_736F_7353_514C;
 
+    // to_regclass may answer from the session's cache, which misses a table that was created while we waited for the lock.
+    private const string IsNew =
+        "SELECT NOT EXISTS (SELECT FROM pg_tables WHERE tablename = 'mesos_schema' AND schemaname = ANY (current_schemas(false)))";
+
     /// <summary>Migrates.</summary>
     /// <param name="database">Connections to the database.</param>
     /// <param name="part">A folder of <c>deploy/sql</c>: <c>cluster</c>.</param>
@@ -30,10 +34,19 @@ public static class PostgresSchemaStore
     /// <inheritdoc cref="Migrate(NpgsqlDataSource, string, string, CancellationToken)"/>
     public static async Task<int> Migrate(NpgsqlConnection connection, string part, string what, CancellationToken cancel)
     {
-        var scripts = Scripts(part);
         await using var transaction = await connection.BeginTransactionAsync(cancel);
+        var added = await Apply(connection, part, what, cancel);
+        await transaction.CommitAsync(cancel);
+        return added;
+    }
+
+    /// <summary>The same, within the caller's transaction.</summary>
+    /// <inheritdoc cref="Migrate(NpgsqlDataSource, string, string, CancellationToken)"/>
+    public static async Task<int> Apply(NpgsqlConnection connection, string part, string what, CancellationToken cancel = default)
+    {
+        var scripts = Scripts(part);
         await Run(connection, "SELECT pg_advisory_xact_lock(@key)", cancel, ("key", LockKey));
-        if (await Ask<bool>(connection, "SELECT to_regclass('mesos_schema') IS NULL", cancel))
+        if (await Ask<bool>(connection, IsNew, cancel))
         {
             await Run(connection, "CREATE TABLE mesos_schema (part text PRIMARY KEY, version integer NOT NULL)", cancel);
         }
@@ -54,7 +67,6 @@ public static class PostgresSchemaStore
             await Run(connection,
                 "INSERT INTO mesos_schema VALUES (@part, @version) ON CONFLICT (part) DO UPDATE SET version = @version",
                 cancel, ("part", part), ("version", scripts.Length));
-            await transaction.CommitAsync(cancel);
         }
 
         return scripts.Length - version;

@@ -1,25 +1,28 @@
+using System.Data.Common;
 using MesosOrleans.Flags;
 using MesosOrleans.Storage;
-using Npgsql;
 
 namespace MesosOrleans.Silo.Membership;
 
 /// <summary>The database of <c>--cluster_database</c>, its tables made and this silo's cluster known.</summary>
 internal sealed class ClusterDatabase : IAsyncDisposable
 {
-    /// <summary>
-    /// For connecting and for one statement, in seconds, unless the connection string says otherwise. Npgsql's 15 and 30 s are longer than a
-    /// silo may take to see that it was declared dead.
-    /// </summary>
-    private const int Patience = 5;
+    // Npgsql's 15 and 30 s are longer than a silo may take to see that it was declared dead.
+    private static readonly PostgresOptions Options = new("mesos silo", TimeSpan.FromSeconds(5));
+    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromSeconds(30);
 
-    private ClusterDatabase(NpgsqlDataSource source, SiloCluster cluster)
+    private ClusterDatabase(PostgresDatabase postgres, SiloCluster cluster)
     {
-        Source = source;
+        Postgres = postgres;
+        Source = new BufferedDataSource(postgres);
         Cluster = cluster;
     }
 
-    public NpgsqlDataSource Source { get; }
+    /// <summary>For transactions and for Npgsql's own API.</summary>
+    public PostgresDatabase Postgres { get; }
+
+    /// <summary>For single statements, and for Orleans.</summary>
+    public DbDataSource Source { get; }
 
     public SiloCluster Cluster { get; }
 
@@ -27,58 +30,38 @@ internal sealed class ClusterDatabase : IAsyncDisposable
     /// <exception cref="ClusterDatabaseException">It cannot be used; the message is for the operator and holds no password.</exception>
     public static async Task<ClusterDatabase> Open(string connection, string? displayName, CancellationToken cancel)
     {
-        var words = Words(connection);
-        var source = NpgsqlDataSource.Create(words);
+        var postgres = Create(connection);
         try
         {
-            await PostgresSchemaStore.Migrate(source, ClusterStore.Part, "cluster database", cancel);
+            await postgres.InTransaction(
+                open => PostgresSchemaStore.Apply(open, ClusterStore.Part, "cluster database"), MigrationTimeout, cancel);
+            await using var source = new BufferedDataSource(postgres);
             var joined = await new ClusterStore(source).Join(SiloCluster.DrawId(), SiloCluster.Service, displayName, cancel);
-            return new ClusterDatabase(source, new SiloCluster(joined.ClusterId, joined.ServiceId));
+            return new ClusterDatabase(postgres, new SiloCluster(joined.ClusterId, joined.ServiceId));
         }
-        catch (Exception e) when (e is NpgsqlException or StoreException or TimeoutException)
+        catch (Exception e)
         {
-            await source.DisposeAsync();
+            await postgres.DisposeAsync();
+            if (e is not StoreException && !PostgresErrors.IsFailure(e))
+                throw;
             throw new ClusterDatabaseException(
-                $"--{SiloFlags.ClusterDatabase.Name}: database {words.Database ?? words.Username} of PostgreSQL at {words.Host}:{words.Port}: {Reason(e)}", e);
+                $"--{SiloFlags.ClusterDatabase.Name}: {postgres.Description}: {PostgresErrors.Describe(e)}", e);
         }
     }
 
-    public ValueTask DisposeAsync() => Source.DisposeAsync();
+    public ValueTask DisposeAsync() => Postgres.DisposeAsync();
 
-    private static NpgsqlConnectionStringBuilder Words(string connection)
+    private static PostgresDatabase Create(string connection)
     {
         try
         {
-            var words = new NpgsqlConnectionStringBuilder(connection);
-            // The builder knows which words were given, whatever they were called.
-            if (!words.ContainsKey("Timeout"))
-            {
-                words.Timeout = Patience;
-            }
-
-            if (!words.ContainsKey("Command Timeout"))
-            {
-                words.CommandTimeout = Patience;
-            }
-
-            words.ApplicationName ??= "mesos silo";
-            return words;
+            return new PostgresDatabase(connection, Options);
         }
-        catch (Exception e) when (e is ArgumentException or FormatException or InvalidCastException)
+        catch (StoreException e)
         {
-            // What was not understood may be a part of a password.
-            throw new ClusterDatabaseException(
-                $"--{SiloFlags.ClusterDatabase.Name} has a word that Npgsql does not know, or a value that it does not take: expected "
-                + $"{SiloFlags.ClusterDatabase.Expectation} (a value with ; or = in it goes in double quotes)", null);
+            throw new ClusterDatabaseException($"--{SiloFlags.ClusterDatabase.Name}: {e.Message}", e);
         }
     }
-
-    private static string Reason(Exception problem) => problem switch
-    {
-        PostgresException answer => answer.MessageText,
-        NpgsqlException { InnerException: { } inner } => inner.Message,
-        _ => problem.Message,
-    };
 }
 
 /// <summary>The cluster database cannot be used; the message is for the operator.</summary>

@@ -1,3 +1,6 @@
+using MesosOrleans.Connection;
+using MesosOrleans.Protocol;
+using MesosOrleans.Scheduling;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Postgres;
 using Xunit;
@@ -12,7 +15,7 @@ public sealed class ClusterDatabaseTests
     [Theory]
     [InlineData(2, $"Host;{Password}", "expected a connection string of PostgreSQL")]
     [InlineData(1, $"Host=127.0.0.1;hidden=1;{Password}", "has a word that Npgsql does not know")]
-    [InlineData(1, $"Host=127.0.0.1;Port=1;Username=u;Database=d;{Password}", "database d of PostgreSQL at 127.0.0.1:1: ")]
+    [InlineData(2, "postgresql://u:hidden@127.0.0.1/d?sslmode=full", "the URI option sslmode takes one of")]
     public async Task A_database_that_cannot_be_used_is_refused(int exitCode, string connection, string says)
     {
         using var work = new TemporaryFolder();
@@ -22,6 +25,54 @@ public sealed class ClusterDatabaseTests
         Assert.Contains($"--cluster_database", silo.Errors, StringComparison.Ordinal);
         Assert.Contains(says, silo.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", silo.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_silo_says_why_it_waits_for_its_database_and_can_be_stopped_meanwhile()
+    {
+        using var work = new TemporaryFolder();
+        await using var server = await PostgresServer.Start();
+        await server.Kill();
+        await using var silo = TestProgram.Start(
+            "Silo", "--port=0", $"--work_dir={work.Path}", $"--log_dir={work.Path}/log", $"--cluster_database={server.ConnectionString()}");
+
+        var reason = await silo.Says("Waiting for the cluster database");
+        silo.Signal("TERM");
+
+        Assert.Equal(0, await silo.Exit());
+        Assert.Contains($"database postgres of PostgreSQL at 127.0.0.1:{server.Port}: Connection refused", reason);
+        Assert.Contains(reason, File.ReadAllLines(Directory.GetFiles($"{work.Path}/log").Single()));
+        Assert.DoesNotContain("not-a-secret", silo.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_silo_starts_when_its_database_does_and_follows_it_through_poolers_to_a_promoted_standby()
+    {
+        using var work = new TemporaryFolder();
+        await using var primary = await PostgresServer.Start();
+        await using var standby = await primary.StartStandby();
+        await using var first = await PgBouncer.Start(primary);
+        await using var second = await PgBouncer.Start(standby);
+        await primary.Stop();
+        await using var silo = TestProgram.Start("Silo", "--port=0", $"--work_dir={work.Path}",
+            $"--cluster_database=postgresql://postgres:not-a-secret@127.0.0.1:{first.Port},127.0.0.1:{second.Port}/postgres");
+        await silo.Says("Waiting for the cluster database");
+        await primary.Restart();
+        var master = new Uri(await silo.Line("silo ready: ")).Authority;
+        await using var connection = await MasterConnection.Connect(master, cancel: TestContext.Current.CancellationToken);
+        var before = await Subscribe();
+
+        await primary.SwitchOverTo(standby);
+
+        Assert.NotEqual(before, await Subscribe());
+
+        async Task<FrameworkId> Subscribe()
+        {
+            await using var scheduler = await MesosScheduler
+                .Subscribe(connection, new FrameworkInfo { Name = "failover" }, new SchedulerOptions { WaitForMaster = true })
+                .WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
+            return scheduler.FrameworkId;
+        }
     }
 
     [Fact]

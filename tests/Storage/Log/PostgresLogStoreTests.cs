@@ -120,8 +120,9 @@ public sealed class PostgresLogStoreTests(OneServer one) : ReplicaStoreContract
     }
 
     [Theory]
-    [InlineData("Host=a,b;Database=x", "'a,b' is not the host of one")]
-    [InlineData("Database=x", "is not the host of one")]
+    [InlineData("Host=a,b:port;Database=x", "has an invalid port")]
+    [InlineData("Host=a,b;Target Session Attributes=standby", "asks for a standby")]
+    [InlineData("Database=x", "lacks a host")]
     [InlineData("Host=a;Pasword=geheim", "does not know")]
     public void A_connection_string_that_is_none_is_refused_in_words(string connection, string words)
     {

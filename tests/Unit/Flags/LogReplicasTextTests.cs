@@ -11,6 +11,13 @@ public sealed class LogReplicasTextTests
     [InlineData("Host=a;Database=x", "Host=a;Database=x")]
     [InlineData("Host=a;Database=x, postgresql://b/y,Server=c;DB=z", "Host=a;Database=x", "Host=b;Database=y", "Server=c;DB=z")]
     [InlineData("Host=a;Database=x;Password=\"p,q\"\n\n  postgresql://a/y \n", "Host=a;Database=x;Password=\"p,q\"", "Host=a;Database=y")]
+    [InlineData("postgresql://a:1,[::1]:2,c/x,postgresql://d,e/x", "Host=a:1,[::1]:2,c;Database=x", "Host=d,e;Database=x")]
+    [InlineData("Database=x;Host=a,b:2,Host=c,d;Database=x", "Host=a,b:2;Database=x", "Host=c,d;Database=x")]
+    [InlineData("postgresql://?host=a,b&port=1,2&dbname=x&user=u", "Host=a:1,b:2;Database=x;Username=u")]
+    [InlineData("postgresql://%2Frun%2Fpg/x?connect_timeout=9", "Host=/run/pg;Database=x;Timeout=9")]
+    [InlineData("postgresql://a/x?sslmode=require&sslrootcert=/r", "Host=a;Database=x;SSL Mode=verifyca;Root Certificate=/r")]
+    [InlineData("postgresql://a/x?sslrootcert=system", "Host=a;Database=x;SSL Mode=verifyfull")]
+    [InlineData("postgresql://a/x?sslmode=VerifyFull", "Host=a;Database=x;SSL Mode=verifyfull")]
     public void Replicas_are_uris_or_connection_strings(string text, params string[] expected) => Assert.Equal(
         expected.Select(Words), LogReplicasText.Parse(text).Select(Words));
 
@@ -22,6 +29,11 @@ public sealed class LogReplicasTextTests
     [InlineData("Host=a;Database=x,", "its entry 2 names no host")]
     [InlineData("", "its entry 1 names no host")]
     [InlineData("postgresql://u:hidden@A/x,Host=a;Port=5432;Database=x", "a:5432/x is named twice")]
+    [InlineData("postgresql://a/x,hidden/y", "its entry 2 names no host")]
+    [InlineData("postgresql://u:hidden/@a/x", "in its entry 1, a port of the URI is not a number")]
+    [InlineData("postgresql://a/x?sslmode=hidden", "in its entry 1, the URI option sslmode takes one of disable,")]
+    [InlineData("postgresql://a/x?sslcrl=hidden", "in its entry 1, the URI option sslcrl is not supported")]
+    [InlineData("postgresql://a/x?connect_timeout=hidden", "in its entry 1, the URI option connect_timeout takes whole seconds")]
     public void What_names_no_database_is_refused_without_being_shown(string text, string message)
     {
         var refusal = Assert.Throws<FormatException>(() => LogReplicasText.Parse(text));
