@@ -15,7 +15,7 @@ public static partial class Acceptor
         return Apply(metadata with { Promised = announce.Proposal, Known = metadata.Known.Merge(announce.Recovering) });
     }
 
-    private static AcceptorDecision Live(ReplicaMetadata metadata, LifeRequest request)
+    private static AcceptorDecision Live(string member, ReplicaMetadata metadata, LifeRequest request)
     {
         if (request.Expected != metadata.Incarnation)
             return Refuse(new LogReply.WrongIncarnation(metadata));
@@ -26,6 +26,7 @@ public static partial class Acceptor
             VoteRequest vote => BeginToVote(metadata, vote),
             RecoverRequest recover => Recover(metadata, recover),
             JoinRequest join => Join(metadata, join),
+            SuspendRequest suspend => Suspend(member, metadata, suspend),
             _ => throw new ArgumentException($"A replica does not know the request {request.GetType().Name}.", nameof(request)),
         };
     }
@@ -79,10 +80,52 @@ public static partial class Acceptor
             return Refuse(new LogReply.WrongEnsemble(metadata));
         if (metadata.Status == ReplicaStatus.Voting)
             return Refuse(new LogReply.Accepted(metadata));
-        if (metadata.Status != ReplicaStatus.Recovering)
+        if (metadata.Status != ReplicaStatus.Recovering || metadata.IsSuspended)
             return Refuse(new LogReply.WrongStatus(metadata));
 
         return Apply(metadata with { Status = ReplicaStatus.Voting, Promised = metadata.Incarnation.Number });
+    }
+
+    private static AcceptorDecision Suspend(string member, ReplicaMetadata metadata, SuspendRequest suspend)
+    {
+        if (metadata.Ensemble.Log == suspend.Set.Log ? metadata.Ensemble.Version > suspend.Set.Version : metadata.HasVoterState)
+            return Refuse(new LogReply.WrongEnsemble(metadata));
+
+        return Apply(metadata with
+        {
+            Status = ReplicaStatus.Recovering,
+            Promised = Math.Max(metadata.Promised, 1),
+            Ensemble = suspend.Set,
+            Incarnation = new Incarnation(0, suspend.NextId),
+            Known = metadata.Known.Merge(new Sighting(member, metadata.Incarnation, metadata.Changes)),
+        });
+    }
+
+    private static AcceptorDecision Repair(ReplicaState state, RepairRequest repair)
+    {
+        var metadata = state.Metadata;
+        if (repair.Ensemble != metadata.Ensemble.Id)
+            return Refuse(new LogReply.WrongEnsemble(metadata));
+        if (repair.Expected != metadata.Incarnation || repair.Changes > metadata.Changes)
+            return Refuse(new LogReply.WrongIncarnation(metadata));
+
+        // An election also uses the number above its promise, to fill positions.
+        if (repair.Step is PromiseRequest ? repair.Proposal <= metadata.Promised + 1 : repair.Proposal != metadata.Promised)
+            return Refuse(new LogReply.Rejected(metadata, metadata.Promised));
+
+        return repair.Step switch
+        {
+            PromiseRequest => PromiseAll(metadata, repair.Proposal),
+            WriteRequest write => Write(state, write),
+            LearnRequest learn => Learn(state, learn),
+            ResumeRequest resume => Apply(metadata with
+            {
+                Status = ReplicaStatus.Voting,
+                Incarnation = new Incarnation(repair.Proposal, resume.NextId),
+                Known = metadata.Known.Merge(resume.Absent),
+            }),
+            _ => throw new ArgumentException($"A repair has no step {repair.Step.GetType().Name}.", nameof(repair)),
+        };
     }
 
     private static AcceptorDecision Adopt(ReplicaMetadata metadata, Ensemble set)
@@ -93,7 +136,8 @@ public static partial class Acceptor
             return Refuse(new LogReply.Accepted(metadata));
 
         // Named by its life, so that a newcomer that was made anew since does not vote as if it were still the one that had caught up.
-        var joins = metadata.Status == ReplicaStatus.Recovering && set.Newcomer?.Incarnation == metadata.Incarnation;
+        var joins = metadata is { Status: ReplicaStatus.Recovering, IsSuspended: false }
+            && set.Newcomer?.Incarnation == metadata.Incarnation;
         var known = set.Newcomer is { } newcomer ? metadata.Known.Merge(newcomer) : metadata.Known;
         return Apply(metadata with { Ensemble = set, Known = known, Status = joins ? ReplicaStatus.Voting : metadata.Status });
     }

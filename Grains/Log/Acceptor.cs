@@ -24,9 +24,16 @@ public static partial class Acceptor
     /// <summary>What the replica of that name answers to a request, and what it must store before.</summary>
     public static AcceptorDecision Decide(string member, ReplicaState state, LogRequest request) => request switch
     {
+        // Learning would raise the change count that reveals a loss, and a truncation would delete records.
+        LearnRequest when state.Metadata.IsSuspended => Refuse(new LogReply.WrongStatus(state.Metadata)),
+
+        // A late message from before an accepted loss names a position that may be chosen again.
+        LearnRequest learn when learn.Seen[member]?.Incarnation.Number < state.Metadata.Incarnation.Number =>
+            Refuse(new LogReply.WrongIncarnation(state.Metadata)),
         LearnRequest learn => Learn(state, learn),
         VoterRequest voter => Vote(member, state, voter),
-        LifeRequest life => Live(state.Metadata, life),
+        LifeRequest life => Live(member, state.Metadata, life),
+        RepairRequest repair => Repair(state, repair),
         AdoptRequest adopt => Adopt(state.Metadata, adopt.Set),
         _ => throw new ArgumentException($"A replica does not know the request {request.GetType().Name}.", nameof(request)),
     };

@@ -24,12 +24,14 @@ public sealed partial class Coordinator
     /// <exception cref="NoQuorumException">A replica was lost twice: this needs a new election.</exception>
     public async Task<IReadOnlyList<ReplicaHealth>> Tend(CancellationToken cancellation)
     {
+        var next = Interlocked.Read(ref _next);
         var all = await Task.WhenAll(_lines.Select(line => Look(line, cancellation)));
-        var whole = all.Count(health => health.Whole);
-        for (var i = 0; i < all.Length; i++)
+
+        // The voters catch up first, because another replica is cleared only when a quorum of them has everything.
+        foreach (var i in Enumerable.Range(0, all.Length).OrderBy(i => !_lines[i].Votes))
         {
             if (all[i].Metadata is not null && !all[i].Whole)
-                all[i] = await Heal(_lines[i], all[i], whole, cancellation);
+                all[i] = await Heal(_lines[i], all[i], all, next, cancellation);
         }
 
         return all;
@@ -77,9 +79,9 @@ public sealed partial class Coordinator
         var line = new ReplicaLine(newcomer, (_, _) => { }, _lifetime.Token);
         var metadata = await newcomer.Describe(cancellation);
         See(line.Name, metadata);
-        if (metadata.Status != ReplicaStatus.Recovering || metadata.Ensemble.Log != _ensemble.Log)
+        if (metadata.Status != ReplicaStatus.Recovering || metadata.IsSuspended || metadata.Ensemble.Log != _ensemble.Log)
             metadata = await BeginLife(line, metadata, cancellation);
-        if (metadata.Status != ReplicaStatus.Recovering || !await CatchUp(line, cancellation))
+        if (metadata.Status != ReplicaStatus.Recovering || metadata.IsSuspended || !await CatchUp(line, cancellation))
             throw new NoQuorumException($"{line.Name} has not caught up yet.");
         return new Sighting(line.Name, metadata.Incarnation, metadata.Changes);
     }
@@ -93,12 +95,13 @@ public sealed partial class Coordinator
             return new ReplicaHealth(line.Name, null, Old: false, Whole: false, Caught: false);
 
         See(line.Name, metadata);
-        line.Votes = Votes(metadata);
         var old = !Counts(before, line, Shown.Of(metadata));
-        return new ReplicaHealth(line.Name, metadata, old, line.Votes && !old && line.Verified >= Interlocked.Read(ref _next), Caught: false);
+        line.Votes = Votes(metadata) && !old;
+        return new ReplicaHealth(line.Name, metadata, old, line.Votes && line.Verified >= Interlocked.Read(ref _next), Caught: false);
     }
 
-    private async Task<ReplicaHealth> Heal(ReplicaLine line, ReplicaHealth health, int whole, CancellationToken cancellation)
+    private async Task<ReplicaHealth> Heal(
+        ReplicaLine line, ReplicaHealth health, ReplicaHealth[] all, long next, CancellationToken cancellation)
     {
         var metadata = health.Metadata!;
         if (metadata.Ensemble.Log == _ensemble.Log && metadata.Ensemble.Version < _ensemble.Version)
@@ -107,17 +110,31 @@ public sealed partial class Coordinator
         if (metadata.Status == ReplicaStatus.Voting && !health.Old)
             return health with { Metadata = metadata, Whole = Votes(metadata) && await CatchUp(line, cancellation) };
 
-        var mine = metadata.Status == ReplicaStatus.Recovering && metadata.Incarnation.Number == Proposal;
-        if (!mine)
+        if (!IsCatchingUp(metadata))
         {
-            // What an outdated copy holds is wanted until enough others have everything.
-            if (metadata.Status == ReplicaStatus.Voting && whole < _ensemble.Quorum)
+            if (!MayClear(metadata, all, next))
                 return health;
             metadata = await BeginLife(line, metadata, cancellation);
         }
 
-        var caught = metadata.Status == ReplicaStatus.Recovering && metadata.Incarnation.Number == Proposal && await CatchUp(line, cancellation);
-        return health with { Metadata = metadata, Caught = caught };
+        return health with { Metadata = metadata, Caught = IsCatchingUp(metadata) && await CatchUp(line, cancellation) };
+    }
+
+    private bool IsCatchingUp(ReplicaMetadata metadata) =>
+        metadata is { Status: ReplicaStatus.Recovering, IsSuspended: false } && metadata.Incarnation.Number == Proposal;
+
+    /// <summary>Invariant 9. The replicas that are whole have learned every position below <paramref name="next"/>.</summary>
+    private bool MayClear(ReplicaMetadata metadata, ReplicaHealth[] all, long next)
+    {
+        if (metadata.Status is ReplicaStatus.Empty or ReplicaStatus.Starting)
+            return true;
+
+        // The replica may have acknowledged a write that was still under way when the others were checked.
+        if (metadata.IsSuspended && metadata.End >= next && (State != CoordinatorState.Elected || Interlocked.Read(ref _next) != next))
+            return false;
+
+        // A coordinator that was outbid does not know where the log ends.
+        return _rules.MayClear(_ensemble, all.Count(other => other.Whole && Fence(other.Metadata!.Promised)));
     }
 
     private async Task<ReplicaMetadata> BeginLife(ReplicaLine line, ReplicaMetadata metadata, CancellationToken cancellation)

@@ -32,7 +32,10 @@ public sealed class EnsembleChange(
         await coordinator.Elect(cancellation);
         var health = await coordinator.Tend(cancellation);
         shown = await replica.Describe(cancellation);
-        if (health.FirstOrDefault(other => other.Metadata?.Incarnation.Id == shown.Incarnation.Id) is { } same)
+
+        // A copy of a member's database has the member's incarnation too, but the copy is suspended.
+        var same = health.FirstOrDefault(other => other.Metadata?.Incarnation.Id == shown.Incarnation.Id);
+        if (same is not null && !(shown.IsSuspended && same.Whole))
             throw new EnsembleChangeException($"{member} and {same.Name} are one database; each replica is a database of its own, on a server of its own.");
         Require(Whole(health, log.Members) + 1, log.With(new Sighting(member, shown.Incarnation, shown.Changes)), $"With {member}");
         var next = log.With(await coordinator.Prepare(replica, cancellation));

@@ -22,15 +22,20 @@ public sealed class LogDirectory(IReadOnlyList<string> configured, Func<string, 
     /// <summary>To look at the same replicas, and leave them as they are.</summary>
     public LogInspection Inspection => new(configured, open);
 
+    internal QuorumRepairOptions Options { get; init; } = new();
+
+    internal QuorumRepair Repair => new(configured, OpenWitnessed, Options);
+
     /// <summary>
     /// The log as it is known now. A version that some member was not told of yet is installed: that somebody knows it means that it was
-    /// chosen.
+    /// chosen. Replicas that have moved are resumed if the log has no quorum without them.
     /// </summary>
     /// <exception cref="LogAbsentException">No replica that answers is part of a log.</exception>
     /// <exception cref="StoreException">The replicas hold different logs.</exception>
-    /// <exception cref="NoQuorumException">No replica answers.</exception>
+    /// <exception cref="NoQuorumException">No replica answers, or replicas that have moved cannot resume.</exception>
     public async Task<FoundLog> Find(CancellationToken cancellation)
     {
+        var witnessed = Options.Witness.Snapshot();
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var shown = new Dictionary<string, ReplicaMetadata?>();
         var failures = new Dictionary<string, Exception>();
@@ -57,8 +62,28 @@ public sealed class LogDirectory(IReadOnlyList<string> configured, Func<string, 
 
         if (shown.Values.Any(metadata => metadata is { } behind && behind.Ensemble.Log == ensemble.Log && behind.Ensemble.Version < ensemble.Version))
             await Install(ensemble, cancellation);
-        return Log(ensemble, Vote(shown, ensemble));
+
+        var survey = ReplicaSurvey.Of(ensemble, shown, witnessed);
+        if (!Vote(shown, ensemble) && survey.Unreachable.Any() && survey.Renamed.Any())
+        {
+            throw new NoQuorumException($"The log expects a replica at {string.Join(", ", survey.Unreachable)}, which does not answer, and "
+                + $"{string.Join(", ", survey.Renamed)} holds a copy. If the database has a new address, run 'mesos log accept'.");
+        }
+
+        var resumed = survey.NeedsRepair && await Repair.Resume(cancellation);
+        return Log(ensemble, resumed || Vote(shown, ensemble));
     }
+
+    /// <summary>
+    /// Makes the replicas vote again with the union of what they hold, although acknowledged entries may be missing. Configured replicas
+    /// that hold the log at a new address replace the members that are gone.
+    /// </summary>
+    /// <param name="skipUnreachable">Gives up the data of a minority that does not answer.</param>
+    /// <param name="cancellation">A cancelled call can be repeated.</param>
+    /// <exception cref="StoreException">No replica holds the log, or too few replicas answer.</exception>
+    /// <exception cref="LogDivergedException">The copies do not form one log.</exception>
+    /// <exception cref="NoQuorumException">Another process changed a replica meanwhile; try again.</exception>
+    public Task Accept(bool skipUnreachable, CancellationToken cancellation) => Repair.Accept(skipUnreachable, cancellation);
 
     /// <summary>Starts a new log at the configured replicas, all of which must answer; see <see cref="LogInitialization"/>.</summary>
     /// <returns>Whether anything was initialised.</returns>
@@ -92,7 +117,9 @@ public sealed class LogDirectory(IReadOnlyList<string> configured, Func<string, 
         }
     }
 
-    private FoundLog Log(Ensemble ensemble, bool votes) => new(ensemble, [.. ensemble.Members.Select(open)], votes);
+    private FoundLog Log(Ensemble ensemble, bool votes) => new(ensemble, [.. ensemble.Members.Select(OpenWitnessed)], votes);
+
+    private ILogReplica OpenWitnessed(string name) => Options.Witness.Watch(open(name));
 
     private static bool Vote(Dictionary<string, ReplicaMetadata?> shown, Ensemble ensemble) => ensemble != Ensemble.None
         && ensemble.Members.Count(name => shown.GetValueOrDefault(name) is { Status: ReplicaStatus.Voting } voter && voter.Ensemble.Id == ensemble.Id) >= ensemble.Quorum;
@@ -112,7 +139,7 @@ public sealed class LogDirectory(IReadOnlyList<string> configured, Func<string, 
     }
 
     /// <exception cref="StoreException">There are two logs.</exception>
-    private static Ensemble Newest(Dictionary<string, ReplicaMetadata?> shown)
+    internal static Ensemble Newest(Dictionary<string, ReplicaMetadata?> shown)
     {
         var newest = Ensemble.None;
         var holder = "";

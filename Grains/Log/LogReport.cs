@@ -42,6 +42,8 @@ public sealed record ReplicaReport(string Name, ReplicaMetadata? Metadata, long?
             notes.Add("not a member");
         else if (member && part && shown.Ensemble.Version < ensemble.Version)
             notes.Add($"knows version {shown.Ensemble.Version} only");
+        if (shown.IsSuspended)
+            notes.Add("moved or restored, data kept");
         if (Old)
             notes.Add("an old copy");
         return string.Join(", ", notes);

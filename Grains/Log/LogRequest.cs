@@ -48,8 +48,8 @@ public sealed record WriteRequest(EnsembleId Ensemble, long Proposal, long First
 public sealed record AnnounceRequest(EnsembleId Ensemble, long Proposal, Sighting Recovering, Sightings Seen) : VoterRequest(Ensemble, Seen);
 
 /// <summary>
-/// Tells what was chosen for consecutive positions. Taken by a replica of every status and every version of the same log: what is chosen is
-/// chosen. One that has not accepted it also keeps what the asker has <paramref name="Seen"/> of the replicas, as with a write.
+/// Tells what was chosen for consecutive positions. Taken by a replica of every version of the same log unless it is suspended: what is
+/// chosen is chosen. One that has not accepted it also keeps what the asker has <paramref name="Seen"/> of the replicas, as with a write.
 /// </summary>
 public sealed record LearnRequest(Guid Log, long Proposal, long First, ImmutableArray<LogAction> Actions, Sightings Seen) : LogRequest
 {
@@ -87,3 +87,23 @@ public sealed record JoinRequest(Incarnation Expected, EnsembleId Ensemble) : Li
 /// newcomer that the version names begins to vote with it.
 /// </summary>
 public sealed record AdoptRequest(Ensemble Set) : LogRequest;
+
+/// <summary>
+/// Records that the replica may have lost entries. It becomes a suspended member of <paramref name="Set"/>, in an incarnation that its own
+/// sightings outdate, and keeps its records.
+/// </summary>
+internal sealed record SuspendRequest(Incarnation Expected, Ensemble Set, Guid NextId) : LifeRequest(Expected);
+
+/// <summary>
+/// A step of a <see cref="RepairRound"/>: a promise, write, learn or resume that a suspended replica takes too. The replica must still be
+/// in the expected incarnation and have made at least <paramref name="Changes"/> changes.
+/// </summary>
+internal sealed record RepairRequest(EnsembleId Ensemble, Incarnation Expected, long Changes, long Proposal, LogRequest Step) : LogRequest
+{
+    public override long First => Step.First;
+
+    public override int Count => Step.Count;
+}
+
+/// <summary>The last step of a repair: the replica votes, in an incarnation that has the repair's proposal as its number.</summary>
+internal sealed record ResumeRequest(Guid NextId, Sightings Absent) : LogRequest;

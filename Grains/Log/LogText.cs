@@ -24,4 +24,5 @@ public static class LogText
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, IgnoreReadOnlyProperties = true)]
 [JsonSerializable(typeof(Ensemble))]
 [JsonSerializable(typeof(Sightings))]
+[JsonSerializable(typeof(Dictionary<Guid, Sightings>))]
 internal sealed partial class LogJson : JsonSerializerContext;

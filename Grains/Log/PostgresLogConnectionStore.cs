@@ -5,8 +5,7 @@ namespace MesosOrleans.Log;
 
 /// <summary>
 /// The few connections of one replica. Each new one, before anything is asked over it: refuses a server that may lose what it has confirmed;
-/// brings the tables up to date; and sees whether this is still the server, the timeline, the database and the table that the replica was in:
-/// in another one it is a copy, which may be older than what was promised, and becomes RECOVERING in a life that nobody has heard of.
+/// brings the tables up to date; and creates the replica's row. <see cref="PostgresReplicaPlace"/> notices a replica that has moved.
 /// </summary>
 internal sealed class PostgresLogConnectionStore : IAsyncDisposable
 {
@@ -22,17 +21,12 @@ internal sealed class PostgresLogConnectionStore : IAsyncDisposable
         ("enable_seqscan", "off"), ("enable_hashjoin", "off"), ("enable_mergejoin", "off"),
     ];
 
-    private const string Place = """
-        SELECT (SELECT system_identifier FROM pg_control_system()) || '/' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) || '/'
-            || (SELECT oid FROM pg_database WHERE datname = current_database()) || '/' || 'log_replica'::regclass::oid
-        """;
+    private const string Place = PostgresReplicaPlace.Query;
 
     private const string Open = """
-        INSERT INTO log_replica AS r (name, place, number, incarnation, status, ensemble_log, ensemble, members, known)
+        INSERT INTO log_replica (name, place, number, incarnation, status, ensemble_log, ensemble, members, known)
         VALUES ($1, $2, 0, $3, 4, $4, 0, $5, $6)
-        ON CONFLICT (name) DO UPDATE SET place = EXCLUDED.place, number = 0, incarnation = EXCLUDED.incarnation, changes = r.changes + 1,
-            status = CASE WHEN r.status IN (1, 2) THEN 2 ELSE 4 END
-        WHERE r.place <> EXCLUDED.place
+        ON CONFLICT (name) DO NOTHING
         """;
 
     private readonly PostgresDatabase _database;

@@ -156,7 +156,7 @@ internal sealed class PostgresLogLaneStore : IAsyncDisposable
     private async Task<List<CommitResult?>> Run(NpgsqlConnection connection, List<PostgresLogCommitStore> commits, CancellationToken cancellation)
     {
         var synced = commits.Exists(commit => commit.Change.Durable);
-        await using var batch = new NpgsqlBatch(connection);
+        await using var batch = new NpgsqlBatch(connection) { BatchCommands = { _statements.CheckPlace() } };
         foreach (var commit in commits)
             batch.BatchCommands.Add(commit.Statement(_statements, synced));
 

@@ -28,6 +28,9 @@ internal sealed class PostgresLogStatementStore(PostgresLogRowsStore texts, stri
     private static readonly string Text =
         $"SELECT * FROM log_commit({string.Join(", ", Enumerable.Range(1, Parameters).Select(number => $"${number}"))})";
 
+    /// <inheritdoc cref="PostgresReplicaPlace.Check"/>
+    public NpgsqlBatchCommand CheckPlace() => PostgresReplicaPlace.Check(log);
+
     /// <summary>For what <see cref="ReplicaChangeForm.Appends"/>.</summary>
     public NpgsqlBatchCommand Append(ReplicaState was, ReplicaChange change)
     {

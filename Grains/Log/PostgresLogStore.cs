@@ -7,7 +7,7 @@ namespace MesosOrleans.Log;
 /// on disk when it is answered. A change that need not be durable waits a moment for the next that must, and goes with it.
 ///
 /// Opening is lazy: a server that is down makes calls fail, not the construction, and a later call connects. The first connection makes the
-/// tables. Each connection looks at where it leads to, see <see cref="PostgresLogConnectionStore"/>.
+/// tables. Each read and commit checks whether the database has moved, see <see cref="PostgresReplicaPlace"/>.
 /// </summary>
 public sealed class PostgresLogStore : IReplicaStore
 {
@@ -90,11 +90,12 @@ public sealed class PostgresLogStore : IReplicaStore
     private Task<T> Rows<T>(string text, long from, long to, Func<NpgsqlDataReader, CancellationToken, Task<T>> read, CancellationToken cancellation) =>
         _connections.Use(async (connection, token) =>
         {
-            await using var command = new NpgsqlCommand(text, connection)
+            var command = new NpgsqlBatchCommand(text)
             {
                 Parameters = { new NpgsqlParameter<string> { TypedValue = _log }, new NpgsqlParameter<long> { TypedValue = from }, new NpgsqlParameter<long> { TypedValue = to } },
             };
-            await using var reader = await command.ExecuteReaderAsync(token);
+            await using var batch = new NpgsqlBatch(connection) { BatchCommands = { PostgresReplicaPlace.Check(_log), command } };
+            await using var reader = await batch.ExecuteReaderAsync(token);
             return await read(reader, token);
         }, cancellation);
 }

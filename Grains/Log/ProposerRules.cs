@@ -49,6 +49,9 @@ internal class ProposerRules
     /// <summary>Whether an election makes every position chosen that it does not know as learned.</summary>
     public virtual bool Fills => true;
 
+    /// <summary>Whether healing may delete a replica's records when this many other replicas have everything (invariant 9).</summary>
+    public virtual bool MayClear(Ensemble ensemble, int whole) => whole >= ensemble.Quorum;
+
     /// <summary>Whether the others are told before a quorum has accepted.</summary>
     public virtual bool TellsEarly => false;
 

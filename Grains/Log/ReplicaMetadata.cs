@@ -15,6 +15,15 @@ namespace MesosOrleans.Log;
 public sealed record ReplicaMetadata(
     Incarnation Incarnation, Ensemble Ensemble, ReplicaStatus Status, long Promised, long Begin, long End, long Changes, Sightings Known)
 {
+    /// <summary>
+    /// Whether the replica was a voter until it moved or was found to be an old copy. It keeps its promise and its records until it is
+    /// healed or repaired. A RECOVERING replica that was cleared has no promise.
+    /// </summary>
+    public bool IsSuspended => Status == ReplicaStatus.Recovering && Promised > 0;
+
+    /// <summary>Whether the replica votes or is suspended.</summary>
+    public bool HasVoterState => Status == ReplicaStatus.Voting || IsSuspended;
+
     public static ReplicaMetadata New(Guid incarnation) =>
         new(new Incarnation(0, incarnation), Ensemble.None, ReplicaStatus.Empty, Promised: 0, Begin: 0, End: 0, Changes: 0, Sightings.None);
 

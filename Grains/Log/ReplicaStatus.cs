@@ -6,7 +6,7 @@ public enum ReplicaStatus
     /// <summary>Promises and accepts.</summary>
     Voting = 1,
 
-    /// <summary>Has lost, or may have lost, promises: learns only, until it has caught up.</summary>
+    /// <summary>Has lost, or may have lost, promises: does not vote until it is healed or repaired.</summary>
     Recovering = 2,
 
     /// <summary>Takes part in the first start of a set, see <see cref="LogInitialization"/>.</summary>

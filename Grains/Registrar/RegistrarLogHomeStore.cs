@@ -17,6 +17,7 @@ public sealed partial class RegistrarLogHomeStore(RegistrarLogPlace place, TimeP
     private readonly ConcurrentDictionary<string, Complaint> _complaints = new();
     private readonly Lock _lock = new();
     private PostgresReplicasStore? _replicas;
+    private LogWatcher? _watcher;
     private Task<IReplicaStore>? _embedded;
     private LogDirectory? _directory;
 
@@ -29,7 +30,11 @@ public sealed partial class RegistrarLogHomeStore(RegistrarLogPlace place, TimeP
             if (_directory is not null)
                 return _directory;
             if (!place.Replicas.IsEmpty)
-                return _directory = (_replicas = new PostgresReplicasStore(place.Replicas, place.Name, Guid.NewGuid)).Directory;
+            {
+                _replicas ??= new PostgresReplicasStore(place.Replicas, place.Name, Guid.NewGuid);
+                _watcher = new LogWatcher(_replicas.Directory.Configured, _replicas.Open, place.WorkDir, time, log);
+                return _directory = _watcher.Directory;
+            }
 
             embedded = _embedded = _embedded is null or { IsFaulted: true } ? Open(place.WorkDir) : _embedded;
         }
@@ -80,6 +85,8 @@ public sealed partial class RegistrarLogHomeStore(RegistrarLogPlace place, TimeP
 
     public async ValueTask DisposeAsync()
     {
+        if (_watcher is not null)
+            await _watcher.DisposeAsync();
         if (_replicas is not null)
             await _replicas.DisposeAsync();
         if (_embedded is { IsCompletedSuccessfully: true })

@@ -12,7 +12,9 @@ public static class RegistrarLogRules
     /// <exception cref="StoreException">They hold another log, or different ones, or two names lead to one of them.</exception>
     public static void Check(IReadOnlyCollection<(string Name, ReplicaMetadata Metadata)> shown, Guid? recorded)
     {
-        if (shown.GroupBy(replica => replica.Metadata.Incarnation.Id).FirstOrDefault(group => group.Count() > 1) is { } same)
+        // A replica that was restored from another replica's backup has that replica's incarnation while it is suspended.
+        var settled = shown.Where(replica => !replica.Metadata.IsSuspended);
+        if (settled.GroupBy(replica => replica.Metadata.Incarnation.Id).FirstOrDefault(group => group.Count() > 1) is { } same)
         {
             throw new StoreException($"{string.Join(" and ", same.Select(replica => replica.Name))} are one database; "
                 + "name each replica once in --log_replicas.");

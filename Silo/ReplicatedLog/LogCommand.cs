@@ -22,6 +22,7 @@ internal static class LogCommand
         (LogFlags.Status, StatusCommand.Run),
         (LogFlags.Read, ReadCommand.Run),
         (LogFlags.Initialize, InitializeCommand.Run),
+        (LogFlags.Accept, AcceptCommand.Run),
         (LogFlags.AddReplica, EnsembleCommands.Run(EnsembleOrder.Add)),
         (LogFlags.RemoveReplica, EnsembleCommands.Run(EnsembleOrder.Remove)),
         (LogFlags.ResetReplica, EnsembleCommands.Run(EnsembleOrder.Reset)),

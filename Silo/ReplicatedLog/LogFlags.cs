@@ -38,6 +38,9 @@ internal static class LogFlags
     public static readonly Flag<TimeSpan?> Timeout = Flag.OptionalValue("timeout", FlagKinds.Duration(Shortest, Longest, TimeSpan.FromSeconds(10)),
         "Gives up after this time, with code 124. If not given, it waits.").FromCommandLineOnly();
 
+    public static readonly Flag<bool> SkipUnreachable = Flag.Bool("skip_unreachable", false,
+        "Goes on without a minority of replicas that do not answer, and gives up the entries that only they hold.").FromCommandLineOnly();
+
     public static readonly Flag<string> Input = Flag.Required("input", FlagKinds.Path,
         "File with the size of one append on each line, for example 512B.").FromCommandLineOnly();
 
@@ -60,6 +63,10 @@ internal static class LogFlags
     public static readonly FlagSet Initialize = Set("initialize",
         "Starts a log at replicas that were never used, all of which must answer. A log that has started is left as it is.", SiloFlags.Quorum, Json, Timeout)
         .WithRule(SiloFlags.QuorumIsMajority);
+
+    public static readonly FlagSet Accept = Set("accept",
+        "Goes on with what the replicas hold after a failover or restore that may have lost entries. Merges their copies.",
+        SkipUnreachable, Json, Timeout);
 
     public static readonly FlagSet AddReplica = EnsembleSet("add-replica",
         "Adds a replica to the log, once it has caught up. Called again after it was interrupted, it goes on.");

@@ -51,8 +51,12 @@ internal static class LogReportText
 
         var size = set.Members.Length == 1 ? "its one replica decides" : $"{set.Quorum} of {set.Members.Length} replicas decide";
         return $"Log {set.Log}, version {set.Version}: {size}, {report.Voting} {(report.Voting == 1 ? "votes" : "vote")}."
-            + (report.Decides ? "" : " Nothing can be written: admissions and removals of slaves wait.");
+            + (report.Decides ? "" : " Nothing can be written: admissions and removals of slaves wait." + Remedy(report));
     }
+
+    private static string Remedy(LogReport report) =>
+        report.Replicas.Any(replica => replica.Old || replica.Metadata is { IsSuspended: true })
+        ? " A silo resumes moved replicas unless entries may be lost; 'mesos log accept' goes on with what the replicas hold." : "";
 
     private static JsonObject Json(LogReport report, ReplicaReport replica)
     {

@@ -12,6 +12,9 @@ internal sealed class LogOracle(Action<string>? trace)
     private readonly SortedDictionary<long, LogAction> _chosen = [];
     private readonly Dictionary<(long Position, long Proposal, long Version), HashSet<string>> _accepted = [];
 
+    // Every action that a database has stored. A disk that is lost after healing has checked it is not healing's fault.
+    private readonly HashSet<(string Store, long Position, LogAction Action)> _stored = [];
+
     /// <summary>All databases.</summary>
     public IReadOnlyList<SimulatedStore> Stores { get; set; } = [];
 
@@ -32,6 +35,8 @@ internal sealed class LogOracle(Action<string>? trace)
             trace?.Invoke($"{store.Name} promised {change.Metadata.Promised}");
         foreach (var row in change.Rows)
         {
+            if (row.Action is not null)
+                _stored.Add((store.Name, row.Position, row.Action));
             if (row.Learned)
                 Choose(row.Position, row.Action!, $"{store.Name} learned");
             trace?.Invoke($"{store.Name} {(row.Learned ? "learned" : row.Performed == row.Promised ? "accepted" : "promised")} {row.Position} under {row.Promised}");
@@ -48,9 +53,34 @@ internal sealed class LogOracle(Action<string>? trace)
             if (acceptors.Count >= ensemble.Quorum)
                 Choose(row.Position, row.Action, $"{string.Join(", ", acceptors)} accepted under {row.Performed}");
         }
+
+        if (change.Metadata.Begin > before.Begin && change.Metadata.Begin > TruncatedTo())
+            Violate($"Invariant 9: {store.Name} dropped the positions below {change.Metadata.Begin}, but no such truncation was chosen.");
+    }
+
+    /// <summary>Invariant 9: a quorum of other databases has every chosen entry that healing is about to delete.</summary>
+    public void Clearing(SimulatedStore store, Ensemble ensemble)
+    {
+        // Only an operator clears a sound voter (reset-replica) or a database outside the ensemble (add-replica).
+        var isSound = store.Metadata.Status == ReplicaStatus.Voting
+            && !Stores.Any(other => other.Metadata.Known.Outdate(store.Name, store.Metadata));
+        if (isSound || !ensemble.Members.Contains(store.Name))
+            return;
+
+        foreach (var row in store.Read(TruncatedTo(), long.MaxValue))
+        {
+            if (!_chosen.TryGetValue(row.Position, out var chosen) || !chosen.Equals(row.Action))
+                continue;
+
+            var copies = Stores.Count(other => other != store && _stored.Contains((other.Name, row.Position, chosen)));
+            if (copies < ensemble.Quorum)
+                Violate($"Invariant 9: {store.Name} was cleared while only {copies} other replicas had position {row.Position}.");
+        }
     }
 
     public void Violate(string what) => Violation ??= what;
+
+    private long TruncatedTo() => _chosen.Values.OfType<LogAction.Truncate>().Select(truncate => truncate.To).DefaultIfEmpty().Max();
 
     private void Choose(long position, LogAction action, string how)
     {

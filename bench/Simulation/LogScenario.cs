@@ -14,6 +14,9 @@ internal enum LogStepKind
     WipeStore,
     RestoreStore,
     MoveStore,
+
+    /// <summary>Any number of databases change their place together and lose nothing.</summary>
+    SwitchOver,
     KillSilo,
     PauseSilo,
     CutSilo,
@@ -28,7 +31,7 @@ internal enum LogStepKind
 /// <param name="At">When it begins.</param>
 /// <param name="Kind">What.</param>
 /// <param name="Actor">The number of the client, the database or the silo.</param>
-/// <param name="Argument">The number of the slave, or which databases a silo is cut off from, as bits.</param>
+/// <param name="Argument">The number of the slave, or which databases switch over or a silo is cut off from, as bits.</param>
 /// <param name="Lasts">How long, where that has a meaning.</param>
 internal sealed record LogStep(TimeSpan At, LogStepKind Kind, int Actor, int Argument, TimeSpan Lasts)
 {
@@ -54,7 +57,7 @@ internal sealed record LogScenario(int Seed, int Replicas, int Silos, TimeSpan T
     public static LogScenario Of(int seed)
     {
         var random = new Random(seed);
-        var replicas = random.Next(3) == 0 ? 5 : 3;
+        var replicas = seed % 10 == 0 ? 1 : random.Next(3) == 0 ? 5 : 3;
         var silos = random.Next(2, 4);
         var steps = new List<LogStep>();
 
@@ -74,7 +77,7 @@ internal sealed record LogScenario(int Seed, int Replicas, int Silos, TimeSpan T
                 TimeSpan.FromMilliseconds(random.Next(100, random.Next(2) == 0 ? 1_500 : 9_000))));
         }
 
-        if (random.Next(2) == 0)
+        if (replicas > 1 && random.Next(2) == 0)
             steps.AddRange(LogAttack.Of(random, replicas, silos, random.NextDouble() * LengthSeconds));
         if (random.Next(4) == 0)
         {
@@ -85,6 +88,12 @@ internal sealed record LogScenario(int Seed, int Replicas, int Silos, TimeSpan T
         var tending = TimeSpan.FromMilliseconds(random.Next(3) switch { 0 => 300, 1 => 1_000, _ => 3_000 });
         if (random.Next(16) == 0)
             steps.AddRange(LogAttack.MissTwoChanges(random, replicas, silos, random.NextDouble() * LengthSeconds));
+        for (var i = replicas == 1 || random.Next(3) == 0 ? random.Next(1, 4) : 0; i > 0; i--)
+        {
+            var which = random.Next(2) == 0 ? (1 << replicas) - 1 : random.Next(1, 1 << replicas);
+            steps.Add(new LogStep(At(), LogStepKind.SwitchOver, 0, which, default));
+        }
+
         return new LogScenario(seed, replicas, silos, tending, [.. steps.OrderBy(step => step.At)]);
 
         TimeSpan At() => TimeSpan.FromSeconds(random.Next(3) == 0

@@ -127,7 +127,10 @@ internal sealed class LogSimulation
         _machinery.Replica(new SimulatedLink(_world, host, _stores.Find(store => store.Name == member)!));
 
     private LogDirectory Directory(SimulatedHost host) =>
-        new([.. _stores.Take(_scenario.Replicas).Select(store => store.Name)], host.Replica);
+        new([.. _stores.Take(_scenario.Replicas).Select(store => store.Name)], host.Replica)
+        {
+            Options = new() { Witness = host.Witness, Time = _world, Draw = _world.Draw, ObjectionPeriod = TimeSpan.FromMilliseconds(50) },
+        };
 
     private void Trace(string what) => _trace?.Add($"{_world.Now.TotalSeconds,8:0.000} {what}");
 }

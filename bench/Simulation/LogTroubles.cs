@@ -29,6 +29,10 @@ internal sealed class LogTroubles(
             case LogStepKind.WipeStore or LogStepKind.RestoreStore or LogStepKind.MoveStore:
                 Lose(stores[step.Actor], step.Kind);
                 break;
+            case LogStepKind.SwitchOver:
+                foreach (var store in stores.Where(store => Some(step.Argument).Contains(store.Name) && store.Metadata.HasVoterState))
+                    store.Move(lag: 0);
+                break;
             case LogStepKind.KillSilo:
                 silos[step.Actor].Kill();
                 break;
@@ -105,7 +109,7 @@ internal sealed class LogTroubles(
             trace?.Invoke(restored ? $"restored {store.Metadata}" : "there is no copy that others know to be old");
         }
         else if (store.Metadata.Status == ReplicaStatus.Voting)
-            store.Distrust();
+            store.Move(lag: world.Random.Next(4));
     }
 
     private List<Ensemble> Deciding()

@@ -16,6 +16,8 @@ internal sealed class SimulatedHost
 
     public string Name { get; }
 
+    public LogWitness Witness { get; } = new();
+
     public bool Alive { get; set; } = true;
 
     /// <summary>Until then nothing leaves it, and what comes back waits.</summary>

@@ -38,6 +38,8 @@ internal sealed class SimulatedStore(string name, SimulatedWorld world, LogOracl
             return new CommitResult(false, actual);
 
         var before = Metadata;
+        if (change.Clears)
+            oracle.Clearing(this, change.Metadata.Ensemble);
         var after = change.Over(decidedUpon, actual);
         var rows = (change.Clears ? Image.NoRows : Current.Rows).SetItems(change.Rows.Select(row => KeyValuePair.Create(row.Position, row)));
         if (after.Metadata.Begin > Metadata.Begin)
@@ -99,12 +101,18 @@ internal sealed class SimulatedStore(string name, SimulatedWorld world, LogOracl
         return true;
     }
 
-    /// <summary>As the program does that finds itself on another server than before: a copy of any age that knows of it.</summary>
-    public void Distrust()
+    /// <summary>A standby that lacks up to this many durable changes takes over; see <see cref="PostgresReplicaPlace"/>.</summary>
+    public void Move(int lag)
     {
-        Generation++;
-        _durable.Add(Current with { Metadata = Metadata with { Status = ReplicaStatus.Recovering, Changes = Metadata.Changes + 1 } });
+        // Behind a connection pooler, a request that is on its way reaches the new server.
+        Generation += world.Random.Next(2);
         _sinceDurable.Clear();
+        for (; lag > 0 && _durable is [.., { Metadata.HasVoterState: true }, _]; lag--)
+            _durable.RemoveAt(_durable.Count - 1);
+        var moved = Metadata.HasVoterState
+            ? Metadata with { Status = ReplicaStatus.Recovering, Promised = Math.Max(Metadata.Promised, 1) }
+            : Metadata with { Incarnation = new Incarnation(0, world.Draw()) };
+        _durable.Add(Current with { Metadata = moved });
     }
 
     private sealed record Image(ReplicaMetadata Metadata, ImmutableSortedDictionary<long, PositionRow> Rows)

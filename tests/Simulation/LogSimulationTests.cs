@@ -15,7 +15,7 @@ public sealed class LogSimulationTests(ITestOutputHelper output)
 
     public static TheoryData<string> Faults => [.. PlantedFault.All.Keys];
 
-    [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "2 one writer")]
+    [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "2 one writer"), Trait("Invariant", "9 the last copy stays")]
     public void Whatever_fails_the_log_agrees_nothing_that_was_answered_is_lost_and_it_recovers()
     {
         var machinery = new LogMachinery(LogSimulationCommand.Codec());
@@ -57,6 +57,12 @@ public sealed class LogSimulationTests(ITestOutputHelper output)
         Assert.True(failed is not null, $"{fault} was not noticed in {outcomes.Count} seeds");
         output.WriteLine($"{fault}: seed {failed.Seed}, after {outcomes.Count} seeds");
     }
+
+    [Theory, InlineData(1), InlineData(3)]
+    public void Clearing_the_last_copy_is_reported_as_a_violation_of_invariant_9(int replicas) => Assert.Contains(
+        Enumerable.Range(1, Share).Select(LogScenario.Of).Where(scenario => scenario.Replicas == replicas),
+        scenario => LogSimulation.Run(scenario, PlantedFault.All["clears the last copy"]).Violation?
+            .StartsWith("Invariant 9", StringComparison.Ordinal) == true);
 
     [Fact]
     public void A_seed_runs_the_same_way_each_time_traced_or_not()

@@ -35,6 +35,7 @@ internal static class PlantedFault
         ["learns without a quorum"] = Proposer(new LearnsEarly()),
         ["believes a restored copy"] = Acceptor((decide, member, state, request) => decide(member, state, Unaware(member, request))) with { Rules = new BelievesCopies() },
         ["counts an answer given before a wipe"] = Acceptor((decide, member, state, request) => decide(member, state, Unaware(member, request))) with { Rules = new CountsFormerLives() },
+        ["clears the last copy"] = Proposer(new ClearsLastCopy()),
         ["comes back unannounced"] = Proposer(new ComesBackSilently()),
         ["accepts under a lower proposal than was promised"] = Acceptor((decide, member, state, request) => request is WriteRequest
             ? Keeping(decide(member, state with { Metadata = state.Metadata with { Promised = 0 } }, request), state.Metadata.Promised)
@@ -92,6 +93,11 @@ internal static class PlantedFault
     private sealed class LearnsEarly : ProposerRules
     {
         public override bool TellsEarly => true;
+    }
+
+    private sealed class ClearsLastCopy : ProposerRules
+    {
+        public override bool MayClear(Ensemble ensemble, int whole) => true;
     }
 
     private sealed class ComesBackSilently : ProposerRules

@@ -92,8 +92,8 @@ public sealed class ReplicaServerTests
         await using var copy = new PostgresLogStore(server.ConnectionString("copy"), "0", Guid.NewGuid);
         var (voter, copied) = ((await original.Load(0, 0, Cancel)).Metadata, (await copy.Load(0, 0, Cancel)).Metadata);
         Assert.Equal((ReplicaStatus.Voting, ReplicaStatus.Recovering), (voter.Status, copied.Status));
-        Assert.NotEqual(voter.Incarnation, copied.Incarnation);
-        Assert.True(copied.Changes > voter.Changes);
+        Assert.True(copied.IsSuspended);
+        Assert.Equal((voter.Incarnation, voter.Changes), (copied.Incarnation, copied.Changes));
     }
 
     [Theory]
@@ -116,7 +116,7 @@ public sealed class ReplicaServerTests
         await server.Execute($"UPDATE log_replica SET place = {place}, status = {status}", "moved");
         await using var reopened = new PostgresLogStore(database, "0", Guid.NewGuid);
         var metadata = (await reopened.Load(0, 0, Cancel)).Metadata;
-        Assert.Equal((expected, expected == ReplicaStatus.Voting), (metadata.Status, metadata.Incarnation == before));
+        Assert.Equal((expected, status == (int)ReplicaStatus.Voting), (metadata.Status, metadata.Incarnation == before));
     }
 
     private static PostgresLogStore Open(PostgresServer server) => new(server.ConnectionString(), "0", Guid.NewGuid);

@@ -147,7 +147,7 @@ public sealed class AcceptorLifeTests
     public void Only_the_newcomer_in_the_life_that_had_caught_up_votes_with_the_ensemble_that_names_it()
     {
         var four = Set.With(new Sighting("d", Life, 4));
-        var newcomer = Voter with { Status = Recovering };
+        var newcomer = Voter with { Status = Recovering, Promised = 0 };
         Assert.Equal(Voting, Decide(newcomer, new AdoptRequest(four)).Change!.Metadata.Status);
         Assert.Equal(Recovering, Decide(newcomer with { Incarnation = Next }, new AdoptRequest(four)).Change!.Metadata.Status);
         Assert.Equal(Empty, Decide(newcomer with { Status = Empty }, new AdoptRequest(four)).Change!.Metadata.Status);
@@ -159,7 +159,7 @@ public sealed class AcceptorLifeTests
     {
         var seen = Sightings.None.Merge(new Sighting("b", Next, 12));
         var learn = new LearnRequest(Set.Log, 5, 10, [new LogAction.Nop()], seen);
-        foreach (var metadata in new[] { Voter, Voter with { Status = Recovering } })
+        foreach (var metadata in new[] { Voter, Voter with { Status = Recovering, Promised = 0 } })
         {
             var change = Acceptor.Decide("a", new ReplicaState(metadata, 10, [null]), learn).Change!;
             Assert.Equal((true, 12), (change.Durable, change.Metadata.Known["b"]!.Changes));

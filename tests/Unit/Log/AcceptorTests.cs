@@ -39,7 +39,8 @@ public sealed class AcceptorTests
     [InlineData(ReplicaStatus.Voting)]
     public void What_is_learned_is_stored_whatever_the_status(ReplicaStatus status)
     {
-        var decision = Acceptor.Decide("a", State(Voting with { Status = status }, 12, Hole), new LearnRequest(Set.Log, 4, 12, [X], Sightings.None));
+        var decision = Acceptor.Decide("a", State(Voting with { Status = status, Promised = 0 }, 12, Hole),
+            new LearnRequest(Set.Log, 4, 12, [X], Sightings.None));
         Assert.Equal(new PositionRow(12, 4, 4, X, true), Assert.Single(decision.Change!.Rows));
         Assert.Equal(12, decision.Change.Metadata.End);
     }

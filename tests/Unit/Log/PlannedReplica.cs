@@ -62,6 +62,23 @@ internal sealed class PlannedReplica : ILogReplica
         _replica = new LogReplica(Store);
     }
 
+    /// <summary>Takes a backup and returns the action that restores it, elsewhere (true) or in place (false).</summary>
+    public async Task<Func<bool, Task>> Backup()
+    {
+        var saved = await Store.Load(0, (int)(await Describe(default)).End + 1, default);
+        return async moved =>
+        {
+            Wipe();
+            var metadata = moved ? saved.Metadata with { Status = ReplicaStatus.Recovering } : saved.Metadata;
+            var change = new ReplicaChange(metadata, [.. saved.Rows.OfType<PositionRow>()], Durable: true);
+            for (var i = 0; i < metadata.Changes; i++)
+                await Store.Commit(await Store.Load(0, saved.Rows.Length, default), change, default);
+        };
+    }
+
+    /// <summary>The database changes its place and loses nothing.</summary>
+    public async Task Move() => await (await Backup())(true);
+
     public void Release() => _held.TrySetResult();
 
     public async Task<LogReply> Ask(LogRequest request, CancellationToken cancellation)
