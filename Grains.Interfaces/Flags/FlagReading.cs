@@ -73,7 +73,7 @@ internal static class FlagReading
         catch (FormatException problem)
         {
             var origin = one.Source == FlagSource.CommandLine ? one.Origin : $"--{one.Flag.Name} (from {one.Origin})";
-            throw one.Flag.IsSecret
+            throw one.Flag.IsSecret && problem is not RedactedFormatException
                 ? new FlagException($"bad value for {origin}: expected {one.Flag.Expectation}")
                 : new FlagException($"bad value for {origin}: {problem.Message}", problem);
         }

@@ -56,9 +56,9 @@ public static class LogReplicasText
             if (Value(words, "Host", "Server") is { Length: > 0 } && Value(words, "Database", "DB") is { Length: > 0 })
                 return words;
         }
-        catch (FormatException exception)
+        catch (RedactedFormatException exception)
         {
-            throw new FormatException($"in its entry {number}, {exception.Message}", exception);
+            throw new RedactedFormatException($"in its entry {number}, {exception.Message}");
         }
         catch (ArgumentException)
         {

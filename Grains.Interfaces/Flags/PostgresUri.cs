@@ -31,7 +31,7 @@ internal static class PostgresUri
         foreach (var option in query.Split('&', StringSplitOptions.RemoveEmptyEntries))
         {
             if (option.Split('=', 2) is not [{ Length: > 0 } name, var value])
-                throw new FormatException("an option of the URI is not NAME=VALUE");
+                throw new RedactedFormatException("an option of the URI is not NAME=VALUE");
             options[Uri.UnescapeDataString(name)] = Uri.UnescapeDataString(value);
         }
 
@@ -52,9 +52,9 @@ internal static class PostgresUri
     private static void SetServers(DbConnectionStringBuilder settings, string[] hosts, string[] ports)
     {
         if (ports.Any(port => port.Length > 0 && !(ushort.TryParse(port, NumberStyles.None, null, out var number) && number > 0)))
-            throw new FormatException("a port of the URI is not a number from 1 to 65535; percent-encode any / ? or @ in the password");
+            throw new RedactedFormatException("a port of the URI is not a number from 1 to 65535; percent-encode / and ? in a password");
         if (ports.Length > 1 && ports.Length != hosts.Length)
-            throw new FormatException($"the URI has {hosts.Length} hosts and {ports.Length} ports: give one port, or one for each host");
+            throw new RedactedFormatException($"the URI has {hosts.Length} hosts and {ports.Length} ports: give one port, or one per host");
         if (hosts is [""])
             return;
 
@@ -80,7 +80,7 @@ internal static class PostgresUri
         {
             options.Remove("sslrootcert");
             if (!options.TryAdd("sslmode", "verify-full") && options["sslmode"] != "verify-full")
-                throw new FormatException("the URI option sslrootcert=system needs sslmode=verify-full");
+                throw new RedactedFormatException("the URI option sslrootcert=system needs sslmode=verify-full");
         }
         else if (root.Length > 0 && options.GetValueOrDefault("sslmode") == "require")
         {
@@ -112,18 +112,18 @@ internal static class PostgresUri
         "target_session_attrs" => ("Target Session Attributes", OneOf(name, value, "any", "primary", "read-write")),
         _ when name.Contains('_', StringComparison.Ordinal) || name is "hostaddr" or "service" or "replication" or "requirepeer"
             or "requiressl" or "sslcrl" or "sslcrldir" or "sslsni" or "sslcompression" or "sslcertmode" or "gsslib" or "gssdelegation" =>
-            throw new FormatException($"the URI option {name} is not supported: docs/postgresql.md lists the options"),
+            throw new RedactedFormatException($"the URI option {name} is not supported: docs/postgresql.md lists the options"),
         // Npgsql knows password, passfile and options by these names, and it checks its own keywords.
         _ => (name, value),
     };
 
     private static string OneOf(string name, string value, params string[] allowed) =>
         Array.Find(allowed, one => Unhyphenated(one).Equals(Unhyphenated(value), StringComparison.OrdinalIgnoreCase))
-        ?? throw new FormatException($"the URI option {name} takes one of {string.Join(", ", allowed)}");
+        ?? throw new RedactedFormatException($"the URI option {name} takes one of {string.Join(", ", allowed)}");
 
     private static string Seconds(string name, string value, int max) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= max
-            ? value : throw new FormatException($"the URI option {name} takes whole seconds from 0 to {max}");
+            ? value : throw new RedactedFormatException($"the URI option {name} takes whole seconds from 0 to {max}");
 
     private static string Unhyphenated(string value) => value.Replace("-", "", StringComparison.Ordinal);
 

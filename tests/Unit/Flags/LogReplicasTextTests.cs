@@ -36,7 +36,7 @@ public sealed class LogReplicasTextTests
     [InlineData("postgresql://a/x?connect_timeout=hidden", "in its entry 1, the URI option connect_timeout takes whole seconds")]
     public void What_names_no_database_is_refused_without_being_shown(string text, string message)
     {
-        var refusal = Assert.Throws<FormatException>(() => LogReplicasText.Parse(text));
+        var refusal = Assert.ThrowsAny<FormatException>(() => LogReplicasText.Parse(text));
         Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", refusal.ToString(), StringComparison.Ordinal);
     }
