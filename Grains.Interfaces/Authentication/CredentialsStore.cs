@@ -16,7 +16,8 @@ public sealed class CredentialsStore
     /// <exception cref="CredentialsException">It cannot be read, or is not sound.</exception>
     public CredentialsStore(string path, TimeProvider time, ILogger log)
     {
-        _file = Watch(path, Parse, time, log);
+        // After the first read, commenting out the last login revokes it. A blank file may just be in the middle of being written.
+        _file = Watch(path, text => Parse(text, mayBeEmpty: _file is not null && !string.IsNullOrWhiteSpace(text)), time, log);
     }
 
     /// <summary>Those in force now, by principal.</summary>
@@ -58,8 +59,8 @@ public sealed class CredentialsStore
         }
     }
 
-    private static ImmutableDictionary<string, Credential> Parse(string text) =>
-        CredentialsText.Parse(text).ToImmutableDictionary(credential => credential.Principal, StringComparer.Ordinal);
+    private static ImmutableDictionary<string, Credential> Parse(string text, bool mayBeEmpty) =>
+        CredentialsText.Parse(text, mayBeEmpty).ToImmutableDictionary(credential => credential.Principal, StringComparer.Ordinal);
 
     private static CredentialsException Unusable(string path, Exception reason) => new($"the credentials file {path} cannot be used: {reason.Message}", reason);
 }

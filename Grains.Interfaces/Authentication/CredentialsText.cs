@@ -18,7 +18,9 @@ public static class CredentialsText
 
     /// <summary>All of them; at least one, each principal once.</summary>
     /// <exception cref="FormatException">The text is not such; the message says where.</exception>
-    public static ImmutableArray<Credential> Parse(string text)
+    public static ImmutableArray<Credential> Parse(string text) => Parse(text, mayBeEmpty: false);
+
+    internal static ImmutableArray<Credential> Parse(string text, bool mayBeEmpty)
     {
         ArgumentNullException.ThrowIfNull(text);
         if (text.Length > LengthMax)
@@ -33,7 +35,7 @@ public static class CredentialsText
 
         var isJson = CommentedText.Lines(text).FirstOrDefault().Text is ['{', ..] or ['/', '*', ..];
         var found = isJson ? FromJson(text) : FromLines(text);
-        if (found.IsEmpty)
+        if (found.IsEmpty && !mayBeEmpty)
         {
             throw new FormatException($"there is no credential in it; {Expected}");
         }

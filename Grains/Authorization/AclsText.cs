@@ -124,6 +124,11 @@ public static class AclsText
         }
 
         var values = entity.TryGetProperty("values", out var list) ? Values(list, place) : null;
+        if (values?.FirstOrDefault(value => value != value.Trim()) is { } padded)
+        {
+            throw Bad($"{place}.values has white space around '{padded}'; remove it, because names are compared exactly");
+        }
+
         return (entity.TryGetProperty("type", out var type) ? type.ToString() : "SOME") switch
         {
             "ANY" or "NONE" when values is [_, ..] => throw Bad($"{place} has values, which the type {type} ignores; give one of them"),

@@ -15,6 +15,18 @@ public sealed class CredentialsStoreTests : IDisposable
 
     public void Dispose() => File.Delete(_path);
 
+    [Theory, InlineData("#ada s3cret\n", 0), InlineData("""{"credentials": []}""", 0), InlineData("", 1)]
+    public void The_last_login_can_be_revoked_but_not_by_a_truncated_file(string text, int left)
+    {
+        File.WriteAllText(_path, "ada s3cret\n");
+        var store = new CredentialsStore(_path, _time, _log);
+
+        File.WriteAllText(_path, text);
+        _time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(left, store.Current.Count);
+    }
+
     [Fact]
     public void A_changed_file_is_read_again()
     {

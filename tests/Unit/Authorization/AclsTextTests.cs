@@ -64,6 +64,7 @@ public sealed class AclsTextTests
     [InlineData("""{"run_tasks": [], "run_tasks": []}""", "Invalid ACLs format")]
     [InlineData("""{"receive_offers": [], "register_frameworks": []}""", "under two names")]
     [InlineData("""{"http_get": [{"urls": {"type": "ANY"}}]}""", "http_get[0] says for nobody")]
+    [InlineData("""{"run_tasks": [{"principals": {"values": ["ads "]}}]}""", "principals.values has white space around 'ads '")]
     public void What_is_wrong_is_told_with_its_place(string text, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => AclsText.Parse(text)).Message, StringComparison.Ordinal);
 
