@@ -42,6 +42,12 @@ internal static class SiloHosting
         services.AddRegistrarLog(RegistryLog.Place(flags, work, database));
         services.AddSingleton<SiloEnd>();
         services.AddSingleton<ISiloEnd>(provider => provider.GetRequiredService<SiloEnd>());
+        if (database is not null)
+        {
+            services.AddSingleton(new ClusterStore(database.Source));
+        }
+
+        services.AddHostedService<DowntimeService>();
         services.AddHostedService<WakerService>();
         services.AddHostedService<NativeHeapService>();
         services.AddHostedService<CollectorService>();

@@ -148,4 +148,8 @@ public sealed record RegistryView
     /// <summary>The principal for whom the ID of the awaited framework was drawn; null: for none, or none was awaited.</summary>
     [Id(5)]
     public string? Owner { get; init; }
+
+    /// <summary>False if the registrar runs in a silo of format version 1, which has no <see cref="RegistryRecord"/>.</summary>
+    [Id(6)]
+    public bool KeepsRecords { get; init; }
 }

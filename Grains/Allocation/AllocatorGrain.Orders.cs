@@ -7,67 +7,110 @@ namespace MesosOrleans.Allocation;
 /// <summary>What operators order: kept, and told to the slaves that it is about.</summary>
 public sealed partial class AllocatorGrain
 {
-    public Task<AllocationOrders> ReadOrders() => Task.FromResult(_orders.State.Orders);
+    private readonly HashSet<SlaveId> _finishingDrains = [];
+    private AllocationOrders? _applied;
+    private DateTimeOffset? _registrarElectedAt;
+    private Task _refreshing = Task.CompletedTask;
+
+    public async Task<AllocationOrders> ReadOrders()
+    {
+        if (_applied is null)
+        {
+            await Order(orders => orders);
+        }
+
+        return _applied!;
+    }
 
     public Task SetWeights(ImmutableDictionary<string, double> weights) =>
-        Order(_orders.State.Orders with { Weights = _orders.State.Orders.Weights.SetItems(weights) });
+        Order(orders => orders with { Weights = orders.Weights.SetItems(weights) });
 
     public async Task<string?> SetActive(SlaveId slave, bool isActive)
     {
-        var orders = _orders.State.Orders;
-        var objection = isActive ? orders.ObjectionToReactivate(slave) : null;
-        if (objection is null)
+        string? objection = null;
+        await Order(orders => !isActive ? orders.Deactivate(slave)
+            : (objection = orders.ObjectionToReactivate(slave)) is null ? orders.Forget(slave)
+            : orders);
+        return objection;
+    }
+
+    public Task Drain(SlaveId slave, SlaveDrain drain) => Order(orders => orders.Drain(slave, drain));
+
+    /// <summary>Stores a change, then applies every difference: an earlier change may have been stored without an answer.</summary>
+    private async Task Order(Func<AllocationOrders, AllocationOrders> change)
+    {
+        await _orders.Update(change, _downtime.IsDatabaseDown);
+        var (before, orders) = (_applied ?? new(), _orders.Current!);
+        _allocator.SetOrders(_applied = orders);
+        Ask();
+        foreach (var slave in orders.Deactivated.Union(before.Deactivated))
         {
-            await Order(isActive ? orders.Forget(slave) : orders.Deactivate(slave));
-            if (!isActive)
+            var drain = orders.Drains.GetValueOrDefault(slave);
+            if (drain != before.Drains.GetValueOrDefault(slave))
+            {
+                _ = Tell(slave, grain => grain.Drain(drain));
+            }
+            else if (!before.Deactivated.Contains(slave))
             {
                 // A grant may be on its way: a slave that is asked meanwhile says what became of it.
                 _ = AskAgain(slave, TimeSpan.Zero);
             }
-            else if (orders.Drains.ContainsKey(slave))
+        }
+    }
+
+    /// <summary>Reads the orders again after a failure, and under each new registrar, which may have yet to import them.</summary>
+    private async Task RefreshOrders()
+    {
+        try
+        {
+            var electedAt = (await GrainFactory.Registrar().Lead()).ElectedAt;
+            if (electedAt != _registrarElectedAt || !_orders.IsSettled)
             {
-                _ = Tell(slave, grain => grain.Drain(null));
+                await Order(orders => orders);
+                _registrarElectedAt = electedAt;
             }
         }
-
-        return objection;
+        catch (Exception e)
+        {
+            LogFailed(_log, "reading the operators' orders", e);
+        }
     }
 
-    public async Task Drain(SlaveId slave, SlaveDrain drain)
+    private async Task FinishDrain(LedgerReport report)
     {
-        await Order(_orders.State.Orders.Drain(slave, drain));
-        _ = Tell(slave, grain => grain.Drain(drain));
-    }
-
-    /// <summary>Only within a call to the grain: the record takes one change at a time.</summary>
-    private async Task Order(AllocationOrders orders)
-    {
-        if (ReferenceEquals(orders, _orders.State.Orders))
+        if (!_finishingDrains.Add(report.SlaveId))
         {
             return;
         }
 
         try
         {
-            _orders.State.Orders = orders;
-            await _orders.WriteStateAsync();
+            await Order(orders => orders.After(report));
         }
-        catch
+        catch (Exception e)
         {
-            // The state in memory has stepped already and is not to be trusted.
-            DeactivateOnIdle();
-            throw;
+            LogFailed(_log, "storing the end of a drain", e);
         }
 
-        _allocator.SetOrders(orders);
-        Ask();
+        // Its next report shows whether a drain is still to be finished.
+        _finishingDrains.Remove(report.SlaveId);
+        await AskAgain(report.SlaveId, _settings.AllocationInterval);
     }
 
     /// <summary>A slave shows whether it does what is ordered. A proposal that was on its way when it was deactivated becomes an offer after all, which changes its ledger.</summary>
     private void Follow(LedgerReport report)
     {
-        var orders = _orders.State.Orders;
-        if (orders.IsToBeTold(report))
+        if (_applied is not { } orders)
+        {
+            // Gather asks every slave again once the orders are read.
+            return;
+        }
+
+        if (!ReferenceEquals(orders.After(report), orders))
+        {
+            _ = FinishDrain(report);
+        }
+        else if (orders.IsToBeTold(report))
         {
             _ = Tell(report.SlaveId, grain => grain.Drain(orders.Drains.GetValueOrDefault(report.SlaveId)));
         }

@@ -3,9 +3,13 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
+using Orleans.Storage;
 
 namespace MesosOrleans.Allocation;
 
@@ -13,13 +17,15 @@ namespace MesosOrleans.Allocation;
 /// Hosts one <see cref="HierarchicalAllocator"/>: feeds it what slaves and frameworks report and carries its proposals to the slaves' ledgers, which decide.
 /// Event-driven: each report asks for an allocation; what arrives meanwhile shares the next one. After an activation it asks everybody for what they hold before it proposes anything.
 /// </summary>
-[GrainType("allocator")]
-public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
+/// <remarks>Reentrant, so that offers go on while an operator's order waits for the log.</remarks>
+[GrainType("allocator"), Reentrant]
+public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
 {
     /// <summary>In this time the silos have agreed on who serves a slave, mostly.</summary>
     private static readonly TimeSpan DoubtPause = TimeSpan.FromSeconds(5);
 
-    private readonly IPersistentState<AllocationOrdersState> _orders;
+    private readonly AllocationOrdersStore _orders;
+    private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
     private readonly Turnstile _turnstile;
     private readonly TimeProvider _time;
@@ -35,14 +41,18 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
     private bool _gathering;
 
     public AllocatorGrain(
-        [PersistentState("orders", GrainStorageNames.Frameworks)] IPersistentState<AllocationOrdersState> orders,
+        [FromKeyedServices(GrainStorageNames.Frameworks)] IGrainStorage storage,
+        RegistryRecordsClient registry,
+        RecordCodec codec,
+        MasterDowntime downtime,
         MasterSettings settings,
         MasterInstruments instruments,
         Turnstile turnstile,
         TimeProvider time,
         ILogger<AllocatorGrain> log)
     {
-        _orders = orders;
+        _orders = new AllocationOrdersStore(new(storage, "orders", GrainContext.GrainId), registry, codec, time);
+        _downtime = downtime;
         _latency = instruments.Latency;
         _settings = settings;
         _turnstile = turnstile;
@@ -55,11 +65,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         _pump = new Pump(Allocate, time, e => LogFailed(log, "allocation", e));
     }
 
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
-    {
-        _allocator.SetOrders(_orders.State.Orders);
-        return Task.CompletedTask;
-    }
+    public void Dispose() => _orders.Dispose();
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
@@ -67,9 +73,8 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         return Task.CompletedTask;
     }
 
-    public async Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report)
+    public Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report)
     {
-        await Order(_orders.State.Orders.After(report));
         var mayGrant = _ready && _intake.MayGrant(report) && !_turnstile.IsJammed;
         Take(report);
         var grants = mayGrant ? Grant(report.SlaveId) : [];
@@ -79,7 +84,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         }
 
         SetAlarm();
-        return grants;
+        return Task.FromResult(grants);
     }
 
     public async Task<ImmutableArray<ImmutableArray<OfferRequest>>> ReportLedgers(ImmutableArray<LedgerReport> reports)
@@ -96,7 +101,10 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
     public async Task RemoveSlave(SlaveId slave)
     {
         _intake.RemoveSlave(slave);
-        await Order(_orders.State.Orders.Forget(slave));
+        if ((await ReadOrders()).Deactivated.Contains(slave))
+        {
+            await Order(orders => orders.Forget(slave));
+        }
     }
 
     public Task SetFramework(FrameworkReport report)
@@ -119,6 +127,10 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         {
             _gathering = true;
             _ = Gather();
+        }
+        else if (_ready && _refreshing.IsCompleted)
+        {
+            _refreshing = RefreshOrders();
         }
 
         return Task.CompletedTask;
@@ -147,6 +159,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain
         try
         {
             var registry = await GrainFactory.Registrar().Read();
+            await ReadOrders();
             var frameworks = registry.Frameworks.Select(id => GrainFactory.Framework(id).ReportToAllocator());
             foreach (var report in await Task.WhenAll(frameworks))
             {

@@ -22,6 +22,8 @@ public sealed partial class FrameworkGrain
         }
 
         await Persist(state => state.Info = info);
+        _isCopyDue = true;
+        BeginLookAtRecord();
         _machine.KeepRoles(info.AllRoles(), _effects);
         CarryOut();
         _allocator.Raise();

@@ -16,9 +16,13 @@ public sealed partial class FrameworkGrain
         {
             _machine.AskSlaves(_effects);
             CarryOut();
+            // A silo of format version 1 may have changed the framework, or led, without updating the log.
+            _isCopyDue = true;
+            BeginLookAtRecord();
         }
 
-        return Task.CompletedTask;
+        // A registrar of format version 1 leaves the log's copy behind when it removes a framework.
+        return _state.IsCleared ? GiveBack() : Task.CompletedTask;
     }
 
     public Task KeepAlive(bool isOld) => isOld ? GiveBack() : Task.CompletedTask;
@@ -39,25 +43,31 @@ public sealed partial class FrameworkGrain
 
         _machine.Tick(_effects);
         CarryOut();
+        var mastersWereDown = _downtime.HasGrown(ref _downtimeSeen);
+        if (FrameworkTenure.ExcludeDowntime(_state.State, mastersWereDown, _time.GetUtcNow()))
+        {
+            await Persist(_ => { });
+        }
+
+        BeginLookAtRecord();
         var line = _scheduler;
-        switch (FrameworkTenure.Tick(_state.State, line is null ? null : ++line.Misses, _time.GetUtcNow()))
+        switch (FrameworkTenure.Tick(_state.State, line is null ? null : line.Misses += mastersWereDown ? 0 : 1, _time.GetUtcNow()))
         {
             case TenureVerdict.Ping:
                 _ = Ping(line!);
-                await LookAtRecord();
                 break;
             case TenureVerdict.Disconnect:
                 await Disconnect();
                 break;
             case TenureVerdict.StartFailover:
                 // A new activation: the scheduler, if it lives, subscribes soon; from now on it is waited for.
-                await StartFailover();
+                await StartFailover(wasSchedulerLost: false);
                 break;
-            case TenureVerdict.Wait:
-                await LookAtRecord();
+            case TenureVerdict.End when _state.State.Ending:
+                await End("its end was decided before");
                 break;
             case TenureVerdict.End:
-                await End("its failover timeout has run out, or its end was decided before");
+                await Expire("its failover timeout has run out");
                 break;
         }
     }
@@ -85,10 +95,32 @@ public sealed partial class FrameworkGrain
         _machine.Deactivate(_effects);
         CarryOut();
         _allocator.Raise();
-        await StartFailover();
+        await StartFailover(wasSchedulerLost: true);
         if (_state.State.FailoverDeadline <= _time.GetUtcNow())
         {
-            await End("its scheduler is gone and it has no failover timeout");
+            await Expire("its scheduler is gone and it has no failover timeout");
+        }
+    }
+
+    /// <summary>Ends the framework, unless its scheduler could not subscribe now if it tried.</summary>
+    private async Task Expire(string reason)
+    {
+        try
+        {
+            await GrainFactory.Registrar().Read(brief: true);
+        }
+        catch (Exception e)
+        {
+            LogFailed(_log, Id.Value, "question to the registrar", e);
+            FrameworkTenure.ExcludeDowntime(_state.State, mastersWereDown: true, _time.GetUtcNow());
+            return;
+        }
+
+        // A subscription may have queued while this grain waited for a database.
+        FrameworkTenure.ExcludeDowntime(_state.State, _downtime.HasGrown(ref _downtimeSeen), _time.GetUtcNow());
+        if (_state.State.FailoverDeadline <= _time.GetUtcNow())
+        {
+            await End(reason);
         }
     }
 
@@ -98,7 +130,7 @@ public sealed partial class FrameworkGrain
         if (_state.State.Info is null)
         {
             // Another activation has perhaps registered it since.
-            await _state.ReadStateAsync();
+            await _state.Load();
             if (_state.State.Info is null)
             {
                 await GrainFactory.Registrar().RemoveFramework(Id, null);
@@ -106,7 +138,8 @@ public sealed partial class FrameworkGrain
         }
     }
 
-    private Task StartFailover() => Persist(state => FrameworkTenure.StartFailover(state, _subscribedHere, _time.GetUtcNow()));
+    private Task StartFailover(bool wasSchedulerLost) =>
+        Persist(state => FrameworkTenure.StartFailover(state, wasSchedulerLost, _time.GetUtcNow()));
 
     /// <summary>
     /// Ends the framework for good. It stays on record until its slaves have heard it: if this activation is lost before, the next one goes on (<see cref="TenureVerdict.End"/>).
@@ -140,7 +173,13 @@ public sealed partial class FrameworkGrain
         {
             await GrainFactory.Registrar().RemoveFramework(Id, _completed);
             await GrainFactory.Allocator().RemoveFramework(Id);
-            await _state.ClearStateAsync();
+            await _state.Clear();
+        }
+        else
+        {
+            // The decision must outlive the cluster database while agents have yet to hear it.
+            _isCopyDue = true;
+            BeginLookAtRecord();
         }
     }
 }

@@ -111,10 +111,16 @@ public sealed partial class FrameworkGrain
     {
         try
         {
-            if (!await IsNewest())
+            _downtime.ThrowIfDatabaseDown();
+            if (!await IsNewest().WaitAsync(OverruleTimeout, _time))
             {
                 return false;
             }
+        }
+        catch (TimeoutException)
+        {
+            _deferredOverrulings.UnionWith(overrulings);
+            return true;
         }
         catch
         {

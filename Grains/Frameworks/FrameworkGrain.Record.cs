@@ -1,14 +1,30 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
+
 namespace MesosOrleans.Frameworks;
 
 /// <summary>What is kept of the framework in grain storage: of several activations it tells who is the newest.</summary>
 public sealed partial class FrameworkGrain
 {
-    private async Task Persist(Action<FrameworkState> change)
+    /// <summary>Launches wait at most this long for the cluster database; after that, overrulings wait on their own.</summary>
+    private static readonly TimeSpan OverruleTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<(SlaveId Slave, FrameworkCall Call)> _deferredOverrulings = [];
+    private Task _looking = Task.CompletedTask;
+    private bool _isCopyDue = true;
+
+    private async Task Persist(Action<FrameworkState> change, bool copiesToLog = false)
     {
+        _downtime.ThrowIfDatabaseDown();
         try
         {
             change(_state.State);
-            await _state.WriteStateAsync();
+            await _state.Write();
+            if (copiesToLog)
+            {
+                _isCopyDue = false;
+                await _state.CopyToLog();
+            }
         }
         catch
         {
@@ -18,15 +34,47 @@ public sealed partial class FrameworkGrain
         }
     }
 
+    /// <summary>Runs beside the grain's requests, so that a database that hangs holds up no launch.</summary>
+    private void BeginLookAtRecord()
+    {
+        if (_looking.IsCompleted && !_downtime.IsDatabaseDown)
+        {
+            _looking = LookAtRecord();
+        }
+    }
+
     /// <summary>Another activation may have had the scheduler meanwhile and ended the framework; or it has none, and would end the framework when its time is over, if nobody wrote again.</summary>
     private async Task LookAtRecord()
     {
+        var wasCopying = false;
         try
         {
-            await IsNewest();
+            var overrulings = _deferredOverrulings.ToArray();
+            if (!await IsNewest())
+            {
+                return;
+            }
+
+            _deferredOverrulings.ExceptWith(overrulings);
+            foreach (var (slave, call) in overrulings)
+            {
+                // The scheduler may have used the task ID again while the kill waited.
+                if (call is not FrameworkCall.Kill kill || _machine.Find(kill.TaskId) is not { } task
+                    || task.State.IsTerminal() || task.SlaveId != slave)
+                {
+                    _slaves.To(slave).Add(call);
+                }
+            }
+
+            if (_isCopyDue)
+            {
+                (wasCopying, _isCopyDue) = (true, false);
+                await _state.CopyToLog();
+            }
         }
         catch (Exception e)
         {
+            _isCopyDue |= wasCopying;
             LogFailed(_log, Id.Value, "look at its record", e);
         }
     }
@@ -34,9 +82,7 @@ public sealed partial class FrameworkGrain
     /// <summary>False: another activation has written the record since, and this one ends.</summary>
     private async Task<bool> IsNewest()
     {
-        var known = _state.Etag;
-        await _state.ReadStateAsync();
-        if (_state.Etag == known)
+        if (await _state.IsNewest())
         {
             return true;
         }

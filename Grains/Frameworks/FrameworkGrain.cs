@@ -3,11 +3,14 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 using MesosOrleans.Storage;
 using MesosOrleans.Tasks;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orleans.Storage;
 
 namespace MesosOrleans.Frameworks;
 
@@ -15,7 +18,8 @@ namespace MesosOrleans.Frameworks;
 [GrainType("framework")]
 public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 {
-    private readonly IPersistentState<FrameworkState> _state;
+    private readonly FrameworkStore _state;
+    private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
     private readonly AuthorizationService _authorization;
     private readonly MasterInstruments _instruments;
@@ -34,16 +38,21 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private SchedulerLine? _scheduler;
     private bool _subscribedHere;
     private long _epochNumber;
+    private TimeSpan _downtimeSeen;
 
     public FrameworkGrain(
-        [PersistentState("framework", GrainStorageNames.Frameworks)] IPersistentState<FrameworkState> state,
+        [FromKeyedServices(GrainStorageNames.Frameworks)] IGrainStorage storage,
+        RegistryRecordsClient registry,
+        RecordCodec codec,
+        MasterDowntime downtime,
         MasterSettings settings,
         AuthorizationService authorization,
         MasterInstruments instruments,
         TimeProvider time,
         ILogger<FrameworkGrain> log)
     {
-        _state = state;
+        _state = new FrameworkStore(storage, GrainContext.GrainId, registry, codec);
+        (_downtime, _downtimeSeen) = (downtime, downtime.Total);
         _settings = settings;
         _authorization = authorization;
         _instruments = instruments;
@@ -67,11 +76,11 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
     private Epoch Epoch => _scheduler?.Epoch ?? new Epoch(Guid.Empty, Math.Max(_epochNumber, _state.State.Epoch));
 
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids);
+        await _state.Load();
         this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(FrameworkPings.Interval, FrameworkPings.Interval) { KeepAlive = true });
-        return Task.CompletedTask;
     }
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -89,14 +98,19 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
         // Then this activation knows nothing yet, and the scheduler perhaps not all: every slave tells what it has.
         var takesOver = _state.State.Info is not null && !_subscribedHere;
-        var registry = await GrainFactory.Registrar().Read(brief: !takesOver && subscription.Unfinished.IsEmpty, awaited: Id);
+        var mayBeMissing = _state.MayBeMissing;
+        var isBrief = !takesOver && !mayBeMissing && subscription.Unfinished.IsEmpty;
+        var registry = await GrainFactory.Registrar().Read(isBrief, awaited: Id);
+        var isListed = registry.Frameworks.Contains(Id);
+        takesOver |= mayBeMissing && !isListed;
         var principal = PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
-        if ((FrameworkTenure.Refusal(_state.State, subscription, registry.Frameworks.Contains(Id), _settings) ?? Forbids(subscription.Info, principal, owner)) is { } refusal)
+        if ((FrameworkTenure.Refusal(_state.State, subscription, (isListed && !_state.IsCleared) || mayBeMissing, _settings)
+            ?? Forbids(subscription.Info, principal, owner)) is { } refusal)
         {
             LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);
-            if (registry.Frameworks.Contains(Id) && (owner is null || owner == principal))
+            if (isListed && (owner is null || owner == principal))
             {
                 await GiveBack();
             }
@@ -104,7 +118,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
             return new SubscribeAnswer { Error = refusal };
         }
 
-        await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow()));
+        await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow()), copiesToLog: true);
         if (_scheduler is { } former)
         {
             former.Events.Close();
@@ -193,8 +207,14 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         // All slaves may call at once, and after each call that has waited for something Orleans looks through all behind it: so the usual ones wait for nothing.
         if (_state.State.Info is null && _completed is null)
         {
+            if (_state.MayBeMissing)
+            {
+                // Its tasks go on while its scheduler has time to return.
+                return Receipt.Busy;
+            }
+
             // Another activation has perhaps registered it since.
-            await _state.ReadStateAsync();
+            await _state.Load();
         }
 
         var inbox = _inboxes.GetValueOrDefault(slave);

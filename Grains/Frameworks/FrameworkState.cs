@@ -35,4 +35,16 @@ public sealed class FrameworkState
     /// <summary>As whom the scheduler that registered it was authenticated: only it may take the framework over. Null without authentication.</summary>
     [Id(7)]
     public string? Principal { get; set; }
+
+    /// <summary>Up to this time, the masters' downtime has been added to <see cref="FailoverDeadline"/>.</summary>
+    [Id(8)]
+    public DateTimeOffset? CountedUntil { get; set; }
+
+    /// <summary>Without the deadline: a framework that is rebuilt from the log gets its whole failover timeout.</summary>
+    public FrameworkState CopyForLog()
+    {
+        var copy = (FrameworkState)MemberwiseClone();
+        (copy.FailoverDeadline, copy.CountedUntil) = (null, null);
+        return copy;
+    }
 }

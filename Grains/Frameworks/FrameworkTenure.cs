@@ -25,6 +25,9 @@ public enum TenureVerdict
 /// </summary>
 public static class FrameworkTenure
 {
+    /// <summary>The least time that a scheduler gets to return after the masters were away.</summary>
+    private static readonly TimeSpan Grace = FrameworkPings.Interval * FrameworkPings.MissesMax;
+
     /// <summary>Null: the scheduler may subscribe. Otherwise why it may not, ever.</summary>
     /// <param name="state">As written last.</param>
     /// <param name="subscription">What the scheduler says.</param>
@@ -44,7 +47,10 @@ public static class FrameworkTenure
             return isRegistered && !state.Ending ? null : SubscribeAnswer.Removed;
         }
 
-        return !subscription.First && state.Scheduler != subscription.Scheduler ? "Framework failed over" : null;
+        // A restored framework names no scheduler, because another one may have taken over after the backup.
+        return !subscription.First && state.Scheduler != Guid.Empty && state.Scheduler != subscription.Scheduler
+            ? "Framework failed over"
+            : null;
     }
 
     /// <summary>A scheduler takes the framework, or takes it again.</summary>
@@ -93,9 +99,31 @@ public static class FrameworkTenure
     public static void StartFailover(FrameworkState state, bool subscribedHere, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(state);
-        var grace = FrameworkPings.Interval * FrameworkPings.MissesMax;
         var timeout = FrameworkValidation.FailoverTimeout(state.Info!);
-        state.FailoverDeadline = now + (subscribedHere || timeout > grace ? timeout : grace);
+        state.FailoverDeadline = now + (subscribedHere || timeout > Grace ? timeout : Grace);
+        state.CountedUntil = now;
+    }
+
+    /// <summary>
+    /// Moves the failover deadline by the time in which the scheduler could not have subscribed (invariant 8). Call it before each
+    /// <see cref="Tick"/>: a gap between two calls means that no silo ran the framework.
+    /// </summary>
+    /// <returns>True once a minute: store the state, so that the next activation knows when the gap began.</returns>
+    public static bool ExcludeDowntime(FrameworkState state, bool mastersWereDown, DateTimeOffset now)
+    {
+        if (state.FailoverDeadline is not { } deadline)
+        {
+            return false;
+        }
+
+        var since = state.CountedUntil ?? now;
+        if (mastersWereDown || state.CountedUntil is null || now - since > FrameworkPings.Interval * 2)
+        {
+            state.FailoverDeadline = now + (deadline - since > Grace ? deadline - since : Grace);
+        }
+
+        state.CountedUntil = now;
+        return !mastersWereDown && since.Minute != now.Minute;
     }
 
     /// <summary>Asked every <see cref="FrameworkPings.Interval"/>.</summary>

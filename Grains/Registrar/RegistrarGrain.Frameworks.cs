@@ -1,6 +1,7 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using Orleans.Storage;
 
 namespace MesosOrleans.Registrar;
 
@@ -10,7 +11,6 @@ public sealed partial class RegistrarGrain
     /// <summary>Ended frameworks that are kept for people (rule 5.7).</summary>
     public const int CompletedMax = 50;
 
-    private readonly SemaphoreSlim _indexWrite = new(1);
     private readonly Queue<FrameworkView> _completed = new();
     private FrameworkOwners _owners = null!;
 
@@ -21,11 +21,12 @@ public sealed partial class RegistrarGrain
     {
         var owner = Caller.Principal ?? principal;
         await WriteOf(drawn);
-        if (drawn is { } known && _frameworks.Contains(known) && _index.State.Owners.GetValueOrDefault(known) == owner)
+        if (drawn is { } known && _index.Frameworks.Contains(known) && _index.Owners.GetValueOrDefault(known) == owner)
         {
             return known;
         }
 
+        _downtime.ThrowIfDatabaseDown();
         var framework = _identity.NewFrameworkId();
         if (_owners.Add(framework, owner) is { } refusal)
         {
@@ -48,14 +49,17 @@ public sealed partial class RegistrarGrain
 
     public async Task RemoveFramework(FrameworkId framework, FrameworkView? completed)
     {
-        var known = false;
+        // The log first: a record that stayed there would bring the framework back.
+        var kind = RecordKinds.Framework.Name;
+        while (_store.Current.Records.Find(kind, framework.Value) is not null)
+        {
+            await WriteRecords([_store.Current.Records.Next(kind, framework.Value, null)]);
+        }
+
+        var known = _index.Frameworks.Contains(framework);
+        await ChangeIndex(_index.Remove(framework));
         _owners.Remove(framework);
         _drawn.Remove(framework);
-        await ChangeIndex(index =>
-        {
-            known = index.Frameworks.Remove(framework);
-            index.Owners.Remove(framework);
-        });
         if (known && completed is not null)
         {
             _completed.Enqueue(completed);
@@ -68,23 +72,33 @@ public sealed partial class RegistrarGrain
 
     private Task WriteOf(FrameworkId? framework) => framework == _early.Framework ? _early.Write : Task.CompletedTask;
 
-    private Task Write(FrameworkId framework, string? owner)
+    private void IncludeFrameworks(RecordTable records)
     {
-        var writing = ChangeIndex(index =>
+        foreach (var (framework, state) in _codec.GetAll(records, RecordKinds.Framework).OrderBy(pair => pair.Value.RegisteredAt))
         {
-            index.Frameworks.Add(framework);
-            if (owner is not null)
-            {
-                index.Owners.Add(framework, owner);
-            }
-        });
+            _index.Include(new FrameworkId(framework), state.Principal);
+        }
+    }
+
+    private async Task Write(FrameworkId framework, string? owner)
+    {
+        var writing = ChangeIndex(_index.Add(framework, owner));
         // Its grain is made while the disk writes. Among several silos it is the scheduler's first call that says where.
         if (_seen is { Count: 1 })
         {
             _ = WakeEarly(framework);
         }
 
-        return writing;
+        try
+        {
+            await writing;
+        }
+        catch
+        {
+            // Retries during an outage must not use up the principal's limit.
+            _owners.Remove(framework);
+            throw;
+        }
     }
 
     private async Task WriteAfterAnswer(FrameworkId framework, string? owner)
@@ -113,24 +127,17 @@ public sealed partial class RegistrarGrain
         }
     }
 
-    private async Task ChangeIndex(Action<FrameworkIndexState> change)
+    private async Task ChangeIndex(Task change)
     {
-        await _indexWrite.WaitAsync();
         try
         {
-            change(_index.State);
-            await _index.WriteStateAsync();
-            _frameworks = [.. _index.State.Frameworks];
+            await change;
         }
-        catch
+        catch (InconsistentStateException)
         {
-            // The list in memory has changed already and is not to be trusted.
+            // Another activation has written the list.
             DeactivateOnIdle();
             throw;
-        }
-        finally
-        {
-            _indexWrite.Release();
         }
     }
 }

@@ -42,4 +42,7 @@ public sealed partial class RegistrarGrain
 
     [LoggerMessage(523, LogLevel.Warning, "The ID {FrameworkId} of a new framework could not be written; its scheduler asks for another")]
     private static partial void LogNotWritten(ILogger log, string frameworkId, Exception reason);
+
+    [LoggerMessage(524, LogLevel.Warning, "The cluster database does not answer; the registrar goes on with the frameworks in the log")]
+    private static partial void LogWithoutDatabase(ILogger log, Exception reason);
 }

@@ -13,6 +13,9 @@ public sealed partial class RegistrarGrain
     /// <summary>After this an ID that was drawn is not waited for any more: who asked for it has died, or has not heard the answer.</summary>
     private static readonly TimeSpan DrawnMax = TimeSpan.FromMinutes(10);
 
+    /// <summary>After a restore, frameworks that the backup lacks have this much of one registrar's uptime to return.</summary>
+    private static readonly TimeSpan RestoreGrace = TimeSpan.FromHours(1);
+
     private readonly SlaveRecovery _recovery;
     private readonly ISiloStatusOracle _silos;
     private readonly ISiloEnd _end;
@@ -22,10 +25,14 @@ public sealed partial class RegistrarGrain
     private readonly Queue<FrameworkId> _frameworksToKeep = new();
     private readonly Dictionary<FrameworkId, DateTimeOffset> _drawn = [];
     private DateTimeOffset _keepFrameworksAt;
+    private DateTimeOffset _restoreGraceEnd;
     private HashSet<SiloAddress>? _seen;
     private bool _begin;
     private bool _refused;
     private Task _round = Task.CompletedTask;
+
+    /// <summary>Stands still while the masters cannot answer.</summary>
+    private DateTimeOffset RecoveryClock => _time.GetUtcNow() - _downtime.Total;
 
     /// <summary>Returns at once: what is to be done may take longer than a call lasts.</summary>
     public Task Wake()
@@ -82,6 +89,15 @@ public sealed partial class RegistrarGrain
             }
 
             await Each(_late, Expire);
+            if (RecoveryClock >= _restoreGraceEnd && _store.Current.Records.Find(RecordKinds.RestoreGrace.Name) is { } grace)
+            {
+                await WriteRecords([_store.Current.Records.Next(grace.Kind, grace.Key, null)]);
+            }
+
+            if (!_index.IsLoaded && !_downtime.IsDatabaseDown)
+            {
+                await _index.Load();
+            }
         }
         catch (Exception e)
         {
@@ -95,7 +111,7 @@ public sealed partial class RegistrarGrain
         var now = _time.GetUtcNow();
         _begin = false;
         _holders.Clear();
-        _recovery.Begin(registry.Slaves.Keys, now);
+        _recovery.Begin(registry.Slaves.Keys, RecoveryClock);
         _asleep.Clear();
         _late.Clear();
         foreach (var slave in registry.Slaves.Keys)
@@ -104,7 +120,7 @@ public sealed partial class RegistrarGrain
         }
 
         _frameworksAsleep.Clear();
-        foreach (var framework in _frameworks)
+        foreach (var framework in _index.Frameworks)
         {
             _frameworksAsleep.Enqueue(framework);
         }
@@ -122,7 +138,7 @@ public sealed partial class RegistrarGrain
         {
             _keepFrameworksAt = now + (FrameworkPings.Interval * FrameworkPings.MissesMax);
             _frameworksToKeep.Clear();
-            foreach (var framework in _frameworks)
+            foreach (var framework in _index.Frameworks)
             {
                 _frameworksToKeep.Enqueue(framework);
             }
@@ -149,7 +165,7 @@ public sealed partial class RegistrarGrain
 
     private void Judge()
     {
-        switch (_recovery.Judge(_time.GetUtcNow()))
+        switch (_recovery.Judge(RecoveryClock))
         {
             case RecoveryVerdict.Remove remove:
                 LogLate(_log, remove.Slaves.Count);

@@ -5,8 +5,10 @@ using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 using MesosOrleans.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
+using Orleans.Storage;
 
 namespace MesosOrleans.Registrar;
 
@@ -15,9 +17,15 @@ namespace MesosOrleans.Registrar;
 /// A failure of the log is final for the activation: the next call makes a new one, which recovers.
 /// </summary>
 [GrainType("registrar"), Reentrant]
-public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
+public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRecordsGrain, IDisposable
 {
-    private readonly IPersistentState<FrameworkIndexState> _index;
+    /// <summary>A recovery waits this long for the cluster database, and then goes on with the frameworks in the log.</summary>
+    private static readonly TimeSpan IndexTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly FrameworkIndexStore _index;
+    private readonly RegistryMigration _migration;
+    private readonly RecordCodec _codec;
+    private readonly MasterDowntime _downtime;
     private readonly RegistrarLogFactory _makeStore;
     private readonly MasterIdentity _identity;
     private readonly MasterLocation _location;
@@ -29,12 +37,14 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     private readonly SlaveHolders _holders = new();
     private RegistrarLogStore _store = null!;
     private MasterInfo _master = null!;
-    private ImmutableArray<FrameworkId> _frameworks = [];
     private (Registry? Of, ImmutableArray<SlaveInfo> Slaves) _view = (null, []);
     private bool _hasGivenUp;
 
     public RegistrarGrain(
-        [PersistentState("frameworks", GrainStorageNames.Frameworks)] IPersistentState<FrameworkIndexState> index,
+        [FromKeyedServices(GrainStorageNames.Frameworks)] IGrainStorage storage,
+        RegistryMigration migration,
+        RecordCodec codec,
+        MasterDowntime downtime,
         RegistrarLogFactory makeStore,
         MasterIdentity identity,
         MasterLocation location,
@@ -46,7 +56,10 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         TimeProvider time,
         ILogger<RegistrarGrain> log)
     {
-        _index = index;
+        _index = new FrameworkIndexStore(new(storage, "frameworks", GrainContext.GrainId));
+        _migration = migration;
+        _codec = codec;
+        _downtime = downtime;
         _makeStore = makeStore;
         _identity = identity;
         _location = location;
@@ -73,15 +86,15 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
             Pid = $"master@{_location.Ip}:{_location.Port}",
             ElectedAt = _time.GetUtcNow(),
         };
-        _frameworks = [.. _index.State.Frameworks];
-        _owners = new FrameworkOwners(_settings.MaxOpenPerClient, _index.State.Owners);
-        foreach (var framework in _frameworks)
+        _owners = new FrameworkOwners(_settings.MaxOpenPerClient, _index.Owners);
+        foreach (var framework in _index.Frameworks)
         {
             _drawn.Add(framework, _time.GetUtcNow());
         }
 
+        _restoreGraceEnd = RecoveryClock + RestoreGrace;
         _registrarInstruments.Show(Measure);
-        LogRecovered(_log, registry.Slaves.Count, registry.Removed.Count, _frameworks.Length);
+        LogRecovered(_log, registry.Slaves.Count, registry.Removed.Count, _index.Frameworks.Length);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -91,7 +104,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         await Task.WhenAll(_store.DisposeAsync().AsTask(), _early.Write);
     }
 
-    public void Dispose() => _indexWrite.Dispose();
+    public void Dispose() => _index.Dispose();
 
     public async Task<AdmitAnswer> Admit(Guid registrationId, SlaveInfo info)
     {
@@ -106,7 +119,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         if (verdict is RegistryVerdict.Mutated { Slave: var slave })
         {
             _instruments.SlaveRegistrations.Add(1);
-            _recovery.Await(slave, _time.GetUtcNow());
+            _recovery.Await(slave, RecoveryClock);
             LogAdmitted(_log, slave.Value, info.Hostname);
         }
 
@@ -144,7 +157,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
         if (activation is { } who && (!await GrainFactory.Slave(slave).ConfirmRemoval(who) || !_holders.MayRemove(slave, who)))
         {
             LogSuperseded(_log, slave.Value);
-            _recovery.Await(slave, _time.GetUtcNow());
+            _recovery.Await(slave, RecoveryClock);
             return new AdmitAnswer { Superseded = true };
         }
 
@@ -159,16 +172,16 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     {
         if (_store.Current.Removed.Contains(slave))
         {
-            return Task.FromResult(new AdmitAnswer { Refusal = $"Slave {slave} was removed from the cluster", Frameworks = _frameworks });
+            return Task.FromResult(new AdmitAnswer { Refusal = $"Slave {slave} was removed from the cluster", Frameworks = _index.Frameworks });
         }
 
         if (!_store.Current.Slaves.ContainsKey(slave))
         {
-            return Task.FromResult(new AdmitAnswer { Frameworks = _frameworks });
+            return Task.FromResult(new AdmitAnswer { Frameworks = _index.Frameworks });
         }
 
         _holders.Forget(slave);
-        _recovery.Await(slave, _time.GetUtcNow());
+        _recovery.Await(slave, RecoveryClock);
         return Task.FromResult(Answer(slave));
     }
 
@@ -184,6 +197,11 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     {
         var registry = await ReadStore();
         await WriteOf(awaited);
+        if (awaited is not null && !_index.IsLoaded)
+        {
+            await _index.Load();
+        }
+
         if (!brief && _view.Of != registry)
         {
             _view = (registry, [.. registry.Slaves.Values.Select(slave => slave.Info)]);
@@ -194,10 +212,36 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
             Master = _master,
             Slaves = brief ? [] : _view.Slaves,
             RemovedSlaves = registry.Removed.Count,
-            Frameworks = _frameworks,
+            Frameworks = _index.Frameworks,
             Completed = brief ? [] : [.. _completed],
-            Owner = awaited is { } framework ? _index.State.Owners.GetValueOrDefault(framework) : null,
+            Owner = awaited is { } framework ? _index.Owners.GetValueOrDefault(framework) : null,
+            KeepsRecords = true,
         };
+    }
+
+    public async Task<ImmutableArray<RegistryRecord>> ReadRecords(ImmutableArray<(string Kind, string? Key)> selection)
+    {
+        var records = (await ReadStore()).Records;
+        return [.. selection.SelectMany(wanted =>
+            wanted.Key is null ? records.OfKind(wanted.Kind) : records.Find(wanted.Kind, wanted.Key) is { } one ? [one] : [])];
+    }
+
+    public async Task<bool> WriteRecords(ImmutableArray<RegistryRecord> writes)
+    {
+        try
+        {
+            if (!await _store.Write(writes, CancellationToken.None))
+            {
+                return false;
+            }
+
+            IncludeFrameworks(RecordTable.Empty.With(writes));
+            return true;
+        }
+        catch (RegistrarAbortedException e)
+        {
+            throw GiveUp(e);
+        }
     }
 
     public Task<MasterInfo> Lead() => Task.FromResult(_master);
@@ -208,11 +252,27 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     {
         try
         {
-            return await _store.Recover(cancel);
+            var records = (await _store.Recover(cancel)).Records;
+            try
+            {
+                await _index.Load().WaitAsync(RegistryMigration.IsDone(records) ? IndexTimeout : Timeout.InfiniteTimeSpan, _time, cancel);
+            }
+            catch (TimeoutException e) when (RegistryMigration.IsDone(records))
+            {
+                LogWithoutDatabase(_log, e);
+            }
+
+            IncludeFrameworks(records);
+            if (await _migration.Plan(_store.Current, _index.Frameworks) is { IsEmpty: false } writes)
+            {
+                await _store.Write(writes, cancel);
+            }
+
+            return _store.Current;
         }
         catch (Exception e)
         {
-            if (e.InnerException is ForeignRegistryException foreign)
+            if ((e.InnerException ?? e) is ForeignRegistryException foreign)
             {
                 _end.Refuse(foreign.Message);
             }
@@ -250,7 +310,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
     {
         RegistryVerdict.Mutated mutated => Answer(mutated.Slave),
         RegistryVerdict.Unchanged unchanged => Answer(unchanged.Slave),
-        RegistryVerdict.Refused refused => new AdmitAnswer { Refusal = refused.Message, Frameworks = _frameworks },
+        RegistryVerdict.Refused refused => new AdmitAnswer { Refusal = refused.Message, Frameworks = _index.Frameworks },
         _ => throw new InvalidOperationException($"{verdict} is no verdict"),
     };
 
@@ -265,7 +325,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IDisposable
             replicas.Count(replica => replica.Whole));
     }
 
-    private AdmitAnswer Answer(SlaveId slave) => new() { SlaveId = slave, Frameworks = _frameworks };
+    private AdmitAnswer Answer(SlaveId slave) => new() { SlaveId = slave, Frameworks = _index.Frameworks };
 
     private async Task<Registry> ReadStore()
     {

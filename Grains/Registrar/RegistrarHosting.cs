@@ -14,6 +14,10 @@ public static class RegistrarHosting
         // Why the log fails is told to whoever has called a grain; Orleans carries only exceptions of the namespaces that it is told.
         services.Configure<ExceptionSerializationOptions>(exceptions => exceptions.SupportedNamespacePrefixes.Add(nameof(MesosOrleans)));
         services.AddSingleton<RegistryCodecStore>();
+        services.AddSingleton<RecordCodec>();
+        services.AddSingleton<RegistryRecordsClient>();
+        services.AddSingleton<RegistryMigration>();
+        services.AddSingleton<MasterDowntime>();
         services.AddSingleton(place);
         services.AddSingleton<RegistrarLogHomeStore>();
         services.AddSingleton<RegistrarLogFactory>(provider =>

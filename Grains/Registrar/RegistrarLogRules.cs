@@ -45,10 +45,10 @@ public static class RegistrarLogRules
     }
 
     /// <summary>Judges the registry in a log that the cluster does not remember. Who takes another cluster's for his own removes its slaves.</summary>
-    /// <exception cref="ForeignRegistryException">It has, or had, slaves.</exception>
+    /// <exception cref="ForeignRegistryException">It has frameworks, or has or had slaves.</exception>
     public static void CheckUnrecorded(Guid found, Registry registry)
     {
-        if (registry.Slaves.Count + registry.Removed.Count > 0)
+        if (registry.Slaves.Count + registry.Removed.Count > 0 || registry.Records.OfKind(RecordKinds.Framework.Name).Any())
         {
             throw new ForeignRegistryException($"--log_replicas hold the log {found} with a registry of {registry.Slaves.Count} slaves, and --cluster_database has no record of it: it seems to be another cluster's. Name replicas of this cluster's own. "
                 + "If the registry is this cluster's, and only its database is new, run 'mesos log initialize' with both flags, and start again.");
@@ -62,7 +62,8 @@ public static class RegistrarLogRules
         if (recorded is { } known)
         {
             throw new StoreException($"This cluster's registry is in the log {known}, and none of the replicas that answer is part of it. It is not begun anew by itself, "
-                + "since an empty registry would shut every slave down. Bring its replicas back; if they are lost for good, make the cluster database forget it "
+                + "since an empty registry would shut every slave down. Bring its replicas back; if they are lost for good, "
+                + "run 'mesos restore' with an empty cluster database. Without a backup, make the cluster database forget the log "
                 + $"(UPDATE mesos_cluster SET log_id = NULL) and start again. ({reason})");
         }
     }

@@ -92,9 +92,19 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
     /// Applies operations in order; one verdict each, given when all that led to it is in the log. A cancelled call has an unknown outcome;
     /// repeat it with the same operation IDs.
     /// </summary>
-    public async Task<ImmutableArray<RegistryVerdict>> Apply(IReadOnlyList<RegistryOperation> operations, CancellationToken cancellation)
+    public Task<ImmutableArray<RegistryVerdict>> Apply(IReadOnlyList<RegistryOperation> operations, CancellationToken cancellation) =>
+        Enqueue(new Pending(operations, []), cancellation);
+
+    /// <summary>Stores all of the writes in one entry, or none and returns false if one has the wrong revision.</summary>
+    public async Task<bool> Write(ImmutableArray<RegistryRecord> writes, CancellationToken cancellation)
     {
-        var pending = new Pending(operations);
+        var pending = new Pending([], writes);
+        await Enqueue(pending, cancellation);
+        return pending.IsAccepted;
+    }
+
+    private async Task<ImmutableArray<RegistryVerdict>> Enqueue(Pending pending, CancellationToken cancellation)
+    {
         Task<Registry> recovery;
         lock (_lock)
             recovery = _recovery ?? throw new InvalidOperationException("Attempted to apply the operation before recovering.");
@@ -204,9 +214,17 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
 
         var draft = new RegistryDraft(Current);
         var mutations = new List<RegistryOperation>();
+        var writes = new List<RegistryRecord>();
         var verdicts = new List<ImmutableArray<RegistryVerdict>>(batch.Count);
         foreach (var pending in batch)
         {
+            pending.IsAccepted = draft.Records.Accepts(pending.Writes);
+            if (pending.IsAccepted)
+            {
+                draft.Write(pending.Writes);
+                writes.AddRange(pending.Writes);
+            }
+
             var given = ImmutableArray.CreateBuilder<RegistryVerdict>(pending.Operations.Count);
             foreach (var operation in pending.Operations)
             {
@@ -220,8 +238,8 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
         }
 
         var (registry, began) = (draft.ToRegistry(), _time.GetTimestamp());
-        await Within(_options.StoreTimeout, "--registry_store_timeout", cancellation => Append(registry, mutations, cancellation));
-        _timings?.Stored(_time.GetElapsedTime(began), mutations.Count, _snapshot is not null);
+        await Within(_options.StoreTimeout, "--registry_store_timeout", cancellation => Append(registry, mutations, writes, cancellation));
+        _timings?.Stored(_time.GetElapsedTime(began), mutations.Count + writes.Count, _snapshot is not null);
         _registry = registry;
         for (var i = 0; i < batch.Count; i++)
             batch[i].Verdicts.TrySetResult(verdicts[i]);
@@ -230,11 +248,16 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
     }
 
     /// <summary>Answers the position of the last entry; of none, a quorum confirms that this is still the one who writes.</summary>
-    private async Task<long?> Append(Registry registry, List<RegistryOperation> mutations, CancellationToken cancellation)
+    private async Task<long?> Append(
+        Registry registry, List<RegistryOperation> mutations, List<RegistryRecord> writes, CancellationToken cancellation)
     {
         var entries = mutations.Chunk(OperationsPerEntryMax).Select(chunk => _codec.Encode(new RegistryEntry.Operations([.. chunk]))).ToList();
-        _operationsSinceSnapshot += mutations.Count;
-        if (_snapshot is null && _operationsSinceSnapshot >= Math.Max(_options.SnapshotEvery, registry.Slaves.Count + registry.Removed.Count))
+        if (writes.Count > 0)
+            entries.Add(_codec.Encode(new RegistryEntry.Operations([]) { Records = [.. writes] }));
+
+        _operationsSinceSnapshot += mutations.Count + writes.Count;
+        var items = registry.Slaves.Count + registry.Removed.Count + registry.Records.Count;
+        if (_snapshot is null && _operationsSinceSnapshot >= Math.Max(_options.SnapshotEvery, items))
             Begin(new RegistrySnapshot(registry, Draw(), _options.SnapshotPieceItems));
         if (_snapshot is not null)
             entries.Add(_codec.Encode(_snapshot.Next()));
@@ -295,8 +318,10 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
         return _failure;
     }
 
-    private sealed record Pending(IReadOnlyList<RegistryOperation> Operations)
+    private sealed record Pending(IReadOnlyList<RegistryOperation> Operations, ImmutableArray<RegistryRecord> Writes)
     {
+        public bool IsAccepted { get; set; }
+
         public TaskCompletionSource<ImmutableArray<RegistryVerdict>> Verdicts { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

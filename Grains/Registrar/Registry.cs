@@ -40,6 +40,9 @@ public sealed class Registry
 
     public ImmutableDictionary<SlaveId, AdmittedSlave> Slaves { get; }
 
+    /// <summary>The cluster's ID, the operators' decisions and the frameworks.</summary>
+    public RecordTable Records { get; internal init; } = RecordTable.Empty;
+
     /// <summary>Tombstones.</summary>
     public Remembered<SlaveId, bool> Removed { get; }
 

@@ -7,7 +7,8 @@ namespace MesosOrleans.Registrar;
 /// <summary>
 /// The bytes of a registry entry: a version byte, a kind byte, then counts and texts as .NET's BinaryWriter has them (7-bit lengths,
 /// UTF-8), GUIDs as 16 bytes. An info is a length and the bytes of the Orleans serializer, whose fields are numbered: entries written
-/// before a field was added stay readable.
+/// before a field was added stay readable. Format version 2 adds records after the end of an entry. It keeps the version
+/// byte, so that a silo of version 1, which ignores those bytes, can still lead during a rolling upgrade.
 /// </summary>
 public sealed class RegistryCodecStore(Serializer<SlaveInfo> infos)
 {
@@ -46,6 +47,13 @@ public sealed class RegistryCodecStore(Serializer<SlaveInfo> infos)
                 Write(writer, item);
         }
 
+        if (!entry.Records.IsEmpty)
+        {
+            writer.Write7BitEncodedInt(entry.Records.Length);
+            foreach (var record in entry.Records)
+                Write(writer, record);
+        }
+
         writer.Flush();
         return bytes.GetBuffer().AsMemory(0, (int)bytes.Length);
     }
@@ -62,14 +70,34 @@ public sealed class RegistryCodecStore(Serializer<SlaveInfo> infos)
         }
 
 
-        return reader.ReadByte() switch
+        RegistryEntry decoded = reader.ReadByte() switch
         {
             OperationsKind => new RegistryEntry.Operations(ReadMany(reader, ReadOperation)),
             PieceKind => new RegistryEntry.SnapshotPiece(
                 ReadGuid(reader), reader.Read7BitEncodedInt(), reader.Read7BitEncodedInt(), ReadMany(reader, ReadItem)),
             var kind => throw Unknown("entry", kind),
         };
+        return reader.BaseStream.Position == entry.Length ? decoded : decoded with { Records = ReadMany(reader, ReadRecord) };
     }
+
+    private static void Write(BinaryWriter writer, RegistryRecord record)
+    {
+        writer.Write(record.Kind);
+        writer.Write(record.Key);
+        writer.Write7BitEncodedInt64(record.Revision);
+        writer.Write(record.Value is not null);
+        if (record.Value is { } value)
+        {
+            writer.Write7BitEncodedInt(value.Length);
+            writer.Write(value);
+        }
+    }
+
+    private static RegistryRecord ReadRecord(BinaryReader reader) => new(
+        reader.ReadString(),
+        reader.ReadString(),
+        reader.Read7BitEncodedInt64(),
+        reader.ReadBoolean() ? reader.ReadBytes(reader.Read7BitEncodedInt()) : null);
 
     private void Write(BinaryWriter writer, RegistryOperation operation)
     {

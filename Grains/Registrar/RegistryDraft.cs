@@ -25,7 +25,10 @@ public sealed class RegistryDraft
         _removed = before.Removed.Draft();
         _answered = before.Answered.Draft();
         _bytes = before.Bytes;
+        Records = before.Records;
     }
+
+    public RecordTable Records { get; private set; }
 
     public bool IsAdmitted(SlaveId slave) => _slaves.ContainsKey(slave);
 
@@ -62,6 +65,14 @@ public sealed class RegistryDraft
         _changed = true;
     }
 
+    public void Write(ImmutableArray<RegistryRecord> writes)
+    {
+        if (!writes.IsEmpty)
+        {
+            (Records, _changed) = (Records.With(writes), true);
+        }
+    }
+
     public void Remember(Guid operation, SlaveId slave)
     {
         _answered.Add(operation, slave);
@@ -71,6 +82,7 @@ public sealed class RegistryDraft
     /// <summary>The registry as it is now; the one of before if nothing has changed.</summary>
     public Registry ToRegistry() => _changed
         ? new Registry(_slaves.ToImmutable(), _registrations.ToImmutable(), _removed.ToRemembered(), _answered.ToRemembered(), _bytes)
+        { Records = Records }
         : _before;
 
     private int SizeOf(SlaveId slave) => _slaves.TryGetValue(slave, out var admitted) ? RegistrySize.Of(admitted.Info) : 0;

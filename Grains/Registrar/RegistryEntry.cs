@@ -10,6 +10,9 @@ public abstract record RegistryEntry
     {
     }
 
+    /// <summary>The records that this entry writes, or that this piece of a snapshot holds.</summary>
+    public ImmutableArray<RegistryRecord> Records { get; init; } = [];
+
     /// <summary>Operations that changed the registry, in order.</summary>
     public sealed record Operations(ImmutableArray<RegistryOperation> Items) : RegistryEntry;
 

@@ -9,10 +9,13 @@ public static class RegistryEntryText
     /// <summary>In one line.</summary>
     public static string Of(RegistryEntry entry) => entry switch
     {
+        RegistryEntry.Operations { Items.IsEmpty: true } => string.Join(", ", entry.Records.Take(NamedMax).Select(Of))
+            + (entry.Records.Length > NamedMax ? $", and {entry.Records.Length - NamedMax} more" : ""),
         RegistryEntry.Operations operations => string.Join(", ", operations.Items.Take(NamedMax).Select(Of))
             + (operations.Items.Length > NamedMax ? $", and {operations.Items.Length - NamedMax} more" : ""),
         RegistryEntry.SnapshotPiece piece => $"piece {piece.Index + 1} of {piece.Count} of a snapshot: {Count<SnapshotItem.Slave>(piece)} slaves, "
-            + $"{Count<SnapshotItem.Tombstone>(piece)} removed ones, {Count<SnapshotItem.Answer>(piece)} answers",
+            + $"{Count<SnapshotItem.Tombstone>(piece)} removed ones, {Count<SnapshotItem.Answer>(piece)} answers"
+            + (piece.Records.IsEmpty ? "" : $", {piece.Records.Length} records"),
         _ => throw new ArgumentException($"There are no words for {entry.GetType().Name}.", nameof(entry)),
     };
 
@@ -35,6 +38,9 @@ public static class RegistryEntryText
 
     private static string Of(RegistryOperation operation) =>
         $"{Verb(operation)} {operation.Slave.Value}" + (Hostname(operation) is { } host ? $" ({host})" : "");
+
+    private static string Of(RegistryRecord record) =>
+        $"{(record.Value is null ? "delete" : "put")} {record.Kind} {string.Concat(record.Key.Where(c => !char.IsControl(c)))}".TrimEnd();
 
     private static int Count<T>(RegistryEntry.SnapshotPiece piece)
         where T : SnapshotItem => piece.Items.OfType<T>().Count();

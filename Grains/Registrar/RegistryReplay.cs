@@ -21,7 +21,16 @@ public static class RegistryReplay
         foreach (var item in start?.Pieces.SelectMany(piece => piece.Items) ?? [])
             Add(draft, item);
 
+        foreach (var piece in start?.Pieces ?? [])
+            draft.Write(piece.Records);
+
         var operations = 0;
+        foreach (var entry in entries.Skip(start?.First + 1 ?? 0).OfType<RegistryEntry.Operations>())
+        {
+            draft.Write(entry.Records);
+            operations += entry.Records.Length;
+        }
+
         foreach (var operation in entries.Skip(start?.First + 1 ?? 0).OfType<RegistryEntry.Operations>().SelectMany(entry => entry.Items))
         {
             RegistryRules.Mutate(draft, operation);

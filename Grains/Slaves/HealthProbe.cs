@@ -52,12 +52,22 @@ public sealed class HealthProbe(int missesMax, uint phase = 0)
         Misses = 0;
     }
 
+    /// <summary>The agent asks to register. It is alive, however long the registrar takes to answer.</summary>
+    public void RecordRegistrationAttempt() => Misses = 0;
+
     /// <summary>One period has passed.</summary>
-    public ProbeVerdict Tick()
+    /// <param name="mastersWereDown">The masters could not answer in this period, so a miss does not count towards removal.</param>
+    public ProbeVerdict Tick(bool mastersWereDown = false)
     {
         _ticks = (_ticks + 1) % TicksPerReminder;
         if (!_hasSession)
         {
+            return ProbeVerdict.Silent;
+        }
+
+        if (_outstanding && mastersWereDown)
+        {
+            Misses = Math.Max(Misses, 1);
             return ProbeVerdict.Silent;
         }
 

@@ -74,7 +74,7 @@ public sealed partial class SlaveGrain
             return Task.CompletedTask;
         }
 
-        switch (_health.Tick())
+        switch (_health.Tick(_downtime.HasGrown(ref _downtimeSeen)))
         {
             case ProbeVerdict.Remove when _machine is not null:
                 BeginRemoval("health check timed out");

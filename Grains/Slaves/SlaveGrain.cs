@@ -20,6 +20,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly ILogger<SlaveGrain> _log;
     private readonly MasterIdentity _identity;
     private readonly PoolClient _pool;
+    private readonly MasterDowntime _downtime;
     private readonly Guid _activation = Unique.Next();
     private readonly SlaveEffects _effects = new();
     private readonly SlaveGauges _gauges;
@@ -42,13 +43,16 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private Task _awaiting = Task.CompletedTask;
     private Task _reporting = Task.CompletedTask;
     private Guid? _removalId;
+    private TimeSpan _downtimeSeen;
 
     public SlaveGrain(
-        MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterInstruments instruments, TimeProvider time, ILogger<SlaveGrain> log)
+        MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterDowntime downtime, MasterInstruments instruments,
+        TimeProvider time, ILogger<SlaveGrain> log)
     {
         _settings = settings;
         _identity = identity;
         _pool = pool;
+        (_downtime, _downtimeSeen) = (downtime, downtime.Total);
         _instruments = instruments;
         _time = time;
         _log = log;
@@ -98,6 +102,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         ImmutableArray<FrameworkId> frameworks = [];
         if (_removed is null && _machine?.Removing != true)
         {
+            _health.RecordRegistrationAttempt();
             var admitted = (await Readmit(registration.Info, registration.Number)).UnlessForbidden();
             _removed ??= admitted.Refusal;
             frameworks = admitted.Frameworks;

@@ -26,6 +26,15 @@ public sealed class ClusterStore(DbDataSource database)
         await Row($"UPDATE mesos_cluster SET log_id = COALESCE(log_id, @log) RETURNING {Columns}", cancel, ("log", logId))
         ?? throw new StoreException("the cluster database has no cluster yet: start a silo with it first");
 
+    /// <summary>Makes a database that has no log yet belong to this one, under the cluster ID that the log names, if any.</summary>
+    public Task Adopt(Guid log, string? clusterId, CancellationToken cancel) => Row(
+        $"UPDATE mesos_cluster SET log_id = @log, cluster_id = COALESCE(@cluster, cluster_id) WHERE log_id IS NULL RETURNING {Columns}",
+        cancel, ("log", log.ToString()), ("cluster", clusterId));
+
+    /// <summary>True if the database belongs to a log, or holds grain state.</summary>
+    public async Task<bool> IsUsed(CancellationToken cancel) => await Row(
+        $"SELECT {Columns} FROM mesos_cluster WHERE log_id IS NOT NULL OR EXISTS (SELECT FROM OrleansStorage)", cancel) is not null;
+
     /// <summary>The row; null before the first silo.</summary>
     public Task<ClusterRecord?> Read(CancellationToken cancel) => Row($"SELECT {Columns} FROM mesos_cluster", cancel);
 

@@ -25,8 +25,12 @@ internal static class InitializeCommand
         if (!after.Decides)
             throw new StoreException($"the log could not be started: {LogReportText.Summary(after)}\n\n{LogReportText.Table(after, Paint.Off)}");
 
-        if (record is not null)
-            await record.Remember(after.Ensemble.Log, cancellation);
+        if (cluster is not null && recorded is null)
+        {
+            // Agents and schedulers connect only to the cluster ID that they know.
+            var id = OfflineRegistry.ClusterIdOf(await OfflineRegistry.Read(log.Inspection, cancellation));
+            await new ClusterStore(cluster.Source).Adopt(after.Ensemble.Log, id, cancellation);
+        }
         await Console.Out.WriteAsync(flags.Get(LogFlags.Json) ? LogReportText.Json(after)
             : $"{(before.Decides ? "It was started before. " : "")}{LogReportText.Summary(after)}\n");
         return ExitCodes.Ok;

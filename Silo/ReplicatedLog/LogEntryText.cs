@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MesosOrleans.Log;
-using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
-using Orleans.Serialization;
 
 namespace MesosOrleans.Silo.ReplicatedLog;
 
@@ -11,9 +9,6 @@ namespace MesosOrleans.Silo.ReplicatedLog;
 /// <param name="last">The last position that will be printed.</param>
 internal sealed class LogEntryText(long last)
 {
-    private readonly RegistryCodecStore _codec =
-        new(new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer<SlaveInfo>>());
-
     private readonly int _width = Math.Max("POSITION".Length, Number(last).Length);
 
     public string Header => Columns("POSITION", "STATE", "PROPOSAL", "ACTION", "BYTES", "WHAT");
@@ -70,7 +65,19 @@ internal sealed class LogEntryText(long last)
 
     private void Describe(JsonObject json, LogAction.Append append)
     {
-        switch (Decode(append))
+        var entry = Decode(append);
+        if (entry is { Records.IsEmpty: false })
+        {
+            json["records"] = new JsonArray([.. entry.Records.Select(record => (JsonNode)new JsonObject
+            {
+                ["kind"] = record.Kind,
+                ["key"] = record.Key,
+                ["revision"] = record.Revision,
+                ["deleted"] = record.Value is null,
+            })]);
+        }
+
+        switch (entry)
         {
             case RegistryEntry.Operations operations:
                 json["operations"] = new JsonArray([.. operations.Items.Select(operation => (JsonNode)new JsonObject
@@ -98,7 +105,7 @@ internal sealed class LogEntryText(long last)
     {
         try
         {
-            return _codec.Decode(append.Data);
+            return OfflineRegistry.Entries.Decode(append.Data);
         }
         catch (Exception exception) when (exception is InvalidDataException or EndOfStreamException or FormatException)
         {

@@ -18,6 +18,9 @@ internal sealed partial class FrameworkActivation
 
         Machine.Tick(_effects);
         CarryOut();
+        if (FrameworkTenure.ExcludeDowntime(_state, mastersWereDown: false, World.GetUtcNow()) && !Persist(_ => { }))
+            return;
+
         var line = _scheduler;
         switch (FrameworkTenure.Tick(_state, line is null ? null : ++line.Misses, World.GetUtcNow()))
         {

@@ -1,0 +1,33 @@
+using MesosOrleans.Allocation;
+using MesosOrleans.Frameworks;
+
+namespace MesosOrleans.Registrar;
+
+/// <summary>A kind of registry record. The name is stored, so it never changes.</summary>
+/// <typeparam name="T">The type of its values: anything that Orleans can serialize.</typeparam>
+public sealed record RecordKind<T>(string Name);
+
+/// <summary>A new kind needs only a line here: snapshots, backups and <c>mesos log read</c> handle every kind alike.</summary>
+public static class RecordKinds
+{
+    /// <summary>The cluster's ID. The registrar writes it together with the frameworks that it imports from grain storage.</summary>
+    public static readonly RecordKind<string> Cluster = new("cluster");
+
+    /// <summary>By framework ID: a copy of its grain state, from which a lost cluster database is rebuilt.</summary>
+    public static readonly RecordKind<FrameworkState> Framework = new("framework");
+
+    /// <summary>By role.</summary>
+    public static readonly RecordKind<double> Weight = new("weight");
+
+    /// <summary>By agent ID.</summary>
+    public static readonly RecordKind<bool> Deactivated = new("deactivated");
+
+    /// <summary>By agent ID.</summary>
+    public static readonly RecordKind<SlaveDrain> Drain = new("drain");
+
+    /// <summary>The version of the allocator's grain state that was last imported into the three kinds above.</summary>
+    public static readonly RecordKind<long> OrdersImport = new("orders-import");
+
+    /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
+    public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");
+}
