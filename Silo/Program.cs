@@ -6,6 +6,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo;
+using MesosOrleans.Silo.Backup;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.ReplicatedLog;
@@ -17,6 +18,16 @@ using MesosOrleans.Web;
 if (args is ["log", .. var asked])
 {
     return await LogCommand.Run(asked);
+}
+
+if (args is ["backup", ..])
+{
+    return await LogCommand.Run((BackupCommand.Flags, BackupCommand.Run), args[1..]);
+}
+
+if (args is ["restore", ..])
+{
+    return await LogCommand.Run((RestoreCommand.Flags, RestoreCommand.Run), args[1..]);
 }
 
 StartProfile.Begin();
@@ -41,7 +52,7 @@ try
     await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } given
         ? await DatabaseWait.Until(cancel => ClusterDatabase.Open(given, flags.Get(SiloFlags.Cluster), cancel), flags, stop)
         : null;
-    var cluster = database?.Cluster ?? SiloCluster.Of(work);
+    var cluster = database?.Cluster ?? await SiloCluster.Of(work, RegistryLog.Place(flags, work, null));
     // Who starts agents with it need not wait until it serves: they ask until it does.
     Console.WriteLine($"silo starting: {address}");
 

@@ -1,4 +1,7 @@
 using MesosOrleans.Hosting;
+using MesosOrleans.Registrar;
+using MesosOrleans.Silo.ReplicatedLog;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MesosOrleans.Silo;
 
@@ -13,8 +16,11 @@ internal sealed record SiloCluster(string Id, string ServiceId)
     /// <summary>An ID that no cluster has.</summary>
     public static string DrawId() => Guid.NewGuid().ToString("N");
 
+    /// <summary>True if a silo has been a cluster by itself in this directory.</summary>
+    public static bool HasUsed(string workDir) => File.Exists(Path.Combine(workDir, FileName));
+
     /// <summary>Of a silo that is a cluster by itself.</summary>
-    public static SiloCluster Of(WorkDirectory work)
+    public static async Task<SiloCluster> Of(WorkDirectory work, RegistrarLogPlace log)
     {
         var path = Path.Combine(work.Path, FileName);
         if (File.Exists(path) && File.ReadAllText(path).Trim() is { Length: > 0 } known)
@@ -22,10 +28,21 @@ internal sealed record SiloCluster(string Id, string ServiceId)
             return new SiloCluster(known, Service);
         }
 
-        var drawn = DrawId();
+        var mayHaveLog = !log.Replicas.IsEmpty || (log.WorkDir is { } folder && File.Exists(RegistrarLogPlace.FileIn(folder)));
+        var drawn = (mayHaveLog ? await ReadId(log) : null) ?? DrawId();
         var draft = path + ".new";
         File.WriteAllText(draft, drawn);
         File.Move(draft, path, overwrite: true);
         return new SiloCluster(drawn, Service);
+    }
+
+    /// <summary>The log knows the ID after a restore, or if only the work directory was lost.</summary>
+    private static async Task<string?> ReadId(RegistrarLogPlace place)
+    {
+        await using var home = new RegistrarLogHomeStore(place, TimeProvider.System, NullLogger<RegistrarLogStore>.Instance);
+        var log = (await home.Directory(CancellationToken.None)).Inspection;
+        return (await log.Report(CancellationToken.None)).Decides
+            ? OfflineRegistry.ClusterIdOf(await OfflineRegistry.Read(log, CancellationToken.None))
+            : null;
     }
 }

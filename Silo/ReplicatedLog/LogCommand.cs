@@ -43,7 +43,13 @@ internal static class LogCommand
         var command = Array.Find(All, command => Name(command.Flags) == name);
         if (command.Flags is null)
             return ProgramFlags.Refuse(Program, Unknown(name));
-        if (!ProgramFlags.Read(command.Flags, args[1..], out var flags, out var exitCode))
+        return await Run(command, args[1..]);
+    }
+
+    /// <summary>Runs a command that works on the log, and turns its expected failures into a message and an exit code.</summary>
+    public static async Task<int> Run((FlagSet Flags, Func<FlagValues, CancellationToken, Task<int>> Run) command, string[] args)
+    {
+        if (!ProgramFlags.Read(command.Flags, args, out var flags, out var exitCode))
             return exitCode;
 
         using var interrupt = new Interrupt();
@@ -72,7 +78,7 @@ internal static class LogCommand
     // What is not listed here is a bug of ours and keeps its stack trace.
     private static bool IsExpected(Exception problem) => problem is StoreException or NoAnswerException or NoQuorumException or LogAbsentException
         or DemotedException or LogDivergedException or EnsembleChangeException or WorkDirectoryException or ClusterDatabaseException or HttpRequestException or CredentialsException or TlsException
-        or IOException or UnauthorizedAccessException;
+        or InvalidDataException or IOException or UnauthorizedAccessException;
 
     private static async Task<int> Fail(FlagSet flags, string problem, int exitCode)
     {

@@ -85,6 +85,12 @@ internal static class LogFlags
     public static bool NamesPlace(FlagValues values) =>
         values.Get(SiloFlags.LogReplicas) is not null || values.Get(SiloFlags.ClusterDatabase) is not null || values.Get(WorkDir) is not null;
 
+    /// <summary>The flags of a command that takes the log's place and one file.</summary>
+    public static FlagSet ForFile(string name, string summary, params ReadOnlySpan<Flag> flags) =>
+        new FlagSet(name, summary, [.. Place, .. flags], "FILE")
+            .WithRule(values => values.Positional is [{ Length: > 0 }] ? null : $"name one file, as in '{name} cluster.backup'")
+            .WithRule(values => NamesPlace(values) ? null : NoPlace);
+
     private static FlagSet Set(string command, string summary, params ReadOnlySpan<Flag> flags) => new FlagSet(
         $"mesos log {command}", summary, [.. Place, .. flags]).WithRule(values => NamesPlace(values) ? null : NoPlace);
 

@@ -10,6 +10,9 @@ public sealed record DocsBlock(string Page, int Line, string Text, string? NotRu
 /// <summary>The README and the pages of <c>docs/</c>.</summary>
 public static class DocsPages
 {
+    /// <summary>Its commands need a failure to repair, so it has tests of its own.</summary>
+    public const string Runbook = "docs/runbook.md";
+
     private const string Fence = "```", Shell = Fence + "sh", Mark = Shell + " not run: ";
 
     /// <summary>Every block of shell commands, page by page.</summary>

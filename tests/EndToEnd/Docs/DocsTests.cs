@@ -41,7 +41,8 @@ public sealed partial class DocsTests
 
     private static readonly string[] Booted = ["bash", Path.Combine(Repository.Root, "tests/EndToEnd/Docs/booted.sh")];
 
-    public static TheoryData<string> Pages => [.. DocsPages.Blocks(Repository.Root).Where(block => block.NotRun is null).Select(block => block.Page).Distinct()];
+    public static TheoryData<string> Pages => [.. DocsPages.Blocks(Repository.Root)
+        .Where(block => block.NotRun is null && block.Page != DocsPages.Runbook).Select(block => block.Page).Distinct()];
 
     [Theory, MemberData(nameof(Pages))]
     public async Task What_a_page_tells_to_do_works(string page)

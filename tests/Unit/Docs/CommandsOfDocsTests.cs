@@ -27,7 +27,8 @@ public sealed class CommandsOfDocsTests
     /// <summary>What a person on a silo's machine has set.</summary>
     private static readonly Dictionary<string, string?> Usual = new() { ["MESOS_MASTER"] = "127.0.0.1:5050", ["MESOS_WORK_DIR"] = "/var/lib/mesos" };
 
-    public static TheoryData<string> Pages => [.. DocsPages.Blocks(Repository.Root).Select(block => block.Page).Distinct()];
+    public static TheoryData<string> Pages =>
+        [.. DocsPages.Blocks(Repository.Root).Select(block => block.Page).Except([DocsPages.Runbook])];
 
     [Theory, MemberData(nameof(Pages))]
     public void Every_command_of_a_page_can_be_given(string page)

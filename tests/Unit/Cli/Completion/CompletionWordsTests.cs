@@ -10,8 +10,8 @@ namespace MesosOrleans.Tests.Unit.Cli.Completion;
 public sealed class CompletionWordsTests
 {
     [Theory]
-    [InlineData("res", "resolve")]
-    [InlineData("help ba", "batch")]
+    [InlineData("res", "resolve restore")]
+    [InlineData("help ba", "batch backup")]
     [InlineData("completion ", "bash zsh fish")]
     [InlineData("tail --f", "--framework= --file= --follow")]
     [InlineData("silo --log_auto", "--log_auto_initialize")]

@@ -1,0 +1,91 @@
+using MesosOrleans.Flags;
+using MesosOrleans.Log;
+using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Membership;
+using MesosOrleans.Silo.ReplicatedLog;
+using MesosOrleans.Storage;
+using MesosOrleans.Terminal;
+
+namespace MesosOrleans.Silo.Backup;
+
+/// <summary><c>mesos restore FILE</c>: starts a new log with a backup. The silos rebuild grain storage from it.</summary>
+internal static class RestoreCommand
+{
+    public static readonly FlagSet Flags = LogFlags.ForFile("mesos restore",
+        "Restores a backup into an empty work directory or empty databases. Stop all silos first.", SiloFlags.Quorum, LogFlags.Timeout)
+        .WithRule(SiloFlags.QuorumIsMajority);
+
+    public static async Task<int> Run(FlagValues flags, CancellationToken cancellation)
+    {
+        var registry = Prepare(BackupFile.Read(flags.Positional[0]));
+        await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } shared
+            ? await ClusterDatabase.Open(shared, null, cancellation)
+            : null;
+        var cluster = database is null ? null : new ClusterStore(database.Source);
+        if (cluster is not null && await cluster.IsUsed(cancellation))
+        {
+            throw NotEmpty("--cluster_database");
+        }
+
+        if (cluster is null && flags.Get(LogFlags.WorkDir) is { } folder && SiloCluster.HasUsed(folder))
+        {
+            throw NotEmpty($"--work_dir={folder}");
+        }
+
+        await using var log = await OpenLog.ToWrite(flags, cancellation);
+        await CheckEmpty(log, cancellation);
+        await log.Directory.Initialize(flags.Get(SiloFlags.Quorum), Guid.NewGuid, cancellation);
+        var found = await log.Directory.Find(cancellation);
+        await using (var coordinator = new Coordinator(found.Ensemble, found.Replicas, Guid.NewGuid, TimeProvider.System))
+        {
+            // A silo may have started since the check.
+            if ((await coordinator.Elect(cancellation)).Entries.Any(entry => entry.Action is LogAction.Append))
+            {
+                throw NotEmpty("the log");
+            }
+
+            await coordinator.Append([BackupFile.Snapshot(registry)], cancellation);
+        }
+
+        if (cluster is not null)
+        {
+            await cluster.Adopt(found.Ensemble.Log, OfflineRegistry.ClusterIdOf(registry), cancellation);
+        }
+
+        await Console.Out.WriteLineAsync($"Restored {BackupCommand.Describe(registry)}.\n"
+            + "Start the silos without --registry_strict until all agents are back, or agents that joined after the backup are shut down.");
+        return ExitCodes.Ok;
+    }
+
+    /// <summary>Allows for what may have happened after the backup: new frameworks, and new schedulers of the saved ones.</summary>
+    private static Registry Prepare(Registry saved)
+    {
+        var (draft, codec) = (new RegistryDraft(saved), OfflineRegistry.Records);
+        draft.Write([.. codec.Put(saved.Records, RecordKinds.RestoreGrace, true)]);
+        foreach (var (id, framework) in codec.GetAll(saved.Records, RecordKinds.Framework))
+        {
+            framework.Scheduler = Guid.Empty;
+            draft.Write([.. codec.Put(saved.Records, RecordKinds.Framework, framework, id)]);
+        }
+
+        return draft.ToRegistry();
+    }
+
+    private static async Task CheckEmpty(OpenLog log, CancellationToken cancellation)
+    {
+        foreach (var replica in (await log.Inspection.Report(cancellation)).Replicas)
+        {
+            var shown = replica.Metadata
+                ?? throw new StoreException($"all replicas must answer for a restore, and {replica.Name} does not: {replica.Problem}");
+            // Position 0 never holds an entry, so a restore that was interrupted before its append can be repeated.
+            if (shown.End > 0)
+            {
+                throw NotEmpty($"replica {replica.Name}");
+            }
+        }
+    }
+
+    private static StoreException NotEmpty(string target) =>
+        new($"{target} is not empty: a cluster has used it. Nothing was restored; name an empty directory or database. "
+            + "If an interrupted restore has filled the replicas, finish it with 'mesos log initialize'");
+}
