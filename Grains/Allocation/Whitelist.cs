@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using MesosOrleans.Flags;
 
 namespace MesosOrleans.Allocation;
 
@@ -12,11 +13,11 @@ public sealed class Whitelist
     /// <summary>Every slave.</summary>
     public static Whitelist Everybody { get; } = new(null);
 
-    /// <summary>Reads a list: one host name a line; blanks around it and empty lines do not count. An empty list allows nobody.</summary>
+    /// <summary>Reads a list: one host name a line; blanks, comments and empty lines do not count. An empty list allows nobody.</summary>
     public static Whitelist Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return new Whitelist(text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal));
+        return new Whitelist(CommentedText.Entries(text).Select(entry => entry.Text).ToFrozenSet(StringComparer.Ordinal));
     }
 
     public bool Allows(string hostname) => _hostnames?.Contains(hostname) ?? true;

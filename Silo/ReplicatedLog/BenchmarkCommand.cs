@@ -47,10 +47,10 @@ internal static class BenchmarkCommand
     private static List<long> Sizes(string path)
     {
         var sizes = new List<long>();
-        foreach (var (index, line) in File.ReadLines(path).Index())
+        foreach (var (number, line) in CommentedText.Entries(File.ReadAllText(path)))
         {
-            if (!BytesText.TryParse(line.Trim(), out var size) || size > AppendMax)
-                throw new StoreException($"{path}, line {index + 1}: '{line}' is no size of an append: expected for example 512B or 4KB, at most 64MB");
+            if (!BytesText.TryParse(line, out var size) || size > AppendMax)
+                throw new StoreException($"{path}, line {number}: '{line}' is no size of an append: expected for example 512B or 4KB, at most 64MB");
             sizes.Add(size);
         }
 

@@ -11,8 +11,8 @@ namespace MesosOrleans.Tests.EndToEnd.Deployment;
 /// </summary>
 public sealed class RollingUpgradeTests
 {
-    /// <summary>Stands for the release before this one, as long as there is none: what it was when the forms of 0.1.0 were kept.</summary>
-    private const string Former = "0e186d8";
+    /// <summary>The release before this one.</summary>
+    private const string Former = "49c517d";
 
     private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
 

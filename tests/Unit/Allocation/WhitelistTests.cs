@@ -22,6 +22,14 @@ public sealed class WhitelistTests
     }
 
     [Fact]
+    public void Comments_are_skipped_and_any_line_end_separates_hosts()
+    {
+        var list = Whitelist.Parse("# rack 1\rhost-a # new\r#host-b\r\nhost-c");
+
+        Assert.Equal([true, false, true], [list.Allows("host-a"), list.Allows("#host-b"), list.Allows("host-c")]);
+    }
+
+    [Fact]
     public void Without_a_list_every_slave_is_allowed() => Assert.True(Whitelist.Everybody.Allows("a"));
 
     [Fact]
