@@ -31,8 +31,20 @@ internal sealed class CgroupStore(string containerId)
         if (!Directory.Exists(FolderOf("memory"))) throw new ContainerizerException($"container '{containerId}' has no cgroup: it is not there, or this machine was restarted after its end");
         var shares = Version == CgroupVersion.V1 ? ControlText.Number(Text("cpu", "cpu.shares")) : null;
         var known = new ResourceStatistics { Timestamp = now, CpusLimit = shares / SharesPerCpu, MemLimitBytes = ControlText.Number(Text("memory", _memory.HardLimitFile)) };
-        known = CgroupCpu.Usage(known, Version, Text("cpu", "cpu.stat"), Version == CgroupVersion.V1 ? Text("cpuacct", "cpuacct.stat") : null);
-        return _memory.Usage(known, ControlText.Number(Text("memory", _memory.UsageFile)), Text("memory", "memory.stat"));
+        var cpu = CgroupCpu.Usage(Version, Text("cpu", "cpu.stat"), Version == CgroupVersion.V1 ? Text("cpuacct", "cpuacct.stat") : null);
+        var memory = _memory.Usage(ControlText.Number(Text("memory", _memory.UsageFile)), Text("memory", "memory.stat"));
+        return known with
+        {
+            CpusUserTimeSecs = cpu.CpusUserTimeSecs,
+            CpusSystemTimeSecs = cpu.CpusSystemTimeSecs,
+            CpusNrPeriods = cpu.CpusNrPeriods,
+            CpusNrThrottled = cpu.CpusNrThrottled,
+            CpusThrottledTimeSecs = cpu.CpusThrottledTimeSecs,
+            MemRssBytes = memory.MemRssBytes,
+            MemFileBytes = memory.MemFileBytes,
+            MemAnonBytes = memory.MemAnonBytes,
+            MemMappedFileBytes = memory.MemMappedFileBytes,
+        };
     }
 
     private string FolderOf(string controller) => (Version == CgroupVersion.V1 ? $"{Top}/{controller}" : Top) + OciSpecRules.CgroupOf(containerId);

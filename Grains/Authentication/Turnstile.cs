@@ -1,7 +1,7 @@
 namespace MesosOrleans.Authentication;
 
 /// <summary>
-/// Back pressure at a gateway: while much work waits for the silo's threads, the calls of clients wait in their <see cref="GatewayLane"/>s, and those go on one after the other. Else each step of
+/// Back pressure at a gateway: while much work waits for the silo's threads, the calls of clients wait in their <c>GatewayLane</c>s, and those go on one after the other. Else each step of
 /// everything, an append to the log too, would queue behind all that was read, and run out of time. One for all connections of a silo.
 /// </summary>
 /// <param name="pending">How many work items wait for a thread.</param>

@@ -1,61 +1,62 @@
-using System.Reflection;
 using System.Xml.Linq;
 using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.Architecture;
 
-/// <summary>Dependencies point one way: Silo -> Grains -> Grains.Interfaces &lt;- AgentHost, Cli, bench.</summary>
+/// <summary>Dependencies point one way, and shared code is a library.</summary>
 public sealed class LayerTests
 {
-    public static TheoryData<string, string[]> References => new()
+    /// <summary>A project may reference these, and whatever they may reference. Test suites and benchmarks may reference any.</summary>
+    private static readonly Dictionary<string, string[]> Below = new()
     {
-        { "Grains.Interfaces/Grains.Interfaces.csproj", [] },
-        { "Grains/Grains.csproj", ["Grains.Interfaces"] },
-        { "Silo/Silo.csproj", ["Grains"] },
-        { "AgentHost/AgentHost.csproj", ["Grains.Interfaces"] },
-        { "AgentHost/Launcher/Launcher.csproj", [] },
-        { "AgentHost/CommandExecutor/CommandExecutor.csproj", [] },
-        { "ExternalContainerizer/ExternalContainerizer.csproj", [] },
-        { "Cli/Cli.csproj", ["Grains.Interfaces"] },
-        { "bench/Bench.csproj", ["Grains", "Grains.Interfaces"] },
-        { "Grains.Interfaces/Generators/Generators.csproj", [] },
-        { "deploy/ahead/Generics/Generics.csproj", [] },
-        { "examples/CrashSafe/CrashSafe.csproj", ["Grains.Interfaces"] },
-        { "examples/HelloFramework/HelloFramework.csproj", ["Grains.Interfaces"] },
-        { "examples/JobQueue/JobQueue.csproj", ["CrashSafe"] },
-        { "examples/ManyTasksExecutor/ManyTasksExecutor.csproj", ["Grains.Interfaces"] },
-        { "examples/ServiceKeeper/ServiceKeeper.csproj", ["CrashSafe"] },
+        ["Generators"] = [],
+        ["Generics"] = [],
+        ["Linux"] = [],
+        ["Hosting"] = [],
+        ["ReplicatedLog"] = [],
+        ["Protocol"] = ["Hosting"],
+        ["Grains.Interfaces"] = ["Hosting"],
+        ["Hosting.Web"] = ["Grains.Interfaces"],
+        ["Rules"] = ["Grains.Interfaces"],
+        ["Grains"] = ["Rules", "ReplicatedLog"],
+        ["Silo"] = ["Grains", "Hosting.Web"],
+        ["AgentHost"] = ["Hosting.Web", "Linux"],
+        ["Launcher"] = ["Linux"],
+        ["CommandExecutor"] = ["Protocol", "Linux"],
+        ["ExternalContainerizer"] = ["Protocol", "Linux"],
+        ["Cli"] = ["Grains.Interfaces"],
+        ["Scaffold"] = [],
+        ["Support"] = ["Scaffold", "Grains.Interfaces"],
+        ["LogContract"] = ["Grains"],
+        ["Simulator"] = ["Silo", "AgentHost"],
+        ["CrashSafe"] = ["Grains.Interfaces"],
     };
 
-    [Theory, MemberData(nameof(References))]
-    public void A_project_refers_only_to_those_below_it(string project, string[] expected)
+    public static TheoryData<string> Projects => [.. File.ReadAllText(Path.Combine(Repository.Root, "MesosOrleans.sln")).Split('"')
+        .Where(word => word.EndsWith(".csproj", StringComparison.Ordinal)).Select(path => path.Replace('\\', '/'))];
+
+    [Theory, MemberData(nameof(Projects))]
+    public void A_project_compiles_only_its_own_files_and_references_only_those_below_it(string path)
     {
-        var found = XDocument.Load(Path.Combine(Repository.Root, project)).Descendants("ProjectReference")
+        var project = XDocument.Load(Path.Combine(Repository.Root, path));
+        var name = Path.GetFileNameWithoutExtension(path);
+        var referenced = project.Descendants("ProjectReference")
             .Where(reference => (string?)reference.Attribute("ReferenceOutputAssembly") != "false")
-            .Select(reference => Path.GetFileNameWithoutExtension(((string)reference.Attribute("Include")!).Replace('\\', '/')));
+            .Select(reference => Path.GetFileNameWithoutExtension((string)reference.Attribute("Include")!));
+        var allowed = path.Split('/')[0] switch
+        {
+            _ when Below.ContainsKey(name) => Reachable(name),
+            "tests" or "bench" => referenced,
+            "examples" => Reachable("CrashSafe"),
+            _ => throw new InvalidOperationException($"{name} is new: add it to {nameof(Below)}"),
+        };
 
-        Assert.Equal(expected, found.Order());
+        Assert.Equal(
+            name == "Grains.Interfaces" ? ["../libraries/Protocol/*/*.cs"] : [],
+            project.Descendants("Compile").Select(item => (string?)item.Attribute("Include") ?? item.ToString()));
+        Assert.Empty(referenced.Except(allowed));
     }
 
-    /// <summary>The analyzer sees what a rule uses, not what its signatures name; this sees the signatures.</summary>
-    [Fact]
-    public void No_rule_names_an_Orleans_type_in_its_signatures()
-    {
-        string[] effects = ["Grain", "Store", "Storage", "Service", "Client", "Hosting", "Endpoint", "Endpoints", "Instruments", "State"];
-        var rules = typeof(Slaves.SlaveMachine).Assembly.GetTypes().Where(type =>
-            type is { IsPublic: true, Namespace: not null }
-            && type.Namespace.StartsWith("MesosOrleans.", StringComparison.Ordinal)
-            && !type.Name.Contains("OrleansCodeGen", StringComparison.Ordinal)
-            && !effects.Any(suffix => type.Name.EndsWith(suffix, StringComparison.Ordinal))).ToArray();
-
-        var offences = rules.SelectMany(type => type
-            .GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly)
-            .Where(method => method.GetParameters().Select(parameter => parameter.ParameterType).Append(method.ReturnType)
-                .Any(named => named.Namespace?.StartsWith("Orleans", StringComparison.Ordinal) == true))
-            .Select(method => $"{type.Name}.{method.Name}"));
-
-        Assert.NotEmpty(rules);
-        Assert.Empty(offences);
-    }
+    private static IEnumerable<string> Reachable(string name) => Below[name].SelectMany(Reachable).Append(name);
 }

@@ -32,8 +32,19 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
             foreach (var write in CgroupCpu.Limits(Layout.Version, resources.Milli("cpus"), quota)) CgroupStore.Write(Cgroup, write);
         }
 
-        public override ResourceStatistics Usage(ResourceStatistics known) => CgroupCpu.Usage(
-            known, Layout.Version, CgroupStore.Read(Cgroup, "cpu.stat"), CgroupStore.Read(Layout.Of("cpuacct", _container), "cpuacct.stat"));
+        public override ResourceStatistics Usage(ResourceStatistics known)
+        {
+            var cpu = CgroupCpu.Usage(
+                Layout.Version, CgroupStore.Read(Cgroup, "cpu.stat"), CgroupStore.Read(Layout.Of("cpuacct", _container), "cpuacct.stat"));
+            return known with
+            {
+                CpusUserTimeSecs = cpu.CpusUserTimeSecs,
+                CpusSystemTimeSecs = cpu.CpusSystemTimeSecs,
+                CpusNrPeriods = cpu.CpusNrPeriods,
+                CpusNrThrottled = cpu.CpusNrThrottled,
+                CpusThrottledTimeSecs = cpu.CpusThrottledTimeSecs,
+            };
+        }
 
         protected override void Begin(Resources resources) => Update(resources);
     }

@@ -68,7 +68,14 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
                 if (_wanted > 0 && Number(_memory.HardLimitFile) is { } current && current > _wanted) SetHardLimit(current);
             }
 
-            return _memory.Usage(known, Number(_memory.UsageFile), CgroupStore.Read(Cgroup, "memory.stat"));
+            var memory = _memory.Usage(Number(_memory.UsageFile), CgroupStore.Read(Cgroup, "memory.stat"));
+            return known with
+            {
+                MemRssBytes = memory.MemRssBytes,
+                MemFileBytes = memory.MemFileBytes,
+                MemAnonBytes = memory.MemAnonBytes,
+                MemMappedFileBytes = memory.MemMappedFileBytes,
+            };
         }
 
         public override Limitation? Judge() => ControlText.Of(CgroupStore.Read(Cgroup, _memory.EventsFile), "oom_kill") is > 0

@@ -1,13 +1,10 @@
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
-using MesosOrleans.Protocol;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Containerizers;
 
 public sealed class CgroupCpuTests
 {
-    private static readonly ResourceStatistics Nothing = new() { Timestamp = 0 };
-
     [Theory]
     [InlineData(1, 1000, "cpu.shares=1024")]
     [InlineData(1, 250, "cpu.shares=256")]
@@ -32,7 +29,7 @@ public sealed class CgroupCpuTests
     public void The_usage_of_version_1_comes_from_two_files()
     {
         var usage = CgroupCpu.Usage(
-            Nothing, CgroupVersion.V1, "nr_periods 7\nnr_throttled 3\nthrottled_time 1500000000\n", "user 250\nsystem 30\n");
+            CgroupVersion.V1, "nr_periods 7\nnr_throttled 3\nthrottled_time 1500000000\n", "user 250\nsystem 30\n");
         Assert.Equal((2.5, 0.3, 7u, 3u, 1.5), (usage.CpusUserTimeSecs, usage.CpusSystemTimeSecs, usage.CpusNrPeriods, usage.CpusNrThrottled, usage.CpusThrottledTimeSecs));
     }
 
@@ -40,13 +37,13 @@ public sealed class CgroupCpuTests
     public void The_usage_of_version_2_comes_from_one()
     {
         var usage = CgroupCpu.Usage(
-            Nothing, CgroupVersion.V2,
+            CgroupVersion.V2,
             "usage_usec 2800000\nuser_usec 2500000\nsystem_usec 300000\nnr_periods 7\nnr_throttled 3\nthrottled_usec 1500000\n", null);
         Assert.Equal((2.5, 0.3, 7u, 3u, 1.5), (usage.CpusUserTimeSecs, usage.CpusSystemTimeSecs, usage.CpusNrPeriods, usage.CpusNrThrottled, usage.CpusThrottledTimeSecs));
     }
 
     [Fact]
-    public void What_cannot_be_read_is_missing() => Assert.Equal(Nothing, CgroupCpu.Usage(Nothing, CgroupVersion.V1, null, null));
+    public void What_cannot_be_read_is_missing() => Assert.Equal(default, CgroupCpu.Usage(CgroupVersion.V1, null, null));
 
     private static string Shown(IEnumerable<ControlWrite> writes) => string.Join(' ', writes.Select(write => $"{write.File}={write.Value}"));
 }

@@ -1,5 +1,4 @@
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
-using MesosOrleans.Protocol;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Containerizers;
@@ -31,7 +30,7 @@ public sealed class CgroupMemoryTests
     [InlineData(2, "anon 20\nfile 10\nfile_mapped 5\nanon_thp 0\n")]
     public void The_statistics_are_those_of_the_whole_cgroup(int version, string stat)
     {
-        var usage = new CgroupMemory((CgroupVersion)version).Usage(new ResourceStatistics { Timestamp = 0 }, 35, stat);
+        var usage = new CgroupMemory((CgroupVersion)version).Usage(35, stat);
         Assert.Equal((35ul, 10ul, 20ul, 5ul), (usage.MemRssBytes, usage.MemFileBytes, usage.MemAnonBytes, usage.MemMappedFileBytes));
     }
 
