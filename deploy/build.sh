@@ -25,7 +25,8 @@ mesos_need_dotnet() {
 # mesos_is_current STAMP: nothing that goes into the product is newer than its last build. A directory is newer when a file in it came or went.
 mesos_is_current() {
     [ -e "$1" ] || return 1
-    [ -z "$(cd "$MESOS_ROOT" && find Silo Grains Grains.Interfaces AgentHost ExternalContainerizer Cli bench deploy \
+    [ -z "$(cd "$MESOS_ROOT" && find libraries native Rules Silo Grains Grains.Interfaces AgentHost ExternalContainerizer Cli bench deploy \
+        examples tests/Scaffold tests/Support tests/Simulator \
         Directory.Build.props Directory.Packages.props global.json MesosOrleans.sln .editorconfig BannedSymbols.txt \
         \( -name obj -o -name bin -o -name secrets \) -prune -o -newer "$1" -print -quit)" ]
 }
@@ -36,7 +37,9 @@ mesos_compile() {
     # The SDK leaves empty folders there.
     temporary="$(mktemp -d)"
     [ ! -e /proc/self/environ ] || shared=true
-    env "$compilers" TMPDIR="$temporary" DOTNET_CLI_USE_MSBUILD_SERVER=0 UseRazorBuildServer=false dotnet build "$@" -c Release -nodeReuse:false -v quiet -nologo \
+    # The compiler lives for minutes, which is too short to gain from profile-guided optimization.
+    env "$compilers" TMPDIR="$temporary" DOTNET_CLI_USE_MSBUILD_SERVER=0 UseRazorBuildServer=false DOTNET_TieredPGO=0 \
+        dotnet build "$@" -c Release -nodeReuse:false -v minimal -nologo \
         -p:UseSharedCompilation="$shared" -p:SharedCompilationId="${compilers#*=}" < /dev/null || code=$?
     { grep -lzxs "$compilers" /proc/[0-9]*/environ || true; } | cut -d/ -f3 | xargs -r kill -KILL 2> /dev/null || true
     # And where the compiler listened, which is there whatever TMPDIR says.
@@ -54,10 +57,35 @@ mesos_clear_killed() {
     done
 }
 
-# mesos_build NAME WHAT...: dotnet build of a solution or project, unless its stamp says that it is done.
+# mesos_show_steps: reads the output of a build, and prints a line for each project that is done.
+mesos_show_steps() {
+    local line
+    while read -r line; do
+        case "$line" in
+            "Determining projects to restore"*) mesos_say "  restoring packages" ;;
+            *" -> "*) mesos_say "  built ${line%% -> *} ($SECONDS s)" ;;
+        esac
+    done
+}
+
+# mesos_mark_built STAMP LEVEL: gives LEVEL, and the levels that it includes, the time of STAMP.
+mesos_mark_built() {
+    local level
+    for level in core product tools ahead; do
+        touch -r "$1" "$MESOS_ROOT/artifacts/.built-$level"
+        [ "$level" != "$2" ] || break
+    done
+    rm "$1"
+}
+
+# mesos_build LEVEL: builds it without analyzers, unless its stamp says that it is done. Each level includes the one before.
+#   core     silo, agent and command line
+#   product  the native programs for containers
+#   tools    benchmarks, simulators and examples
+#   ahead    compiled ahead of time and with start profiles, as in a release
 mesos_build() {
-    local name="$1" stamp="$MESOS_ROOT/artifacts/.built-$1" log="$MESOS_ROOT/artifacts/build-$1.log"
-    shift
+    local level="$1" stamp="$MESOS_ROOT/artifacts/.built-$1" log="$MESOS_ROOT/artifacts/build-$1.log" quick=false
+    [ "$level" != core ] || quick=true
     if mesos_is_current "$stamp"; then
         return
     fi
@@ -73,22 +101,32 @@ mesos_build() {
             exit 0
         fi
 
-        mesos_say "building (four to nine minutes the first time, packages are fetched then)…"
+        mesos_say "building (a few minutes the first time)…"
         # Files that change while it builds must be newer than the stamp.
         touch "$stamp.next"
-        if ! mesos_compile "$@" > "$log" 2>&1; then
+        if ! mesos_compile "$MESOS_ROOT/deploy/${level/ahead/tools}.slnf" -p:RunAnalyzers=false -p:QuickBuild="$quick" 2>&1 \
+            | tee "$log" | mesos_show_steps; then
             grep -E 'error|warning' "$log" | sort -u | head -30 >&2 || tail -30 "$log" >&2
             mesos_say "the build failed; all of it is in $log"
             exit 1
         fi
-        { "$MESOS_ROOT/deploy/ahead/compile.sh" && "$MESOS_ROOT/deploy/ahead/record.sh" "$MESOS_ROOT"/artifacts/bin/{Silo,AgentHost,Cli,Bench}/release; } >> "$log" 2>&1 \
-            || mesos_say "not all code is ready ahead of time, programs may start slower: $(tail -1 "$log")"
-        mv "$stamp.next" "$stamp"
+        if [ "$level" = ahead ] && ! mesos_compile_ahead >> "$log"; then
+            mesos_say "compiling ahead of time failed, so a benchmark would not measure what a release ships; see $log"
+            exit 1
+        fi
+        mesos_mark_built "$stamp.next" "$level"
         mesos_say "built in $SECONDS s"
     ) 9> "$MESOS_ROOT/artifacts/.lock"
 }
 
-mesos_build_product() { mesos_build product "$MESOS_ROOT/deploy/product.slnf"; }
+# mesos_compile_ahead: does to artifacts/bin what release.sh does to a release. It keeps the lists of generic methods once they exist.
+mesos_compile_ahead() {
+    [ -d "$MESOS_ROOT/artifacts/ahead/lists" ] || "$MESOS_ROOT/deploy/ahead/generics.sh" || return
+    mesos_say "  compiling ahead of time"
+    "$MESOS_ROOT/deploy/ahead/compile.sh" || return
+    mesos_say "  recording start profiles"
+    "$MESOS_ROOT/deploy/ahead/record.sh" "$MESOS_ROOT"/artifacts/bin/{Silo,AgentHost,Cli,Bench}/release
+}
 
 # mesos_cli ARGUMENTS...: the command line, already built. It replaces the shell, so call it in a subshell or in the background.
 mesos_cli() { exec dotnet "$MESOS_ROOT/artifacts/bin/Cli/release/MesosOrleans.Cli.dll" "$@"; }

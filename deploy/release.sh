@@ -3,6 +3,7 @@
 # libexec/mesos-external-containerizer, bin/mesos, units for systemd and install.sh. Without FOLDER it makes the archive
 # artifacts/release/mesos-orleans-VERSION-SYSTEM.tar.gz, and beside it the SDK's packages (.nupkg, .snupkg). Needs the SDK and a C linker.
 # Version and commit stand in every assembly and in the file VERSION; MESOS_COMMIT names the commit where there is no repository, MESOS_BRANCH and MESOS_TAG the others.
+# SKIP_GENERICS=1 saves the minutes of deploy/ahead/generics.sh; the programs then start more slowly.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -12,6 +13,11 @@ version="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)"
 name="mesos-orleans-$version-$(uname -s | tr '[:upper:]' '[:lower:]')-$(uname -m)"
 folder="${target:-artifacts/release/$name}"
 with=(-c Release -v quiet -nologo --disable-build-servers "-p:SourceRevisionId=$commit")
+
+if [ -z "${SKIP_GENERICS:-}" ]; then
+    dotnet build deploy/tools.slnf "${with[@]}"
+    deploy/ahead/generics.sh
+fi
 
 rm -rf "${folder:?}"
 mkdir -p "$folder"/{bin,libexec}
@@ -28,7 +34,9 @@ cp -r deploy/systemd deploy/install.sh deploy/certificates.sh LICENSE README.md 
 printf 'mesos-orleans %s\ncommit %s\n' "$version" "$commit" > "$folder/VERSION"
 
 if [ -z "$target" ]; then
-    dotnet pack Grains.Interfaces/Grains.Interfaces.csproj "${with[@]}" -o artifacts/release
+    for project in libraries/Hosting Grains.Interfaces; do
+        dotnet pack "$project" "${with[@]}" -o artifacts/release
+    done
     tar -C artifacts/release --owner=0 --group=0 --sort=name -czf "artifacts/release/$name.tar.gz" "$name"
     rm -rf "${folder:?}"
     (cd artifacts/release && sha256sum ./*"$version"* | tee SHA256SUMS)

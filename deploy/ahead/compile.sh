@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # deploy/ahead/compile.sh [FOLDER...]: compiles what the programs in these folders start with ahead of time, in place: they start a fifth sooner,
 # and a silo that takes over from a lost one is not slowed down by code that it has never run. Called for a release by deploy/release.sh, and without
-# folders, which means artifacts/bin, after each build by deploy/build.sh and test. A plain dotnet build puts the portable assemblies back there, which do the same.
+# folders, which means artifacts/bin, by ./test and before the first ./mesos bench. A plain dotnet build puts the portable assemblies back there, which do the same.
 # Assemblies are told apart by their time stamps, which copies keep: ahead/il/ has what was compiled, ahead/ what came out.
 set -euo pipefail
 shopt -s nullglob
@@ -25,8 +25,8 @@ done
 
 # is_behind NAME: it was compiled by another version of this script, or with a list (generics.sh) before that or the code of ours in it changed. .NET would do without what has changed.
 is_behind() {
-    local list="deploy/ahead/${1%.dll}.mibc" sources=(deploy/ahead/compile.sh) source
-    [ ! -e "$list" ] || sources+=("$list" "$ahead"/il/MesosOrleans.Grains*.dll)
+    local list="$ahead/lists/${1%.dll}.mibc" sources=(deploy/ahead/compile.sh) source
+    [ ! -e "$list" ] || sources+=("$list" "$ahead"/il/MesosOrleans.{Grains*,Rules,ReplicatedLog,Hosting*}.dll)
     for source in "${sources[@]}"; do
         ! [ "$source" -nt "$ahead/$1" ] || return 0
     done
@@ -72,7 +72,7 @@ if [ "${#fresh[@]}" -gt 0 ]; then
     printf '%s\n' "${fresh[@]}" | sort -u | xargs -P "$(nproc)" -I '{}' sh -c '
         compiler="$1" ahead="$2" name="{}"; shift 2
         # It also gets the generic code on its list, whoever defines that.
-        [ ! -s "deploy/ahead/${name%.dll}.mibc" ] || set -- "$@" "--opt-cross-module:*" --mibc "deploy/ahead/${name%.dll}.mibc"
+        [ ! -s "$ahead/lists/${name%.dll}.mibc" ] || set -- "$@" "--opt-cross-module:*" --mibc "$ahead/lists/${name%.dll}.mibc"
         "$compiler" "$ahead/il/{}" -o "$ahead/next/{}" "$@" && mv "$ahead/next/{}" "$ahead/{}"' \
         compile "$compiler" "$ahead" "${options[@]}" "${references[@]}" || failed=true
 fi

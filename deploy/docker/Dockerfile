@@ -11,6 +11,8 @@ COPY . .
 ARG MESOS_COMMIT=unknown
 ARG MESOS_BRANCH=
 ARG MESOS_TAG=
+# --build-arg SKIP_GENERICS= makes the build some minutes longer and the programs' start shorter: see deploy/release.sh.
+ARG SKIP_GENERICS=1
 RUN MESOS_COMMIT="$MESOS_COMMIT" MESOS_BRANCH="$MESOS_BRANCH" MESOS_TAG="$MESOS_TAG" deploy/release.sh /opt/mesos-orleans && cp deploy/bin/healthy /opt/mesos-orleans/bin/
 
 FROM ${RUNTIME_IMAGE} AS runtime

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
-/// <summary>What the lists of <c>deploy/ahead/generics.sh</c> spare the programs, as <c>./test</c> has compiled them.</summary>
+/// <summary>What the lists of <c>deploy/ahead/generics.sh</c> spare the programs, as <c>./test --long</c> has compiled them.</summary>
+[Trait("Category", "Long")]
 public sealed class GenericsAheadTests
 {
     private const string StartAndEnd =
@@ -28,7 +29,7 @@ public sealed class GenericsAheadTests
     {
         var compiled = await Compiled(StartAndEnd);
 
-        const string Advice = "unless the build said that code is missing ahead of time, run deploy/ahead/generics.sh, and commit its lists";
+        const string Advice = "unless the build said that code is missing ahead of time, delete artifacts/ahead/lists and run ./test --long";
         Assert.True(compiled.Length is > 0 and < CompiledMax, $"a silo compiled {compiled.Length} generic methods: {Advice}");
         var ofSerializer = compiled.Count(method => method.StartsWith("18 Orleans.Serialization:", StringComparison.Ordinal));
         Assert.True(ofSerializer < OfSerializerMax, $"a silo compiled {ofSerializer} generic methods of the serializer: {Advice}");

@@ -22,7 +22,7 @@ public sealed class ReleaseTests : IDisposable
         await Run(
             """
             mkdir "$0/src" && cd "$1"
-            tar --exclude=./artifacts --exclude=./.git --exclude=./tests --exclude=obj --exclude=./bin -cf - . | tar -C "$0/src" -xf -
+            tar --exclude=./artifacts --exclude=./.git --exclude=obj --exclude=./bin -cf - . | tar -C "$0/src" -xf -
             cd "$0/src" && MESOS_COMMIT=0123456789abcdef deploy/release.sh
             mkdir "$0/unpacked" && tar -C "$0/unpacked" --strip-components=1 -xzf artifacts/release/mesos-orleans-*.tar.gz
             "$0/unpacked/install.sh" agent --root="$0/machine"
@@ -33,13 +33,13 @@ public sealed class ReleaseTests : IDisposable
             "cd \"$0/machine/opt/mesos-orleans\"; grep -cal ELF AgentHost/launcher/mesos-launcher AgentHost/libexec/mesos-executor libexec/mesos-external-containerizer | wc -l"));
         Assert.Contains("MESOS_MASTER=", await Run("cat \"$0/machine/etc/mesos-orleans/agent\""), StringComparison.Ordinal);
 
-        using var package = ZipFile.OpenRead(Directory.GetFiles(_folder.Path + "/src/artifacts/release", "*.nupkg").Single());
+        using var package = ZipFile.OpenRead(Directory.GetFiles(_folder.Path + "/src/artifacts/release", "*.Grains.Interfaces.*.nupkg").Single());
         var files = package.Entries.Select(entry => entry.FullName).ToList();
         Assert.Superset(
             new HashSet<string> { "README.md", "LICENSE", "lib/net10.0/MesosOrleans.Grains.Interfaces.dll", "lib/net10.0/MesosOrleans.Grains.Interfaces.xml" }, files.ToHashSet());
         using var manifest = new StreamReader(package.Entries.Single(entry => entry.Name.EndsWith(".nuspec", StringComparison.Ordinal)).Open());
         Assert.DoesNotContain("Generators", await manifest.ReadToEndAsync(), StringComparison.Ordinal);
-        Assert.Single(Directory.GetFiles(_folder.Path + "/src/artifacts/release", "*.snupkg"));
+        Assert.Equal(2, Directory.GetFiles(_folder.Path + "/src/artifacts/release", "*.snupkg").Length);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Xunit;
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
 /// <summary>What <c>deploy/ahead/record.sh</c> puts beside the programs, so that they start sooner.</summary>
+[Trait("Category", "Long")]
 public sealed class StartProfileTests : IDisposable
 {
     /// <summary>Where .NET notes in a profile how many methods it had compiled before they were needed.</summary>

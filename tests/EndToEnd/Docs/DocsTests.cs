@@ -135,7 +135,7 @@ public sealed partial class DocsTests
             cp "$2/tests/EndToEnd/Deployment/dotnet-as-built.sh" "$1/as-built/dotnet"
             ln -s "$2/artifacts/bin" "$1/as-built/built"
             ln -s "$(type -P dotnet)" "$1/as-built/real"
-            PATH="$1/as-built:$PATH" "$2/deploy/release.sh" "$1/mesos-orleans-new"
+            SKIP_GENERICS=1 PATH="$1/as-built:$PATH" "$2/deploy/release.sh" "$1/mesos-orleans-new"
             """,
             folder, Repository.Root);
         Assert.True(await release.Exit() == 0, release.Output);
