@@ -88,13 +88,13 @@ internal static class ContainerizerCommand
         --containerizer_path="/path/of/mesos-external-containerizer [FLAGS]". The agent calls it with one of
           {string.Join(", ", CallNames)}
         and speaks the external containerizer protocol of Mesos 0.19 with it: records on standard input and output,
-        each a length of 4 bytes in host byte order and a protobuf message. Complaints go to standard error.
+        each a length of 4 bytes in host byte order and a protobuf message. Errors go to standard error.
 
-          check      tells what of this works on this machine, and what does not
-          --help     this text
-          --version  the version
+          check      checks which backends work on this machine
+          --help     prints this text
+          --version  prints the version
 
-        Flags, each also as a variable CONTAINERIZER_NAME of the agent's environment:
+        Flags (or set CONTAINERIZER_NAME in the agent's environment):
         {string.Join(Environment.NewLine, Settings.Flags.Select(flag => $"  --{flag.Name + "=…",-18} {flag.Meaning}"))}
         """;
 }

@@ -22,11 +22,11 @@ internal sealed record Settings
 
     public static readonly ImmutableArray<(string Name, string Meaning)> Flags =
     [
-        ("backend", "docker or oci; without it Docker if its socket is there, else oci"),
-        ("docker_socket", "Docker's socket; without it that of DOCKER_HOST, else /var/run/docker.sock"),
-        ("runtime", "the OCI runtime: a path, or a name in PATH; without it runc, else crun"),
-        ("images", "folder of the OCI backend's images: each a root filesystem or an image layout, found by its name (default /var/lib/mesos/images)"),
-        ("cpu_quota", "true to make the CPUs of a container a limit, not only a share"),
+        ("backend", "docker or oci (default: docker if its socket exists)"),
+        ("docker_socket", "Docker's socket (default: DOCKER_HOST, else /var/run/docker.sock)"),
+        ("runtime", "path or name of the OCI runtime (default: runc, else crun)"),
+        ("images", "directory of named root filesystems and OCI layouts (default: /var/lib/mesos/images)"),
+        ("cpu_quota", "true enforces a container's CPUs as a hard limit"),
     ];
 
     /// <summary>Null for what is found.</summary>

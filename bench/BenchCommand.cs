@@ -98,8 +98,8 @@ internal static class BenchCommand
     private static string Overview() =>
         "Usage: mesos bench NAME [flags]\n\n"
         + string.Concat(Benches.Select(bench => $"  {bench.Key,-15}{bench.Value.Flags.Summary}\n"))
-        + "\nEach starts what it measures by itself; its last line on standard output is one JSON object.\n"
-        + "'mesos bench NAME --help' lists the flags of one.\n";
+        + "\nEach benchmark starts its own processes, and prints one JSON object as its last line.\n"
+        + "'mesos bench NAME --help' lists a benchmark's flags.\n";
 
     private static async Task<JsonObject> Offers(FlagValues flags, CancellationToken cancel)
     {

@@ -6,175 +6,213 @@ namespace MesosOrleans.Bench;
 internal static class BenchFlags
 {
     public static readonly Flag<int?> TaskCount = Flag.OptionalValue(
-        "count", FlagKinds.Integer(1, 100_000_000, 1), "How many tasks are measured; left out: 100000 of kind noop, which take some seconds, 10000 of others.").FromCommandLineOnly();
+        "count", FlagKinds.Integer(1, 100_000_000, 1),
+        "Number of tasks to measure. Defaults to 100000 for --kind=noop, and otherwise 10000.").FromCommandLineOnly();
 
-    public static readonly Flag<int> AgentCount = Count(10_000, "How many emulated agents register.");
+    public static readonly Flag<int> AgentCount = Count(10_000, "Number of emulated agents.");
 
-    public static readonly Flag<int> ProcessCount = Count(500, "How many processes of each sort.");
+    public static readonly Flag<int> ProcessCount = Count(500, "Number of processes of each kind.");
 
-    public static readonly Flag<int> OfferCount = Count(200, "How many first offers and how many re-offers.");
+    public static readonly Flag<int> OfferCount = Count(200, "Number of first offers, and of re-offers.");
 
-    public static readonly Flag<int> Agents = Flag.Integer("agents", 2, "How many agents run the tasks.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Agents = Flag.Integer("agents", 2, "Number of agents.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<bool> Secure = Flag.Bool(
-        "secure", false, "Switches everything on: agents, framework and HTTP are authenticated, rules are asked about each task, and all speak TLS.").FromCommandLineOnly();
+        "secure", false, "Enables all authentication, ACL checks and TLS.").FromCommandLineOnly();
 
     public static readonly Flag<string> Kind = Flag.Choice(
-        "kind", "noop", "noop: emulated agents, the masters alone are measured; executor: real agents and an executor that ends each task at once; command: real agents run 'true'.", "noop", "executor", "command")
+        "kind", "noop",
+        "'noop' uses emulated agents to measure only the masters. With real agents, 'executor' finishes each task at once and "
+        + "'command' runs 'true'.", "noop", "executor", "command")
         .FromCommandLineOnly();
 
-    public static readonly Flag<int> Silos = Flag.Integer("silos", 1, "How many silos are the masters; several share a PostgreSQL server that the bench starts.", min: 1, max: 9).FromCommandLineOnly();
+    public static readonly Flag<int> Silos = Flag.Integer("silos", 1,
+        "Number of silos. For more than one, the benchmark starts a PostgreSQL server.", min: 1, max: 9).FromCommandLineOnly();
 
-    public static readonly Flag<bool> Checkpoint = Flag.Bool("checkpoint", false, "The framework checkpoints: its agents write down what they do.").FromCommandLineOnly();
+    public static readonly Flag<bool> Checkpoint =
+        Flag.Bool("checkpoint", false, "Enables checkpointing for the framework.").FromCommandLineOnly();
 
     public static readonly Flag<string> Api = Flag.Choice(
-        "api", "sdk", "sdk: the tasks of a scheduler in C#; http: the same besides by the HTTP API, in JSON and in protobuf.", "sdk", "http").FromCommandLineOnly();
+        "api", "sdk",
+        "'sdk' measures a C# scheduler. 'http' also measures the HTTP API, in JSON and protobuf.", "sdk", "http").FromCommandLineOnly();
 
-    public static readonly Flag<int> InFlight = Flag.Integer("in-flight", 256, "How many tasks run at once at most.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> InFlight =
+        Flag.Integer("in-flight", 256, "Maximum number of tasks running at once.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<int?> WarmUp = Flag.OptionalValue(
-        "warm-up", FlagKinds.Integer(2, 10_000_000, 1000), "How many tasks run before those that are measured, so that silo and agents are compiled for what they do; left out: 50000 of kind noop, else 2000 for each agent.")
+        "warm-up", FlagKinds.Integer(2, 10_000_000, 1000),
+        "Number of unmeasured tasks that warm up the JIT. Defaults to 50000 for --kind=noop, and otherwise 2000 per agent.")
         .FromCommandLineOnly();
 
     public static readonly Flag<decimal?> Rate = Flag.OptionalValue(
-        "rate", FlagKinds.Number(0.1m, 1_000_000m, 500m), "Tasks per second of an open loop; latency then counts from the intended time of a launch.")
+        "rate", FlagKinds.Number(0.1m, 1_000_000m, 500m),
+        "Launches this many tasks per second (open loop). Latency counts from the scheduled launch time.")
         .FromCommandLineOnly();
 
     public static readonly Flag<int> Tick = Flag.Integer(
-        "tick", 4, "An open loop launches what has become due every so many milliseconds, together; the timers of many kernels know no less than 4.", min: 1).FromCommandLineOnly();
+        "tick", 4, "Milliseconds between batches with --rate. Many kernels cannot time less than 4.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<bool> Floor = Flag.Bool(
-        "floor", false, "Measures also what a bare call and a bare push cost the silo: the least that a batch of tasks can cost. One silo, not secure.").FromCommandLineOnly();
+        "floor", false,
+        "Also measures an empty call and push, the minimum cost of a batch. Needs one silo, without --secure.").FromCommandLineOnly();
 
-    public static readonly Flag<int> SlaveCount = Flag.Integer("slaves", 50_000, "How many slaves the registry gets.", min: 2_000).FromCommandLineOnly();
+    public static readonly Flag<int> SlaveCount =
+        Flag.Integer("slaves", 50_000, "Number of agents in the registry.", min: 2_000).FromCommandLineOnly();
 
     public static readonly Flag<int> Replicas = Flag.Integer(
-        "replicas", 0, "How many PostgreSQL servers are started to keep the log; 0: the log is a file, the embedded default.", min: 0, max: 9)
+        "replicas", 0, "Number of PostgreSQL servers to start for the log; 0 uses a local file.", min: 0, max: 9)
         .FromCommandLineOnly();
 
     public static readonly FlagSet Registrar = new(
-        "mesos bench registrar", "Admits, readmits, recovers and removes slaves, and measures how long one change takes.", [SlaveCount, Replicas]);
+        "mesos bench registrar", "Times the registrar's admissions, readmissions, recovery and removals.", [SlaveCount, Replicas]);
 
-    public static readonly Flag<int> AllocatedSlaves = Flag.Integer("slaves", 10_000, "How many slaves are offered.", min: 2).FromCommandLineOnly();
+    public static readonly Flag<int> AllocatedSlaves =
+        Flag.Integer("slaves", 10_000, "Number of agents to offer.", min: 2).FromCommandLineOnly();
 
-    public static readonly Flag<int> Frameworks = Flag.Integer("frameworks", 200, "How many frameworks want them.", min: 2).FromCommandLineOnly();
+    public static readonly Flag<int> Frameworks = Flag.Integer("frameworks", 200, "Number of frameworks.", min: 2).FromCommandLineOnly();
 
-    public static readonly Flag<int> RoleCount = Flag.Integer("roles", 20, "How many roles the frameworks have, of different weights.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> RoleCount =
+        Flag.Integer("roles", 20, "Number of roles, with different weights.", min: 1).FromCommandLineOnly();
 
-    public static readonly Flag<int> Allocations = Flag.Integer("allocations", 20, "How many allocations of all slaves are timed.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Allocations =
+        Flag.Integer("allocations", 20, "Number of full allocations to time.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Allocator = new(
-        "mesos bench allocator", "Allocates a whole cluster, each framework refusing half of the slaves, and measures one allocation.",
+        "mesos bench allocator", "Times a full allocation in which each framework refuses half of the agents.",
         [AllocatedSlaves, Frameworks, RoleCount, Allocations]);
 
-    public static readonly Flag<int> StateSlaves = Flag.Integer("slaves", 10_000, "How many emulated slaves there are.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> StateSlaves =
+        Flag.Integer("slaves", 10_000, "Number of emulated agents.", min: 1).FromCommandLineOnly();
 
-    public static readonly Flag<int> StateTasks = Flag.Integer("tasks", 100_000, "How many tasks run on them.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> StateTasks = Flag.Integer("tasks", 100_000, "Number of running tasks.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet State = new(
-        "mesos bench state", "Reads /master/state.json of a large cluster, and measures its time, the silo's memory, and how long a scheduler waits meanwhile.",
+        "mesos bench state", "Measures the time, memory and scheduler delay of reading a large /master/state.json.",
         [StateSlaves, StateTasks]);
 
-    public static readonly Flag<int> Rounds = Flag.Integer("rounds", 20, "How many silos are killed.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Rounds = Flag.Integer("rounds", 20, "Number of silos to kill.", min: 1).FromCommandLineOnly();
 
-    public static readonly Flag<bool> Verbose = Flag.Bool("verbose", false, "Says on standard error how it goes, while it runs.")
+    public static readonly Flag<bool> Verbose = Flag.Bool("verbose", false, "Prints progress to standard error.")
         .FromCommandLineOnly();
 
-    public static readonly Flag<int> FailoverSlaves = Flag.Integer("slaves", 0, "Emulated slaves that are there beside the real ones.", min: 0).FromCommandLineOnly();
+    public static readonly Flag<int> FailoverSlaves =
+        Flag.Integer("slaves", 0, "Number of emulated agents besides the real ones.", min: 0).FromCommandLineOnly();
 
-    public static readonly Flag<int> FailoverTasks = Flag.Integer("tasks", 0, "Tasks that run on the emulated slaves.", min: 0).FromCommandLineOnly();
+    public static readonly Flag<int> FailoverTasks =
+        Flag.Integer("tasks", 0, "Number of tasks on the emulated agents.", min: 0).FromCommandLineOnly();
 
     public static readonly FlagSet Failover = new(
-        "mesos bench failover", "Kills the silo that leads, again and again, and measures how soon there are offers and admissions again, and all slaves.",
+        "mesos bench failover", "Kills the leader repeatedly, and times the return of offers, admissions and all agents.",
         [Rounds, FailoverSlaves, FailoverTasks, Verbose]);
 
-    public static readonly Flag<int> ChaosSeconds = Flag.Integer("seconds", 120, "For how long something is killed.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> ChaosSeconds =
+        Flag.Integer("seconds", 120, "Duration of the failures, in seconds.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<int?> Seed = Flag.OptionalValue(
-        "seed", FlagKinds.Integer(0, int.MaxValue, 1), "Decides what is killed, and in which order; drawn and printed if it is left out.").FromCommandLineOnly();
+        "seed", FlagKinds.Integer(0, int.MaxValue, 1),
+        "Seed for the order of kills. By default, a random seed is chosen and printed.").FromCommandLineOnly();
 
     public static readonly FlagSet Examples = new(
-        "mesos bench examples", "Kills silos, agents, the two examples and what they run, and measures how soon the service is whole again and whether each job ran to success once.",
+        "mesos bench examples", "Measures how the example frameworks recover while silos, agents, schedulers and tasks are killed.",
         [ChaosSeconds, Seed, Verbose]);
 
     public static readonly FlagSet Tasks = new(
-        "mesos bench tasks", "Launches tasks and measures how many end in a second, and how soon they run.",
+        "mesos bench tasks", "Measures task throughput and launch latency.",
         [TaskCount, Silos, Agents, Kind, Api, InFlight, WarmUp, Rate, Tick, Floor, Checkpoint, Secure, IsolationFlags.Isolation]);
 
-    public static readonly Flag<int> Seconds = Flag.Integer("seconds", 10, "How long it is measured.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Seconds = Flag.Integer("seconds", 10, "Duration in seconds.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Isolation = new(
-        "mesos bench isolation", "Measures how much of a processor hogs get under cgroups/cpu; needs root.", [Seconds]);
+        "mesos bench isolation", "Measures the CPU share of busy tasks under cgroups/cpu. Needs root.", [Seconds]);
 
     public static readonly FlagSet Flood = new(
-        "mesos bench flood", "Measures what a framework notices, and what memory the silo takes, while another one floods the masters.", [Seconds]);
+        "mesos bench flood", "Measures a framework's latency and the silo's memory while another framework floods the silo.", [Seconds]);
 
-    public static readonly Flag<int> SleeperCount = Count(1_000, "How many tasks sleep.");
+    public static readonly Flag<int> SleeperCount = Count(1_000, "Number of sleeping tasks.");
 
     public static readonly FlagSet Idle = new(
-        "mesos bench idle", "Measures the memory of an agent without tasks, and with its launchers while tasks sleep.", [SleeperCount]);
+        "mesos bench idle", "Measures an agent's memory when idle, and with sleeping tasks and their launchers.", [SleeperCount]);
 
-    public static readonly Flag<int> RunningTasks = Flag.Integer("tasks", 500, "How many tasks run while the agent is killed.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> RunningTasks =
+        Flag.Integer("tasks", 500, "Number of tasks running when the agent is killed.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet AgentRestart = new(
-        "mesos bench agent-restart", "Kills an agent with running tasks, starts it again, and measures how soon it has all of them back.", [RunningTasks]);
+        "mesos bench agent-restart", "Kills and restarts an agent, and times the recovery of its tasks.", [RunningTasks]);
 
-    public static readonly Flag<int> ContainerCount = Count(100, "How many tasks run in containers, one after the other.");
+    public static readonly Flag<int> ContainerCount = Count(100, "Number of containers to run in sequence.");
 
     public static readonly Flag<string> Backend = Flag.Choice(
-        "backend", "docker", "docker, runc: the project's containerizer program with this; external-noop: one that only starts mesos-executor.", "docker", "runc", "external-noop")
+        "backend", "docker",
+        "'docker' and 'runc' use the bundled containerizer. 'external-noop' only starts mesos-executor.", "docker", "runc", "external-noop")
         .FromCommandLineOnly();
 
     public static readonly FlagSet Containers = new(
-        "mesos bench containers", "Measures how soon tasks run in containers, and the same containers by hand; needs root.", [Backend, ContainerCount]);
+        "mesos bench containers",
+        "Compares container launch times with using the runtime directly. Needs root.", [Backend, ContainerCount]);
 
-    public static readonly Flag<int> WaitingFrameworks = Flag.Integer("frameworks", 0, "How many frameworks are subscribed meanwhile, and keep what they are offered.", min: 0).FromCommandLineOnly();
+    public static readonly Flag<int> WaitingFrameworks =
+        Flag.Integer("frameworks", 0, "Number of subscribed frameworks, which hold their offers.", min: 0).FromCommandLineOnly();
 
     public static readonly Flag<bool> FloorOfSlaves = Flag.Bool(
-        "floor", false, "Registers nobody: each agent makes one call, which makes its slave's grain and does nothing else. The least that registering can take.").FromCommandLineOnly();
+        "floor", false, "Makes one empty grain call per agent instead of registering, to measure the minimum cost.").FromCommandLineOnly();
 
-    public static readonly FlagSet Slaves = new("mesos bench slaves", "Registers emulated agents, all at once.", [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves]);
+    public static readonly FlagSet Slaves = new("mesos bench slaves",
+        "Times the simultaneous registration of emulated agents.", [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves]);
 
-    public static readonly FlagSet Memory = new("mesos bench memory", "Measures what a silo keeps for an idle slave, a running task and an ended one.", [StateSlaves, StateTasks]);
+    public static readonly FlagSet Memory =
+        new("mesos bench memory", "Measures silo memory per idle agent, running task and ended task.", [StateSlaves, StateTasks]);
 
-    public static readonly Flag<bool> Quick = Flag.Bool("quick", false, "Takes less time: smaller sizes and fewer rounds, whose figures are not held against the aims.").FromCommandLineOnly();
+    public static readonly Flag<bool> Quick =
+        Flag.Bool("quick", false, "Uses smaller sizes and fewer rounds, and does not compare results with targets.").FromCommandLineOnly();
 
-    public static readonly FlagSet Rules = new("mesos bench rules", "Measures the rules that run for each task, offer and registration one by one.", [Quick]);
+    public static readonly FlagSet Rules =
+        new("mesos bench rules", "Measures the time and allocations of each rule for tasks, offers and registrations.", [Quick]);
 
-    public static readonly Flag<string?> Output = Flag.Text("output", "A file for the figures of all benches, in JSON.").FromCommandLineOnly();
+    public static readonly Flag<string?> Output = Flag.Text("output", "File for all results, in JSON.").FromCommandLineOnly();
 
-    public static readonly Flag<int> Runs = Flag.Integer("runs", 1, "How often each bench runs; the medians are shown.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Runs =
+        Flag.Integer("runs", 1, "Number of runs per benchmark. The table shows medians.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<string?> Only = Flag.Text(
-        "only", "Runs those benches alone whose command lines begin like this; several with commas, such as 'tasks,slaves --count=5000'.").FromCommandLineOnly();
+        "only", "Comma-separated prefixes of the benchmarks to run, such as 'tasks,slaves --count=5000'.").FromCommandLineOnly();
 
-    public static readonly FlagSet All = new("mesos bench all", "Runs all benches one after the other and prints what came out beside what is aimed at.", [Quick, Runs, Only, Output]);
+    public static readonly FlagSet All =
+        new("mesos bench all", "Runs all benchmarks, and prints the results beside their targets.", [Quick, Runs, Only, Output]);
 
-    public static readonly Flag<int> BusySlaves = Flag.Integer("slaves", 50_000, "How many slaves always run a task.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> BusySlaves =
+        Flag.Integer("slaves", 50_000, "Number of agents to keep busy.", min: 1).FromCommandLineOnly();
 
-    public static readonly Flag<int> BusyFrameworks = Flag.Integer("frameworks", 200, "How many frameworks launch them.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> BusyFrameworks =
+        Flag.Integer("frameworks", 200, "Number of frameworks that launch tasks.", min: 1).FromCommandLineOnly();
 
-    public static readonly Flag<int> BusySeconds = Flag.Integer("seconds", 300, "How long it is measured.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> BusySeconds = Flag.Integer("seconds", 300, "Duration in seconds.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Launches = new(
-        "mesos bench launches", "Keeps every slave of a large cluster busy with tasks of 30 s, and measures how soon tasks run.", [BusySlaves, BusyFrameworks, BusySeconds, Verbose]);
+        "mesos bench launches",
+        "Measures launch latency while every agent of a large cluster runs 30 s tasks.",
+        [BusySlaves, BusyFrameworks, BusySeconds, Verbose]);
 
-    public static readonly Flag<int> Minutes = Flag.Integer("minutes", 30, "How long it lasts.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Minutes = Flag.Integer("minutes", 30, "Duration in minutes.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Soak = new(
-        "mesos bench soak", "Runs tasks steadily while silos and agents are killed, and measures whether anything of the silo that stays grows.", [Minutes, Verbose]);
+        "mesos bench soak", "Checks for leaks under steady load while other silos and agents are killed.", [Minutes, Verbose]);
 
-    public static readonly Flag<int> Starts = Flag.Integer("rounds", 31, "How often both are started; an agent waits for a random time, so the median of a few says little.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> Starts = Flag.Integer("rounds", 31,
+        "Number of starts. Agents wait a random time, so a useful median needs many.", min: 1).FromCommandLineOnly();
 
-    public static readonly FlagSet Start = new("mesos bench start", "Starts a silo and an agent, and measures how soon they answer and are registered.", [Starts]);
+    public static readonly FlagSet Start =
+        new("mesos bench start", "Times a silo's first answer and an agent's registration after startup.", [Starts]);
 
-    public static readonly FlagSet Baseline = new("mesos bench baseline", "Measures what a call that does nothing costs a silo: how quick this machine is now.", []);
+    public static readonly FlagSet Baseline =
+        new("mesos bench baseline", "Times an empty call to a silo, to show this machine's current speed.", []);
 
-    public static readonly FlagSet Spawn = new("mesos bench spawn", "Starts processes, with and without the launcher.", [ProcessCount]);
+    public static readonly FlagSet Spawn =
+        new("mesos bench spawn", "Measures process starts per second, with and without the launcher.", [ProcessCount]);
 
-    public static readonly Flag<int> OfferedAgents = Flag.Integer("agents", 1, "How many agents have something to offer.", min: 1).FromCommandLineOnly();
+    public static readonly Flag<int> OfferedAgents =
+        Flag.Integer("agents", 1, "Number of agents with free resources.", min: 1).FromCommandLineOnly();
 
-    public static readonly FlagSet Offers = new("mesos bench offers", "Measures how soon frameworks are offered what there is.", [OfferCount, OfferedAgents]);
+    public static readonly FlagSet Offers = new("mesos bench offers", "Measures offer latency.", [OfferCount, OfferedAgents]);
 
     private static Flag<int> Count(int defaultValue, string help) => Flag.Integer("count", defaultValue, help, min: 1).FromCommandLineOnly();
 }

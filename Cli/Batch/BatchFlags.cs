@@ -7,7 +7,7 @@ namespace MesosOrleans.Cli.Batch;
 internal static class BatchFlags
 {
     public static readonly Flag<int?> Jobs = Flag.OptionalValue("jobs", FlagKinds.Integer(1, 1_000_000, 100),
-        "How many commands may run at once. As many as fit into the cluster if not given.").FromCommandLineOnly();
+        "Maximum number of commands running at once. By default, as many as fit.").FromCommandLineOnly();
 
     public static readonly Flag<decimal> Cpus =
         Flag.Of("cpus", FlagKinds.Number(0, 1_000_000, 1), "1", "CPUs that each command needs.").FromCommandLineOnly();
@@ -16,16 +16,16 @@ internal static class BatchFlags
         Flag.Of("mem", FlagKinds.Number(0, 1_000_000_000, 32), "32", "Memory that each command needs, in MB.").FromCommandLineOnly();
 
     public static readonly Flag<string?> Out = Flag.Optional("out", FlagKinds.Path,
-        "Directory for the outputs, created if missing: 0001.out, 0001.err and so on by line number, and summary.tsv. "
-        + "mesos-batch-ID in the working directory if not given.").FromCommandLineOnly();
+        "Directory for 0001.out, 0001.err and so on (by line number) and summary.tsv. Created if missing. Defaults to ./mesos-batch-ID.")
+        .FromCommandLineOnly();
 
     public static readonly Flag<int> Retries = Flag.Integer("retries", 3,
-        "How often a command whose task is lost (its slave went away) is run again. One that fails is not.", max: 100).FromCommandLineOnly();
+        "Number of retries for a lost task. Failed tasks are not retried.", max: 100).FromCommandLineOnly();
 
-    public static readonly Flag<string> Name = Flag.Text("name", "batch", "Name of the framework, for people.").FromCommandLineOnly();
+    public static readonly Flag<string> Name = Flag.Text("name", "batch", "Display name of the framework.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new FlagSet("mesos batch",
-        "Runs each line of a file as a task, across the cluster. Blank lines and lines that begin with # are passed over. FILE - is standard input.",
+        "Runs each line of a file as a task, across the cluster. Skips blank lines and # comments. Use - for standard input.",
         [ClusterFlags.Master, .. ClusterFlags.Access, Jobs, Cpus, Mem, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile).WithRule(AsksForSomething);
 
     public static Resources WantedBy(FlagValues values) => Resources.Of(

@@ -8,7 +8,7 @@ internal static class ClusterFlags
 {
     public static readonly Flag<string> Master = Flag.Required("master",
         new FlagKind<string>("HOST:PORT", "HOST:PORT of a silo, for example 127.0.0.1:5050", Checked),
-        "HTTP address of a silo, or several with commas between.");
+        "Comma-separated HTTP addresses of silos.");
 
     /// <summary>Who asks, and how: of every command that asks a cluster.</summary>
     public static readonly Flag[] Access = [SecurityFlags.Credential, .. TlsFlags.All];

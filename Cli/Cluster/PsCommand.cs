@@ -9,9 +9,11 @@ namespace MesosOrleans.Cli.Cluster;
 internal static class PsCommand
 {
     private static readonly Flag<TimeSpan> Timeout =
-        Flag.Duration("timeout", "5secs", "Time for an agent to say what its containers use.", min: TimeSpan.FromMilliseconds(1)).FromCommandLineOnly();
+        Flag.Duration("timeout", "5secs",
+            "Time to wait for an agent's usage statistics.", min: TimeSpan.FromMilliseconds(1)).FromCommandLineOnly();
 
-    public static readonly FlagSet Set = new("mesos ps", "Shows the running tasks of a cluster and what they use.", [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout]);
+    public static readonly FlagSet Set = new("mesos ps",
+        "Shows running tasks and their resource usage.", [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout]);
 
     public static async Task<int> Run(string[] args)
     {

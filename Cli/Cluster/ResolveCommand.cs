@@ -10,12 +10,12 @@ namespace MesosOrleans.Cli.Cluster;
 internal static class ResolveCommand
 {
     private static readonly Flag<TimeSpan> Timeout =
-        Flag.Duration("timeout", "5secs", "Time for the silos to answer.", min: TimeSpan.FromMilliseconds(1)).FromCommandLineOnly();
+        Flag.Duration("timeout", "5secs", "Time to wait for the silos.", min: TimeSpan.FromMilliseconds(1)).FromCommandLineOnly();
 
     private static readonly Flag<string?> Master = Flag.Text("master", "The same as MASTER.");
 
     public static readonly FlagSet Set = new(
-        "mesos resolve", "Prints IP:PORT of the silo that leads, of the cluster that any silo of it names.",
+        "mesos resolve", "Prints the leading silo's IP:PORT. MASTER can be any silo of the cluster.",
         [Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout], "[MASTER]");
 
     public static async Task<int> Run(string[] args)

@@ -7,7 +7,8 @@ namespace MesosOrleans.Cli.Cluster;
 internal static class StateCommand
 {
     public static readonly FlagSet Set =
-        new("mesos state", "Shows slaves, frameworks and totals of a cluster.", [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json]);
+        new("mesos state", "Shows a cluster's agents, frameworks and totals.",
+            [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json]);
 
     public static async Task<int> Run(string[] args)
     {

@@ -17,12 +17,11 @@ internal static class HelpText
         text.Append(
             """
 
-            'mesos help COMMAND' lists the flags of a command. Each can be given as --name=value, and where it makes sense
-            as the variable MESOS_NAME: with MESOS_MASTER=HOST:PORT, or after
-            'mesos config master HOST:PORT', no command needs --master.
+            'mesos help COMMAND' lists the flags of a command. Write flags as --name=value.
+            To omit --master, set MESOS_MASTER=HOST:PORT or run 'mesos config master HOST:PORT'.
 
-            Exit codes: 0 ok; 1 failed; 2 the command line or an input file cannot be used; 124 --timeout has passed;
-            130 interrupted. 'mesos execute' answers with its task's exit code, or with 128+n if signal n ended the task.
+            Exit codes: 0 success; 1 failure; 2 invalid command line or input file; 124 --timeout expired;
+            130 interrupted. 'mesos execute' exits with its task's code, or with 128+n if signal n ended the task.
 
             """);
         return text.ToString();

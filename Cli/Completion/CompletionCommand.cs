@@ -12,8 +12,10 @@ internal static class CompletionCommand
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public static readonly FlagSet Set = new(
-        "mesos completion", "Prints a script for a shell. bash: eval \"$(mesos completion bash)\" in ~/.bashrc; zsh: the same in ~/.zshrc, after compinit; "
-        + "fish: mesos completion fish > ~/.config/fish/completions/mesos.fish.", [], "bash|zsh|fish");
+        "mesos completion",
+        "Prints a completion script. For bash, add eval \"$(mesos completion bash)\" to ~/.bashrc. For zsh, add eval \"$(mesos "
+        + "completion zsh)\" to ~/.zshrc, after compinit. For fish, run mesos completion fish > "
+        + "~/.config/fish/completions/mesos.fish.", [], "bash|zsh|fish");
 
     public static async Task<int> Run(string[] args)
     {

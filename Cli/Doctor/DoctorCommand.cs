@@ -12,13 +12,14 @@ internal static class DoctorCommand
 {
     private static readonly Flag<int> AgentPort = Flag.Port("agent_port", "5051", "Port of the agent's HTTP endpoints.").FromCommandLineOnly();
 
-    private static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos", "Directory in which silo or agent write.");
+    private static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos", "Work directory to check.");
 
     private static readonly Flag<string?> Master =
-        Flag.Text("master", "HOST:PORT of silos with commas between: whether they answer, and how far their clocks are from this one.");
+        Flag.Text("master", "Comma-separated HOST:PORT of silos to check for readiness and clock skew.");
 
     public static readonly FlagSet Set = new(
-        "mesos doctor", "Checks whether a silo and an agent run well on this machine, and says what to do if not. Nothing is changed. The exit code is 1 if something is bad.",
+        "mesos doctor",
+        "Checks that this machine can run a silo and an agent, and suggests fixes. Changes nothing. Exits with 1 if a check fails.",
         [
             ProcessFlags.Ip, SiloFlags.Port, AgentPort, ProcessFlags.Hostname, WorkDir, Master, SiloFlags.ClusterDatabase, SiloFlags.LogReplicas, .. TlsFlags.All, ClusterFlags.Json,
         ]);

@@ -21,10 +21,10 @@ internal static class AllListings
             Cells.Text("ID", "id"), Cells.Text("NAME", "name"), Cells.Text("FRAMEWORK", "framework_id"), Cells.Text("STATE", "state"),
             Cells.Text("SLAVE", "slave_id"), Cpus, Mem,
         ],
-        "Lists ended tasks too, as far as the silo remembers them.", ["framework_id", "slave_id"]);
+        "Includes recently ended tasks.", ["framework_id", "slave_id"]);
 
     public static readonly Listing Slaves = new(
-        "slaves", "Lists the slaves of a cluster.", State,
+        "slaves", "Lists the agents of a cluster.", State,
         static (state, _) => Cells.Items(state, "slaves"),
         [
             Cells.Text("ID", "id"), Cells.Text("HOST", "hostname"), Cells.Address("ADDRESS", "pid"), Cpus, Mem, Disk,
@@ -33,7 +33,7 @@ internal static class AllListings
         null, []);
 
     public static readonly Listing Offers = new(
-        "offers", "Lists what is offered to frameworks at the moment.", State,
+        "offers", "Lists outstanding offers.", State,
         static (state, _) => Frameworks(state, false).SelectMany(framework => Cells.Items(framework, "offers")),
         [
             Cells.Text("ID", "id"), Cells.Text("FRAMEWORK", "framework_id"), Cells.Text("SLAVE", "slave_id"), Cpus, Mem, Disk,
@@ -47,10 +47,10 @@ internal static class AllListings
             Cells.Text("ID", "id"), Cells.Text("NAME", "name"), Cells.Text("USER", "user"), Cells.Text("ROLE", "role"), Cells.Text("ACTIVE", "active"),
             Cells.Count("TASKS", "tasks"), Cells.Count("OFFERS", "offers"), Cpus, Mem,
         ],
-        "Lists ended frameworks too, as far as the silo remembers them.", []);
+        "Includes recently ended frameworks.", []);
 
     public static readonly Listing Roles = new(
-        "roles", "Lists the roles of a cluster and what their frameworks hold.", State,
+        "roles", "Lists roles and their resources.", State,
         static (state, _) => RoleRows.Of(state),
         [Cells.Text("NAME", "name"), Cells.Text("WEIGHT", "weight"), Cells.Count("FRAMEWORKS", "frameworks"), Cpus, Mem, Disk],
         null, []);

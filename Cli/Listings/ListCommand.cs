@@ -16,7 +16,7 @@ internal sealed class ListCommand
         _listing = listing;
         _all = listing.Ended is { } help ? Flag.Bool("all", false, help).FromCommandLineOnly() : null;
         _filters = [.. listing.Filters.Select(property => (
-            Flag.Text(property[..^"_id".Length], $"Only those of this {property[..^"_id".Length]}: its ID or a part of it.").FromCommandLineOnly(), property))];
+            Flag.Text(property[..^"_id".Length], "Filters by this full or partial ID.").FromCommandLineOnly(), property))];
         Set = new FlagSet($"mesos {listing.Name}", listing.Summary,
             [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, .. _all is null ? Array.Empty<Flag>() : [_all], .. _filters.Select(filter => filter.Flag)]);
     }

@@ -11,10 +11,11 @@ namespace MesosOrleans.Cli.Live;
 internal static class EventsCommand
 {
     private static readonly Flag<TimeSpan> Interval = Flag.Duration(
-        "interval", "1secs", "How often the silo is asked for its state.", min: TimeSpan.FromMilliseconds(50), max: TimeSpan.FromHours(1)).FromCommandLineOnly();
+        "interval", "1secs",
+        "Time between polls of the silo.", min: TimeSpan.FromMilliseconds(50), max: TimeSpan.FromHours(1)).FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos events", "Prints what changes in a cluster until it is interrupted: tasks, slaves, frameworks, the leading silo.",
+        "mesos events", "Prints changes of tasks, agents, frameworks and the leader until interrupted.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Interval]);
 
     public static async Task<int> Run(string[] args)

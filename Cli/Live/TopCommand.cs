@@ -12,16 +12,21 @@ internal static class TopCommand
     private const int HeaderLines = 9;
 
     private static readonly Flag<TimeSpan> Interval = Flag.Duration(
-        "interval", "2secs", "How often the screen is drawn anew.", min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromHours(1)).FromCommandLineOnly();
+        "interval", "2secs",
+        "Time between screen refreshes.", min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromHours(1)).FromCommandLineOnly();
 
-    private static readonly Flag<string> Sort = Flag.Choice("sort", "cpu", "What the tasks are sorted by, the most first.", "cpu", "mem", "time").FromCommandLineOnly();
+    private static readonly Flag<string> Sort =
+        Flag.Choice("sort", "cpu", "Column to sort tasks by, largest first.", "cpu", "mem", "time").FromCommandLineOnly();
 
-    private static readonly Flag<bool> Once = Flag.Bool("once", false, "Prints one screen and ends; needs no terminal.").FromCommandLineOnly();
+    private static readonly Flag<bool> Once =
+        Flag.Bool("once", false, "Prints one screen and exits. Needs no terminal.").FromCommandLineOnly();
 
-    private static readonly Flag<bool> Json = Flag.Bool("json", false, "Prints one reading as JSON and ends.").FromCommandLineOnly();
+    private static readonly Flag<bool> Json = Flag.Bool("json", false, "Prints one sample as JSON and exits.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos top", "Shows a cluster and its busiest tasks on a live screen; q ends it.", [ClusterFlags.Master, .. ClusterFlags.Access, Interval, Sort, Once, Json]);
+        "mesos top",
+        "Shows a cluster and its busiest tasks on a live screen. Press q to quit.",
+        [ClusterFlags.Master, .. ClusterFlags.Access, Interval, Sort, Once, Json]);
 
     public static async Task<int> Run(string[] args)
     {

@@ -7,14 +7,15 @@ internal static class LocalFlags
 {
     public static readonly Flag<int> Agents = Flag.Integer("agents", 1, "Number of agents.", min: 0, max: 1000).FromCommandLineOnly();
 
-    public static readonly Flag<int> Port = Flag.Port("port", "5050", "Port of the silo's HTTP endpoints; 0 takes a free one. Agents take free ones.");
+    public static readonly Flag<int> Port =
+        Flag.Port("port", "5050", "The silo's HTTP port; 0 picks a free one. Agents always pick free ports.");
 
     public static readonly Flag<string?> WorkDir = Flag.Optional("work_dir", FlagKinds.Path,
-        "Directory for everything: silo/, agent-N/ and their logs. A new one under the temporary directory, removed at the end, if not given.");
+        "Directory for silo/, agent-N/ and their logs. Defaults to a temporary directory that is deleted on exit.");
 
     public static readonly Flag<bool> Verbose = Flag.Bool(
-        "verbose", false, "Shows what silo and agents log, with their names before each line.").FromCommandLineOnly();
+        "verbose", false, "Prints the silo's and agents' logs, prefixed with their names.").FromCommandLineOnly();
 
-    public static readonly FlagSet Set = new FlagSet("mesos local", "Runs a silo and agents as processes of this machine, until Ctrl-C or SIGTERM.",
+    public static readonly FlagSet Set = new FlagSet("mesos local", "Runs a silo and agents on this machine until Ctrl-C or SIGTERM.",
         [Agents, Port, WorkDir, Verbose]).Sharing("port", "work_dir") + SiloFlags.Set + AgentFlags.Set.Without("master");
 }

@@ -9,7 +9,7 @@ namespace MesosOrleans.Cli.SandboxFiles;
 internal static class CatCommand
 {
     public static readonly FlagSet Set = new(
-        "mesos cat", "Prints a file of a task's sandbox, stdout if none is named. TASK is an ID, a part of one, or FRAMEWORK/TASK.",
+        "mesos cat", "Prints a sandbox file, by default stdout. TASK is a full or partial ID, or FRAMEWORK/TASK.",
         SandboxTarget.Flags, SandboxTarget.Positional);
 
     public static async Task<int> Run(string[] args)

@@ -11,10 +11,10 @@ namespace MesosOrleans.Cli.SandboxFiles;
 internal static class LsCommand
 {
     private static readonly Flag<bool> Long =
-        Flag.Bool("long", false, "Shows mode, owner, size and time of each too.").FromCommandLineOnly().WithLetter('l');
+        Flag.Bool("long", false, "Also shows mode, owner, size and time.").FromCommandLineOnly().WithLetter('l');
 
     public static readonly FlagSet Set = new(
-        "mesos ls", "Lists a directory of a task's sandbox. TASK is an ID, a part of one, or FRAMEWORK/TASK.",
+        "mesos ls", "Lists a sandbox directory. TASK is a full or partial ID, or FRAMEWORK/TASK.",
         [.. SandboxTarget.Flags, Long, ClusterFlags.Json], "TASK [DIRECTORY]");
 
     public static async Task<int> Run(string[] args)

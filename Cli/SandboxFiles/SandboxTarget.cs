@@ -14,7 +14,7 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
     public const string Positional = "TASK [FILE]";
 
     private static readonly Flag<string?> Framework =
-        Flag.Text("framework", "The framework whose task is meant: its name, its ID, or a part of that.").FromCommandLineOnly();
+        Flag.Text("framework", "The task's framework: a name, or a full or partial ID.").FromCommandLineOnly();
 
     private static readonly Flag<string?> Task = Flag.Text("task", "The same as TASK.").FromCommandLineOnly();
 

@@ -8,12 +8,12 @@ namespace MesosOrleans.Cli.SandboxFiles;
 internal static class TailCommand
 {
     private static readonly Flag<bool> Follow =
-        Flag.Bool("follow", false, "Goes on with what the task writes, until it ends.").FromCommandLineOnly().WithLetter('f');
+        Flag.Bool("follow", false, "Follows the file until the task ends.").FromCommandLineOnly().WithLetter('f');
 
-    private static readonly Flag<int> Lines = Flag.Integer("lines", 10, "How many of the last lines are printed.").FromCommandLineOnly().WithLetter('n');
+    private static readonly Flag<int> Lines = Flag.Integer("lines", 10, "Number of lines to print.").FromCommandLineOnly().WithLetter('n');
 
     public static readonly FlagSet Set = new(
-        "mesos tail", "Prints the last lines of a file of a task's sandbox, stdout if none is named. TASK is an ID, a part of one, or FRAMEWORK/TASK.",
+        "mesos tail", "Prints the last lines of a sandbox file, by default stdout. TASK is a full or partial ID, or FRAMEWORK/TASK.",
         [.. SandboxTarget.Flags, Follow, Lines], SandboxTarget.Positional);
 
     public static async Task<int> Run(string[] args)

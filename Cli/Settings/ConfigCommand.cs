@@ -8,11 +8,12 @@ namespace MesosOrleans.Cli.Settings;
 /// <summary><c>mesos config</c>: what is usual for a user, so that it need not be typed: above all <c>master</c>.</summary>
 internal static class ConfigCommand
 {
-    private static readonly Flag<bool> Unset = Flag.Bool("unset", false, "Forgets NAME.").FromCommandLineOnly();
+    private static readonly Flag<bool> Unset = Flag.Bool("unset", false, "Removes the setting NAME.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos config", $"Shows the user's settings, shows one, or changes one. They stand in the section Mesos of {ProgramFlags.UserSettings}; "
-        + "an appsettings.json in the working directory counts instead of it, variables and the command line count more.",
+        "mesos config",
+        $"Shows or changes your settings, in the Mesos section of {ProgramFlags.UserSettings}. An appsettings.json in the working "
+        + "directory replaces that file. Environment variables and flags override both.",
         [ClusterFlags.Json, Unset], "[NAME [VALUE]]");
 
     public static Task<int> Run(string[] args)

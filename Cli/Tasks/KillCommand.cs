@@ -12,13 +12,13 @@ namespace MesosOrleans.Cli.Tasks;
 internal static class KillCommand
 {
     private static readonly Flag<string?> Framework =
-        Flag.Text("framework", "The framework whose tasks are meant: its name, its ID, or a part of that.").FromCommandLineOnly();
+        Flag.Text("framework", "The tasks' framework: a name, or a full or partial ID.").FromCommandLineOnly();
 
     private static readonly Flag<TimeSpan> Wait = Flag.Duration(
-        "wait", "30secs", "How long is waited for the tasks to end; 0secs does not wait.").FromCommandLineOnly();
+        "wait", "30secs", "Time to wait for the tasks to end; 0secs does not wait.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos kill", "Ends tasks, and waits until they have ended. TASK is an ID, a part of one, or FRAMEWORK/TASK.",
+        "mesos kill", "Kills tasks and waits for them to end. TASK is a full or partial ID, or FRAMEWORK/TASK.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Framework, Wait], "TASK...");
 
     public static async Task<int> Run(string[] args)

@@ -10,25 +10,26 @@ namespace MesosOrleans.Cli.Tasks;
 /// </summary>
 internal static class TaskFlags
 {
-    public static readonly Flag<string> Name = Flag.Required("name", FlagKinds.Word, "Name of the task, for people.").FromCommandLineOnly();
+    public static readonly Flag<string> Name = Flag.Required("name", FlagKinds.Word, "Display name of the task.").FromCommandLineOnly();
 
     public static readonly Flag<string> Command = Flag.Required("command", FlagKinds.Word, "Shell command that the task runs.")
         .FromCommandLineOnly().AsVerbatim();
 
     public static readonly Flag<Resources> Resources = Flag.Of("resources",
         new FlagKind<Resources>("RESOURCES", "resources, for example cpus:1;mem:128", ParseResources), "cpus:1;mem:128",
-        "What the task needs.").FromCommandLineOnly();
+        "Resources that the task needs.").FromCommandLineOnly();
 
     public static readonly Flag<ImmutableArray<EnvironmentVariable>> Environment = Flag.Of("env",
         new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of texts, for example {\"LANG\":\"C\"}", TaskEnvironment.Parse), "{}",
         "Environment variables of the task.").FromCommandLineOnly();
 
     public static readonly Flag<string?> Image = Flag.Optional("docker_image", FlagKinds.Word,
-        "Image that the command runs in, for example docker:///ubuntu:14.04. Agents with an external containerizer have images.").FromCommandLineOnly();
+        "Image to run the command in, such as docker:///ubuntu:14.04. Needs an agent with an external containerizer.")
+        .FromCommandLineOnly();
 
     public static readonly Flag<TimeSpan?> Timeout = Flag.OptionalValue("timeout",
         new FlagKind<TimeSpan>("DURATION", "a duration, for example 10mins", DurationText.Parse, DurationText.Format),
-        "Time for everything, the waiting for an offer included; then the task is killed and the exit code is 124. No limit if not given.")
+        "Kills the task and exits with 124 after this time, including the wait for an offer. Unlimited by default.")
         .FromCommandLineOnly();
 
     private static Resources ParseResources(string text)

@@ -15,39 +15,41 @@ internal static class LogFlags
             ? position : throw new FormatException($"'{text}' is no position: expected a whole number of 0 or more, for example 17"));
 
     public static readonly Flag<string?> WorkDir = Flag.Optional("work_dir", FlagKinds.Path,
-        "Work directory of a silo, whose registry is in a file there. Not used if databases are named.");
+        "Work directory of a silo that keeps its log in a file. Unused if databases are given.");
 
     public static readonly Flag<bool> Json = Flag.Bool("json", false, "Prints JSON.").FromCommandLineOnly();
 
     public static readonly Flag<long?> From = Flag.OptionalValue("from", Position,
-        "The first position to print. If not given, the first that the log has.").FromCommandLineOnly();
+        "First position to print. Defaults to the start of the log.").FromCommandLineOnly();
 
     public static readonly Flag<long?> To = Flag.OptionalValue("to", Position,
-        "The last position to print. If not given, the last that the log has.").FromCommandLineOnly();
+        "Last position to print. Defaults to the end of the log.").FromCommandLineOnly();
 
     public static readonly Flag<string?> OneReplica = Flag.Optional("replica", LogReplicasText.One,
-        "Prints what this replica holds, to compare replicas. If not given, what any of them has learned.").AsSecret().FromCommandLineOnly();
+        "Prints only this replica's entries. By default, prints what any replica has learned.").AsSecret().FromCommandLineOnly();
 
     public static readonly Flag<string> Replica = Flag.Required("replica", LogReplicasText.One,
-        "The replica, as 'mesos log status' names it. A new one may be given as its database too: then with a user and password of its own.").AsSecret().FromCommandLineOnly();
+        "Replica name, as shown by 'mesos log status'. A new replica can also be a connection string with its own user and password.")
+        .AsSecret().FromCommandLineOnly();
 
     public static readonly Flag<string?> Master = Flag.Optional("master", new FlagKind<string>("HOST:PORT", "HOST:PORT of a silo, for example 127.0.0.1:5050", text =>
         MasterAddress.Parse(text).Count > 0 ? text : ""),
-        "HTTP address of a silo, or several with commas between: has it change the log if no database is named here. It asks its --acls for change_log.");
+        "Comma-separated HTTP addresses of silos. If no database is given, a silo makes the change, subject to the change_log ACL.");
 
     public static readonly Flag<TimeSpan?> Timeout = Flag.OptionalValue("timeout", FlagKinds.Duration(Shortest, Longest, TimeSpan.FromSeconds(10)),
-        "Gives up after this time, with code 124. If not given, it waits.").FromCommandLineOnly();
+        "Exits with 124 after this time. Unlimited by default.").FromCommandLineOnly();
 
     public static readonly Flag<bool> SkipUnreachable = Flag.Bool("skip_unreachable", false,
-        "Goes on without a minority of replicas that do not answer, and gives up the entries that only they hold.").FromCommandLineOnly();
+        "Continues without an unreachable minority of replicas, and discards entries that only they hold.").FromCommandLineOnly();
 
     public static readonly Flag<string> Input = Flag.Required("input", FlagKinds.Path,
         "File with the size of one append on each line, for example 512B.").FromCommandLineOnly();
 
     public static readonly Flag<string> Output = Flag.Required("output", FlagKinds.Path,
-        "File for the time of each append; written anew.").FromCommandLineOnly();
+        "File to overwrite with the duration of each append.").FromCommandLineOnly();
 
-    public static readonly Flag<string> Type = Flag.Choice("type", "random", "What the appended bytes are.", "zero", "one", "random").FromCommandLineOnly();
+    public static readonly Flag<string> Type =
+        Flag.Choice("type", "random", "Content of the appended bytes.", "zero", "one", "random").FromCommandLineOnly();
 
     private static readonly Flag[] Place = [SiloFlags.LogReplicas, SiloFlags.LogName, SiloFlags.ClusterDatabase, WorkDir];
 
@@ -55,30 +57,30 @@ internal static class LogFlags
         "name the log as its silos do: with --log_replicas, else --cluster_database, else --work_dir, each also in the environment";
 
     public static readonly FlagSet Status = Set("status",
-        "Shows how the log and each of its replicas stand. Code 0 if enough of them vote, else 1.", Json);
+        "Shows the status of the log and each replica. Exits with 1 unless a quorum is voting.", Json);
 
-    public static readonly FlagSet Read = Set("read", "Prints what the log holds, position by position.", From, To, OneReplica, Json, Timeout)
+    public static readonly FlagSet Read = Set("read", "Prints the log's entries in order.", From, To, OneReplica, Json, Timeout)
         .WithRule(RangeIsForward);
 
     public static readonly FlagSet Initialize = Set("initialize",
-        "Starts a log at replicas that were never used, all of which must answer. A log that has started is left as it is.", SiloFlags.Quorum, Json, Timeout)
+        "Creates a log on unused replicas, all of which must answer. Leaves an existing log unchanged.", SiloFlags.Quorum, Json, Timeout)
         .WithRule(SiloFlags.QuorumIsMajority);
 
     public static readonly FlagSet Accept = Set("accept",
-        "Goes on with what the replicas hold after a failover or restore that may have lost entries. Merges their copies.",
+        "Merges and accepts the replicas' contents after a failover or restore that may have lost entries.",
         SkipUnreachable, Json, Timeout);
 
     public static readonly FlagSet AddReplica = EnsembleSet("add-replica",
-        "Adds a replica to the log, once it has caught up. Called again after it was interrupted, it goes on.");
+        "Adds a replica once it has caught up. Run it again to resume after an interruption.");
 
     public static readonly FlagSet RemoveReplica = EnsembleSet("remove-replica",
-        "Removes a replica from the log, unless too few would be left that have everything. Called again after it was interrupted, it goes on.");
+        "Removes a replica, unless too few complete ones would remain. Run it again to resume after an interruption.");
 
     public static readonly FlagSet ResetReplica = EnsembleSet("reset-replica",
-        "Makes a replica forget everything and learn it anew from the others: to be used after its database was restored from a backup.");
+        "Erases a replica and refills it from the others. Use it after restoring the replica's database from a backup.");
 
     public static readonly FlagSet Benchmark = Set("benchmark",
-        "Appends entries to a log of its own in the same databases, and deletes it in the end. The registry is not touched.",
+        "Times appends to a temporary log in the same databases. Does not touch the registry.",
         Input, Output, Type, SiloFlags.Quorum, Json).WithRule(SiloFlags.QuorumIsMajority);
 
     /// <summary>Whether the flags say where the log is; else a silo has to know.</summary>

@@ -13,8 +13,9 @@ internal static class LogSimulationCommand
     private const string Name = "mesos sim log";
 
     private static readonly FlagSet Flags = new(
-        Name, "Runs the registrar and its replicated log under a seeded simulation: crashes, losses, partitions, rivals, changes of the ensemble. "
-        + "Ends with code 1 at a violation, and prints its seed and the shortest trace that it found.", [SimulationCommand.Seeds, SimulationCommand.From]);
+        Name,
+        "Simulates the registrar and its log with crashes, losses, partitions, competing writers and replica changes. On a "
+        + "violation, prints the seed and the shortest trace found, and exits with 1.", [SimulationCommand.Seeds, SimulationCommand.From]);
 
     /// <summary>The encoding of the registry, as the silo has it.</summary>
     public static RegistryCodecStore Codec() =>

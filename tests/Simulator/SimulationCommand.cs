@@ -7,7 +7,7 @@ namespace MesosOrleans.Bench.Simulation;
 /// <summary><c>mesos sim</c>: runs rules of the product under a seeded simulation of everything that can fail.</summary>
 internal static class SimulationCommand
 {
-    public static readonly Flag<int> Seeds = Flag.Integer("seeds", 1_000, "How many seeds to run.", min: 1);
+    public static readonly Flag<int> Seeds = Flag.Integer("seeds", 1_000, "Number of seeds to run.", min: 1);
     public static readonly Flag<int> From = Flag.Integer("from", 1, "The first seed.", min: 0);
 
     public static int Run(string[] args) => args switch

@@ -9,19 +9,20 @@ public static class ContainerizerFlags
 {
     /// <summary>Who may run containers, the preferred first; null if absent: what <c>--isolation</c> says.</summary>
     public static readonly Flag<ImmutableArray<string>?> Containerizers = Flag.OptionalValue("containerizers", FlagKinds.Choices("mesos", "external"),
-        "Who runs containers, with commas between, the preferred first: 'mesos' is the agent itself, 'external' the program of --containerizer_path. Default mesos; --isolation=external means external alone.");
+        "Comma-separated containerizers in order of preference: 'mesos' (built in, the default) and 'external' "
+        + "(--containerizer_path). --isolation=external selects only external.");
 
     /// <summary>What is called, a shell command; null if absent.</summary>
     public static readonly Flag<string?> ContainerizerPath = Flag.Text("containerizer_path",
-        "The external containerizer program, as a shell finds it; the agent calls it with one of launch, wait, update, usage, destroy, containers, recover.");
+        "Shell command of the external containerizer. The agent appends launch, wait, update, usage, destroy, containers or recover.");
 
     /// <summary>Told to the program; null if absent.</summary>
     public static readonly Flag<string?> DefaultContainerImage = Flag.Text("default_container_image",
-        "Image that the external containerizer is to use for a task that names none, for example docker:///busybox.");
+        "Image that the external containerizer uses for tasks without one, such as docker:///busybox.");
 
     /// <summary>How long one call of the program may take.</summary>
     public static readonly Flag<TimeSpan> ContainerizerTimeout = Flag.Duration("containerizer_timeout", "1mins",
-        "A call of the external containerizer that has not ended within this time is ended and has failed; launch has --executor_registration_timeout, and wait takes as long as its container.",
+        "Timeout for external containerizer calls. 'launch' uses --executor_registration_timeout instead, and 'wait' has none.",
         min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromDays(1));
 
     /// <summary>All of them.</summary>

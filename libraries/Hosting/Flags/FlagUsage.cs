@@ -22,7 +22,7 @@ internal static class FlagUsage
         text.AppendLine();
         AppendWrapped(text, "", 0, set.Summary);
         text.AppendLine();
-        AppendWrapped(text, "", 0, $"Flags{Elsewhere(flags)}; file://PATH as value is read from that file:");
+        AppendWrapped(text, "", 0, $"Flags{Elsewhere(flags)}. A value file://PATH is read from that file:");
         foreach (var flag in flags)
         {
             AppendWrapped(text, "  " + Form(flag), indent, flag.Help + Remark(flag));
@@ -36,10 +36,10 @@ internal static class FlagUsage
     {
         var elsewhere = flags.Where(flag => !flag.IsCommandLineOnly).ToList();
         var here = flags.Where(flag => flag.IsCommandLineOnly && !IsQuestion(flag)).ToList();
-        var which = here.Count == 0 ? "each"
-            : here.Count < elsewhere.Count ? $"each but {Names(here)}"
+        var which = here.Count == 0 ? "all"
+            : here.Count < elsewhere.Count ? $"all but {Names(here)}"
             : Names(elsewhere);
-        return elsewhere.Count == 0 ? "" : $", {which} also as MESOS_NAME in the environment or in the section Mesos of appsettings.json";
+        return elsewhere.Count == 0 ? "" : $" ({which} can be set as MESOS_NAME variables or in the Mesos section of appsettings.json)";
     }
 
     private static string Names(IEnumerable<Flag> flags) => string.Join(" and ", flags.Select(flag => $"--{flag.Name}"));

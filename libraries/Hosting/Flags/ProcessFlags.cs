@@ -10,22 +10,23 @@ public static class ProcessFlags
 
     /// <summary>The name that others are told; null if absent. <see cref="AdvertisedName"/> says what holds then.</summary>
     public static readonly Flag<string?> Hostname = Flag.Optional("hostname", FlagKinds.Word,
-        "Name that is advertised to others. If not given, localhost on loopback, else the system's host name.");
+        "Host name to advertise. Defaults to localhost on loopback, and otherwise to the system's host name.");
 
     /// <summary>The least severe lines that are logged: <c>INFO</c>, <c>WARNING</c> or <c>ERROR</c>.</summary>
     public static readonly Flag<string> LoggingLevel = Flag.Choice(
-        "logging_level", "INFO", "Log lines at or above this level. With --quiet it only concerns files.", "INFO", "WARNING", "ERROR");
+        "logging_level", "INFO", "Minimum level to log. With --quiet, it applies only to log files.", "INFO", "WARNING", "ERROR");
 
     /// <summary>Nothing is logged to standard error.</summary>
     public static readonly Flag<bool> Quiet = Flag.Bool("quiet", false, "Logs nothing to standard error.");
 
     /// <summary>The directory for log files; none are written if absent.</summary>
     public static readonly Flag<string?> LogDir =
-        Flag.Optional("log_dir", FlagKinds.Path, "Directory for log files, created if missing. None are written if not given.");
+        Flag.Optional("log_dir", FlagKinds.Path, "Directory for log files. Created if missing. By default, no files are written.");
 
     /// <summary>How much one client may have open at once.</summary>
     public static readonly Flag<int> MaxOpenPerClient = Flag.Integer("max_open_per_client", 5_000,
-        "How many connections one address may have with a port, and how many HTTP requests and frameworks one principal may have at once. More are refused. A site behind one address may need more.", min: 1);
+        "Maximum connections per address and port, and open HTTP requests and frameworks per principal. Raise it if many clients "
+        + "share one address.", min: 1);
 
     /// <summary>
     /// The name by which others shall reach this process: of its address, as Mesos looks it up. The system's name need not lead to loopback.

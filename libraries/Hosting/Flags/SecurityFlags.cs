@@ -11,19 +11,20 @@ public static class SecurityFlags
 {
     /// <summary>Whether frameworks have to authenticate.</summary>
     public static readonly Flag<bool> Authenticate = Flag.Bool("authenticate", false,
-        "Lets only authenticated frameworks register, and only authenticated people kill tasks. Needs --credentials.");
+        "Requires authentication to register a framework or kill a task. Needs --credentials.");
 
     /// <summary>Whether agents have to.</summary>
     public static readonly Flag<bool> AuthenticateSlaves = Flag.Bool("authenticate_slaves", false,
-        "Lets only authenticated agents register. Needs --credentials.");
+        "Requires agents to authenticate. Needs --credentials.");
 
     /// <summary>The principals and their secrets.</summary>
     public static readonly Flag<string?> Credentials = Flag.Optional("credentials", FlagKinds.Path,
-        "File with the principals and their secrets: 'principal secret' on each line, or JSON. Read again when it changes; nobody else should be able to read it.").AsPath();
+        "File with one 'principal secret' per line, or JSON. Reloaded when it changes. Give it mode 0600.").AsPath();
 
     /// <summary>Whether whoever asks over HTTP has to authenticate.</summary>
     public static readonly Flag<bool> AuthenticateHttp = Flag.Bool("authenticate_http", false,
-        "Answers only authenticated people and tools over HTTP, and asks for a login in the web UI; at the agent those who show a pass of a silo. Needs --credentials at the silo, --credential or --http_credentials at the agent.");
+        "Requires authentication for HTTP and the web UI. A silo needs --credentials. An agent needs --http_credentials, or "
+        + "--credential to accept passes issued by silos.");
 
     /// <summary>A flag of Mesos 1.x that switches <see cref="AuthenticateSlaves"/> on.</summary>
     public static readonly Flag<bool?> AuthenticateAgents = Flag.OptionalValue("authenticate_agents", FlagKinds.Bool,
@@ -47,23 +48,25 @@ public static class SecurityFlags
 
     /// <summary>Whether strangers are let in knowingly.</summary>
     public static readonly Flag<bool> Insecure = Flag.Bool("insecure", false,
-        "Listens also where other machines reach it without knowing who they are, or without TLS. For networks that keep strangers out by themselves.");
+        "Allows listening beyond loopback without authentication or TLS. Use it only on a trusted network.");
 
     /// <summary>Who may ask an agent over HTTP without a pass of a silo.</summary>
     public static readonly Flag<string?> HttpCredentials = Flag.Optional("http_credentials", FlagKinds.Path,
-        "File with the principals and their secrets who may use the HTTP endpoints of this agent without a silo that vouches for them, as in --credentials.").AsPath();
+        "File of principals that may use this agent's HTTP endpoints directly, in the format of --credentials.").AsPath();
 
     /// <summary>Whether executors have to show the secret that their agent gave them (a flag of Mesos 1.3, where it is off unless told).</summary>
     public static readonly Flag<bool> AuthenticateHttpExecutors = Flag.Bool("authenticate_http_executors", true,
-        "Listens only to executors that show the secret which the agent gave them in MESOS_EXECUTOR_AUTHENTICATION_TOKEN. Without it any task could speak for another's executor that shows none. Who shows a wrong one is refused in any case.");
+        "Requires executors to send MESOS_EXECUTOR_AUTHENTICATION_TOKEN. If false, any task can impersonate an executor. A wrong "
+        + "token is always refused.");
 
     /// <summary>Who may do what, as JSON or the path of a file with it.</summary>
     public static readonly Flag<string?> Acls = Flag.Optional("acls", new FlagKind<string>("JSON|PATH", "JSON, or the path of a file with it, for example {\"permissive\": false}", text => text),
-        "Who may do what: register_frameworks, run_tasks, shutdown_frameworks, kill_tasks, access_sandboxes, get_endpoints, change_endpoints, change_log, in the JSON of Mesos, or a file with it, which is read again when it changes.").AsPath();
+        "Access rules in Mesos's JSON, or a file that is reloaded when it changes. Actions: register_frameworks, run_tasks, "
+        + "shutdown_frameworks, kill_tasks, access_sandboxes, get_endpoints, change_endpoints, change_log.").AsPath();
 
     /// <summary>The principal and secret of an agent or a framework.</summary>
     public static readonly Flag<string?> Credential = Flag.Optional("credential", FlagKinds.Path,
-        "File with the one principal and secret to authenticate with: 'principal secret', or JSON.").AsPath();
+        "File with the login to use: one 'principal secret' line, or JSON.").AsPath();
 
     /// <summary>Those of the silo.</summary>
     public static ImmutableArray<Flag> All { get; } =

@@ -20,45 +20,46 @@ public static class SiloFlags
     public static readonly Flag<string?> Hostname = ProcessFlags.Hostname;
 
     /// <summary>The HTTP port; 0 takes a free one.</summary>
-    public static readonly Flag<int> Port = Flag.Port("port", "5050", "Port of the HTTP endpoints; 0 takes a free one.");
+    public static readonly Flag<int> Port = Flag.Port("port", "5050", "HTTP port; 0 picks a free one.");
 
     /// <summary>Where the registry and the grain storage lie.</summary>
     public static readonly Flag<string> WorkDir = Flag.Required("work_dir", FlagKinds.Path,
-        "Directory of the registry and of grain storage. Created if missing; one silo at a time can use it.");
+        "Directory for the registry and framework state, unless databases hold them. Created if missing. Each silo needs its own.");
 
     /// <summary>The cluster's name for people; null if absent.</summary>
-    public static readonly Flag<string?> Cluster = Flag.Text("cluster", "Name of the cluster for people, as in state.json.");
+    public static readonly Flag<string?> Cluster = Flag.Text("cluster", "Display name of the cluster, shown in state.json.");
 
     /// <summary>The database that the silos of a cluster share, for Npgsql; null: this silo is a cluster of its own.</summary>
     public static readonly Flag<string?> ClusterDatabase = Flag.Optional("cluster_database", FlagKinds.ConnectionString,
-        "PostgreSQL database that the silos of one cluster share: who they are, and the state of frameworks. Its tables are made at the start. "
-        + "If not given, this silo is a cluster by itself. Best given as file://PATH or in the environment, since it holds a password.").AsSecret();
+        "PostgreSQL database for silo membership and framework state. Tables are created at startup. Without it, the silo runs "
+        + "alone. Use file://PATH or the environment to hide the password.").AsSecret();
 
     /// <summary>The time-out of a probe of another silo, and the period of probes. By default three in a row are longer than a pause of two seconds.</summary>
     public static readonly Flag<TimeSpan> SiloProbeTimeout = Flag.Duration("silo_probe_timeout", "800ms",
-        "Time within which another silo must answer a probe; after three misses in a row this one votes that it is dead. Raise it where silos may stand still for seconds. "
-        + "One that was killed on a machine that lives is mostly found without probes.", min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromMinutes(1));
+        "Time for another silo to answer a probe. After three misses in a row, this silo votes it dead. Raise it if silos can stall "
+        + "for seconds. A killed process is usually detected without probes.",
+        min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromMinutes(1));
 
     /// <summary>The roles that frameworks may have, besides <c>*</c>; none: any.</summary>
     public static readonly Flag<ImmutableArray<string>> Roles =
-        Flag.Of("roles", RolesText.Kind, "", "Roles that frameworks may register with, with commas between, besides *. If not given, they may name any role.");
+        Flag.Of("roles", RolesText.Kind, "", "Comma-separated roles that frameworks may use, besides *. By default, any role is allowed.");
 
     /// <summary>Weights by role; a role that is not in it has 1. Every role in it is in <see cref="Roles"/>, if that has any, or <c>*</c>.</summary>
     public static readonly Flag<ImmutableSortedDictionary<string, double>> Weights = Flag.Of("weights", WeightsText.Kind, "",
-        "Weights of roles in the allocation: role=weight with commas between, each above 0. A role without has 1.");
+        "Comma-separated role=weight pairs for allocation. Weights must be positive and default to 1.");
 
     /// <summary>The least time after which what was refused with 0 s is offered to the same framework again.</summary>
     public static readonly Flag<TimeSpan> AllocationInterval = Flag.Duration("allocation_interval", "1secs",
-        "Period of batch allocation. Offers go out when there is something to offer; what was refused for 0 s comes back after this time.",
+        "Delay before resources declined for 0 s are offered again. Other resources are offered as soon as they are free.",
         min: Shortest, max: Longest);
 
     /// <summary>Which slaves may be offered: <c>*</c>, or the path of a file with their host names.</summary>
     public static readonly Flag<string> Whitelist = Flag.Of("whitelist", FlagKinds.Path, "*",
-        "File with the host names of slaves that may be offered, one a line; read again when it changes. * allows all.").AsPath();
+        "File with the host names of agents to offer, one per line. Reloaded when it changes. * allows all.").AsPath();
 
     /// <summary>How long an offer waits for its answer; null: for ever.</summary>
     public static readonly Flag<TimeSpan?> OfferTimeout = Flag.OptionalValue("offer_timeout", FlagKinds.Duration(Shortest, Longest, TimeSpan.FromMinutes(1)),
-        "Time after which an offer that was not answered is rescinded. If not given, offers do not expire.");
+        "Rescinds an unanswered offer after this time. By default, offers do not expire.");
 
     /// <summary>How long an agent has to answer a ping.</summary>
     public static readonly Flag<TimeSpan> SlavePingTimeout = Flag.Duration("slave_ping_timeout", "15secs",
@@ -66,68 +67,70 @@ public static class SiloFlags
 
     /// <summary>How many unanswered pings in a row make a slave be removed.</summary>
     public static readonly Flag<int> MaxSlavePingTimeouts = Flag.Integer("max_slave_ping_timeouts", 5,
-        "Unanswered pings in a row after which a slave is removed.", min: 1);
+        "Number of consecutive missed pings after which an agent is removed.", min: 1);
 
     /// <summary>How long admitted slaves have to come back after the registrar's recovery.</summary>
     /// <remarks>Mesos refuses less than 10mins; here short ones are allowed, since clusters on one machine return at once.</remarks>
     public static readonly Flag<TimeSpan> SlaveReregisterTimeout = Flag.Duration("slave_reregister_timeout", "10mins",
-        "Time after a start within which known slaves must come back, else they are removed.", min: Shortest, max: Longest);
+        "Time for known agents to re-register after the registrar recovers, before they are removed.", min: Shortest, max: Longest);
 
     /// <summary>How much of the registry a recovery may remove, in percent.</summary>
     public static readonly Flag<decimal> RecoverySlaveRemovalLimit = Flag.Of("recovery_slave_removal_limit", FlagKinds.Percent, "100%",
-        "Largest share of the registered slaves that may be removed since they did not come back after a start; beyond it the silo ends instead.");
+        "Maximum share of agents to remove for not re-registering after a recovery. Above it, the silo removes none and exits with 1.");
 
     /// <summary><c>replicated_log</c> or <c>in_memory</c>.</summary>
     public static readonly Flag<string> Registry = Flag.Choice("registry", "replicated_log",
-        "Where admitted slaves are recorded; in_memory is for tests and forgets them with the process.", "replicated_log", "in_memory");
+        "Storage for the registry. in_memory is for tests, and is lost on exit.", "replicated_log", "in_memory");
 
     /// <summary>Whether slaves that the registry does not know are refused when they come back.</summary>
     public static readonly Flag<bool> RegistryStrict = Flag.Bool("registry_strict", false,
-        "Refuses slaves that come back and are not in the registry. Needs a registry that lasts.");
+        "Shuts down re-registering agents that are not in the registry. Cannot be used with --registry=in_memory.");
 
     /// <summary>How long the registry may take to be read at a start.</summary>
     public static readonly Flag<TimeSpan> RegistryFetchTimeout = Flag.Duration("registry_fetch_timeout", "1mins",
-        "Time for reading the registry, after which the recovery has failed.", min: Shortest, max: Longest);
+        "Timeout for reading the registry, after which recovery starts again.", min: Shortest, max: Longest);
 
     /// <summary>How long a change of the registry may take.</summary>
     public static readonly Flag<TimeSpan> RegistryStoreTimeout = Flag.Duration("registry_store_timeout", "5secs",
-        "Time for writing the registry, after which the write has failed.", min: Shortest, max: Longest);
+        "Timeout for a registry write, after which the registrar recovers to learn the outcome.", min: Shortest, max: Longest);
 
     /// <summary>The databases that keep the registry's log, as connection strings of Npgsql; null: one, see the help.</summary>
     public static readonly Flag<ImmutableArray<string>?> LogReplicas = Flag.OptionalValue("log_replicas", LogReplicasText.Kind,
-        "PostgreSQL databases that keep the registry's log, each on a server of its own: with commas between, postgresql://USER@HOST:PORT/DATABASE or "
-        + "Host=...;Database=...;Username=..., or one on each line of a file. If not given, the log has one replica: in --cluster_database, or else in a file under --work_dir. "
-        + "Best given as file://PATH or in the environment if it holds passwords.").AsSecret();
+        "PostgreSQL databases for the registry's log, each on its own server. Write postgresql://USER@HOST:PORT/DATABASE or "
+        + "Host=...;Database=...;Username=..., separated by commas or one per line in a file. Defaults to one replica, in "
+        + "--cluster_database or else under --work_dir. Use file://PATH or the environment to hide passwords. The silo refuses "
+        + "duplicates, another cluster's log, and servers without durable commits.").AsSecret();
 
     /// <summary>Of the registry's log in its databases.</summary>
     public static readonly Flag<string> LogName = Flag.Of("log_name", FlagKinds.Word, "registry",
-        "Name of the registry's log: clusters whose logs share databases each have one of their own.");
+        "Name of the registry's log. Clusters that share replica databases need different names.");
 
     /// <summary>How many replicas decide, in a log that is initialised; null: the smallest majority.</summary>
     public static readonly Flag<int?> Quorum = Flag.OptionalValue("quorum", FlagKinds.Integer(1, 99, 2),
-        "How many replicas must have a change of the registry before it counts: more than half of --log_replicas. If not given, the smallest such number.");
+        "Number of replicas that must store each write. Must be a majority of --log_replicas, and defaults to the smallest one.");
 
     /// <summary>Whether a log that was never used is started by itself.</summary>
     public static readonly Flag<bool> LogAutoInitialize = Flag.Bool("log_auto_initialize", true,
-        "Initialises a log whose replicas are all empty; without it, 'mesos log initialize' does.");
+        "Initializes the log if all replicas are empty. If false, run 'mesos log initialize'.");
 
     /// <summary>Whether frameworks whose user is root may register.</summary>
-    public static readonly Flag<bool> RootSubmissions = Flag.Bool("root_submissions", true, "Lets frameworks whose user is root register.");
+    public static readonly Flag<bool> RootSubmissions =
+        Flag.Bool("root_submissions", true, "Allows frameworks and commands whose user is root.");
 
     /// <summary>The port between silos; 0 takes a free one.</summary>
-    public static readonly Flag<int> SiloPort = Flag.Port("silo_port", "0", "Port between silos (Orleans); 0 takes a free one.");
+    public static readonly Flag<int> SiloPort = Flag.Port("silo_port", "0", "Port for traffic between silos; 0 picks a free one.");
 
     /// <summary>The port for agents and frameworks; 0 takes a free one.</summary>
     public static readonly Flag<int> GatewayPort = Flag.Port(
-        "gateway_port", "0", "Port for agents and frameworks (Orleans gateway); 0 takes a free one.");
+        "gateway_port", "0", "Orleans gateway port for agents and frameworks; 0 picks a free one.");
 
     /// <summary>The largest HTTP request body, in bytes.</summary>
     public static readonly Flag<long> MaxRequestBody = Flag.Bytes("max_request_body", "1MB",
-        "Largest HTTP request body; a larger one is answered with 413.", min: 1 << 10, max: 1L << 30);
+        "Maximum HTTP request body. Larger requests get 413.", min: 1 << 10, max: 1L << 30);
 
     /// <summary>Whether Orleans's own dashboard stands beside the web UI.</summary>
     public static readonly Flag<bool> OrleansDashboard = Flag.Bool("orleans_dashboard", false,
-        "Shows Orleans's own dashboard, of grains and their calls, at /dashboard. All silos of a cluster should have the same.");
+        "Serves the Orleans dashboard at /dashboard. Use the same value on all silos.");
 
     /// <summary>All of them.</summary>
     public static readonly FlagSet Set = new FlagSet(

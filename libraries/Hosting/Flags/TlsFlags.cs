@@ -10,14 +10,14 @@ public static class TlsFlags
 {
     /// <summary>The certificate.</summary>
     public static readonly Flag<string?> Certificate = Flag.Optional("tls_cert", FlagKinds.Path,
-        "Certificate in PEM by which others know this program over TLS. With --tls_key and --tls_ca.").AsPath();
+        "This program's TLS certificate, in PEM. Needs --tls_key and --tls_ca.").AsPath();
 
     /// <summary>Its key.</summary>
     public static readonly Flag<string?> Key = Flag.Optional("tls_key", FlagKinds.Path, "Private key of --tls_cert, in PEM.").AsPath();
 
     /// <summary>Whom this program believes.</summary>
     public static readonly Flag<string?> Authority = Flag.Optional("tls_ca", FlagKinds.Path,
-        "Certificates in PEM of the authority that signs those of the cluster. Everything speaks TLS then: HTTP, and with certificates on both sides the connections of silos, agents and schedulers.").AsPath();
+        "The cluster's CA certificates, in PEM. Enables HTTPS, and mutual TLS between silos, agents and schedulers.").AsPath();
 
     /// <summary>All of them.</summary>
     public static ImmutableArray<Flag> All { get; } = [Certificate, Key, Authority];

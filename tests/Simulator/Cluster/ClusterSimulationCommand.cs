@@ -6,10 +6,11 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 /// <summary><c>mesos sim cluster</c>: runs the rules of agents, slaves, frameworks, the allocator and the registry under a seeded simulation of everything that can fail.</summary>
 internal static class ClusterSimulationCommand
 {
-    private static readonly Flag<bool> Large = Flag.Bool("large", false, "Clusters of 2,000 slaves and 40 frameworks instead of small ones.");
+    private static readonly Flag<bool> Large = Flag.Bool("large", false, "Simulates clusters of 2,000 agents and 40 frameworks.");
     private static readonly FlagSet Flags = new(
-        "mesos sim cluster", "Runs the rules of a cluster under a seeded simulation: silos, agents and schedulers that crash, pause, are cut off and come back, messages that are late, lost and doubled. "
-        + "Ends with code 1 at a violation, and prints its seed and the shortest trace that it found.", [SimulationCommand.Seeds, SimulationCommand.From, Large]);
+        "mesos sim cluster",
+        "Simulates a cluster with crashes, pauses, partitions, and delayed, lost or duplicated messages. On a violation, prints the "
+        + "seed and the shortest trace found, and exits with 1.", [SimulationCommand.Seeds, SimulationCommand.From, Large]);
 
     /// <param name="args">Flags.</param>
     /// <param name="machinery">The product as it is, or as tests have broken it.</param>

@@ -9,11 +9,13 @@ internal static class FuzzCommand
     // What all parsers together may keep: caches of the runtime, nothing of theirs.
     private const long GrownMax = 16 << 20;
 
-    private static readonly Flag<int> Inputs = Flag.Integer("inputs", 1_000_000, "How many inputs each parser gets.", min: 1);
+    private static readonly Flag<int> Inputs = Flag.Integer("inputs", 1_000_000, "Number of inputs per parser.", min: 1);
     private static readonly Flag<int> From = Flag.Integer("from", 1, "The first seed.", min: 0);
-    private static readonly Flag<string?> Parser = Flag.Text("parser", "Only the parsers whose name contains this.");
+    private static readonly Flag<string?> Parser = Flag.Text("parser", "Runs only parsers whose name contains this text.");
     private static readonly FlagSet Flags = new(
-        "mesos fuzz", "Gives every parser that faces the outside inputs that are almost right, and looks for crashes, hangs and memory out of proportion. Ends with code 1 at the first, with its seed and the input.",
+        "mesos fuzz",
+        "Feeds mutated input to every parser of external data. At the first crash, hang or excessive memory use, prints the seed "
+        + "and input and exits with 1.",
         [Inputs, From, Parser]);
 
     /// <param name="args">Flags.</param>

@@ -99,8 +99,8 @@ public sealed class FlagSetTests
 
             Shows flags.
 
-            Flags, each also as MESOS_NAME in the environment or in the section Mesos of appsettings.json;
-            file://PATH as value is read from that file:
+            Flags (all can be set as MESOS_NAME variables or in the Mesos section of appsettings.json). A value
+            file://PATH is read from that file:
               --cluster=TEXT      What it is called.
               --help              Prints this text.
               --[no-]quiet        Says nothing. (default: false)
@@ -112,10 +112,10 @@ public sealed class FlagSetTests
     }
 
     [Theory]
-    [InlineData("Flags; file://PATH", "one")]
-    [InlineData("Flags, --cluster also as MESOS_NAME in", "one", "cluster")]
-    [InlineData("Flags, each but --one also as MESOS_NAME in", "one", "cluster", "quiet")]
-    [InlineData("Flags, each also as MESOS_NAME in", "cluster")]
+    [InlineData("Flags. A value file://PATH", "one")]
+    [InlineData("Flags (--cluster can be set as MESOS_NAME", "one", "cluster")]
+    [InlineData("Flags (all but --one can be set as MESOS_NAME", "one", "cluster", "quiet")]
+    [InlineData("Flags (all can be set as MESOS_NAME", "cluster")]
     public void Usage_says_which_flags_are_read_from_the_command_line_alone(string says, params string[] names)
     {
         Flag[] flags = [Flag.Text("one", "For this command.").FromCommandLineOnly(), SampleFlags.Cluster, SampleFlags.Quiet];
