@@ -14,8 +14,7 @@ internal sealed partial class SchedulerSession
         SchedulerSubscription subscription;
         lock (_gate)
         {
-            // Accepts and acknowledgements die with their session: its offers are gone, and what was not acknowledged comes again. The rest is said again.
-            foreach (var call in (_session?.End() ?? []).Where(call => call is not (SchedulerCall.Accept or SchedulerCall.Acknowledge)))
+            foreach (var call in (_session?.End() ?? []).Where(SchedulerSessionRules.OutlivesSession))
             {
                 session.Outgoing.Add(call);
             }
@@ -26,14 +25,7 @@ internal sealed partial class SchedulerSession
             }
 
             _session = session;
-            subscription = new SchedulerSubscription
-            {
-                Info = Info,
-                Unfinished = _ledger.Unfinished(),
-                FormerEnds = _ledger.FormerEnds(),
-                Scheduler = _id,
-                First = !_subscribedBefore,
-            };
+            subscription = SchedulerSessionRules.Subscription(_ledger, Info, _id, isFirst: !_subscribedBefore);
         }
 
         try
@@ -58,7 +50,7 @@ internal sealed partial class SchedulerSession
 
             session.Opened(answer.Epoch);
             _firstAnswer.TrySetResult(null);
-            return FrameworkPings.Interval * 1.5;
+            return SchedulerSessionRules.SilenceTimeout;
         }
         catch (Exception e)
         {

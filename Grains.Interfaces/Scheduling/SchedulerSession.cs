@@ -182,8 +182,9 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     {
         switch (happening)
         {
-            case SchedulerEvent.TaskUpdated { Update: var update } when !_ledger.Take(update):
-                if (!_ledger.IsHanded(update.Uuid))
+            case SchedulerEvent.TaskUpdated { Update: var update }
+                when SchedulerSessionRules.Receive(_ledger, update) is not UpdateAction.Deliver and var action:
+                if (action == UpdateAction.Acknowledge)
                 {
                     Acknowledge(update);
                 }

@@ -61,81 +61,26 @@ public sealed partial class AgentSession
 
     private void Carry(AgentCommand command)
     {
-        switch (command)
+        using var span = command is AgentCommand.Launch launch
+            ? TaskTrace.Start("agent.launch", launch.Framework.Id!.Value, launch.Task.TaskId)
+            : null;
+        switch (AgentSessionRules.Apply(command, _ledger, _work))
         {
-            case AgentCommand.Launch launch:
-                Launch(launch);
-                break;
-            case AgentCommand.Kill kill when _ledger.Runs(kill.FrameworkId, kill.TaskId):
-                if (kill.Drain is { } drain)
-                {
-                    _work.Drain(kill.FrameworkId, kill.TaskId, drain.MaxGracePeriod);
-                }
-                else
-                {
-                    _work.Kill(kill.FrameworkId, kill.TaskId, kill.Policy);
-                }
-
-                break;
-            case AgentCommand.Acknowledge known:
-                _work.Acknowledge(known.FrameworkId, known.TaskId, known.Uuid);
-                if (_ledger.Acknowledge(known.FrameworkId, known.TaskId, known.Uuid))
-                {
-                    _work.Forget(known.FrameworkId, known.TaskId);
-                }
-
+            case AgentCommandResult.Acknowledged:
                 TellDue();
                 break;
-            case AgentCommand.ShutdownFramework gone:
-                foreach (var task in _ledger.Forget(gone.FrameworkId))
+            case AgentCommandResult.LaunchRefused refused:
+                foreach (var task in refused.Tasks)
                 {
-                    _work.Forget(gone.FrameworkId, task);
+                    Update(refused.Framework, task.TaskId, TaskState.Lost, refused.Message);
                 }
 
-                _work.ShutdownFramework(gone.FrameworkId);
+                if (refused.Exit is { } exit)
+                {
+                    _session?.Outgoing.Add(exit);
+                }
+
                 break;
-            case AgentCommand.Message message:
-                _work.Message(message.FrameworkId, message.ExecutorId, message.Data);
-                break;
-            case AgentCommand.ShutdownExecutor shutdown:
-                _work.ShutdownExecutor(shutdown.FrameworkId, shutdown.ExecutorId);
-                break;
-        }
-    }
-
-    private void Launch(AgentCommand.Launch launch)
-    {
-        var framework = launch.Framework.Id!.Value;
-        using var span = TaskTrace.Start("agent.launch", framework, launch.Task.TaskId);
-        var executor = launch.Task.Executor?.ExecutorId;
-        var starts = launch.StartsExecutor && executor is { } asked && !_ledger.Runs(framework, asked);
-        var refusal = _ledger.Launch(launch.Framework, launch.Task, launch.StartsExecutor);
-        if (refusal is "")
-        {
-            return;
-        }
-
-        foreach (var other in launch.Others)
-        {
-            refusal = _ledger.Launch(launch.Framework, other) is { Length: > 0 } ofOther ? refusal ?? ofOther : refusal;
-        }
-
-        if (refusal is null)
-        {
-            _work.Launch(launch.Framework, launch.Task, launch.Others);
-            return;
-        }
-
-        foreach (var task in launch.Others.Prepend(launch.Task))
-        {
-            Update(framework, task.TaskId, TaskState.Lost, refusal);
-        }
-
-        if (starts)
-        {
-            // The masters count it from the launch on.
-            _ledger.ExecutorExited(framework, executor!.Value);
-            _session?.Outgoing.Add(new AgentFact.ExecutorExited(framework, executor.Value, -1));
         }
     }
 }

@@ -44,9 +44,7 @@ public sealed partial class AgentSession
             _session?.End();
             _session = session;
             RetryLater();
-            var isFirst = _number == 0 && !_recovered;
-            // The clock lets it rise through a restart, too.
-            _number = Math.Max(_number + 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
+            (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _recovered, _time.GetUtcNow());
             registration = _ledger.Registration(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
         }
 
@@ -74,7 +72,7 @@ public sealed partial class AgentSession
 
             LogRegistered(_log, _info.Id.Value.Value, answer.Epoch.ToString(), registration.Tasks.Length);
             _registered.TrySetResult();
-            return answer.PingInterval * 1.5;
+            return AgentSessionRules.SilenceTimeout(answer.PingInterval);
         }
         catch
         {

@@ -6,17 +6,7 @@ namespace MesosOrleans.Allocation;
 /// <summary>How proposals reach the slaves: in the answer to the report that gave rise to them, or else by calls, in waves.</summary>
 public sealed partial class AllocatorGrain
 {
-    /// <summary>
-    /// So many proposals are made at once, and more when the first of them is answered. What 50,000 offers set off, all at once, keeps the silos busy for so long that calls are given up and made again; an answer takes
-    /// as long as there is other work to do, and so sets the pace.
-    /// </summary>
-    private const int WaveSize = 100;
-
-    /// <summary>So long an answer is waited for: all of a wave may be for slaves on a silo that was just lost.</summary>
-    private static readonly TimeSpan WavePatience = TimeSpan.FromMilliseconds(100);
-
     private IGrainTimer? _alarm;
-    private DateTimeOffset? _alarmAt;
 
     private ImmutableArray<OfferRequest> Grant(SlaveId slave)
     {
@@ -34,7 +24,7 @@ public sealed partial class AllocatorGrain
 
     private async Task Allocate()
     {
-        if (!_ready)
+        if (!_pacing.IsReady)
         {
             return;
         }
@@ -47,13 +37,13 @@ public sealed partial class AllocatorGrain
 
         var (since, began) = (_since ?? _time.GetTimestamp(), _time.GetTimestamp());
         _since = null;
-        var proposals = _allocator.Allocate(_time.GetUtcNow(), WaveSize);
+        var proposals = _allocator.Allocate(_time.GetUtcNow(), OfferPacing.WaveSize);
         _latency.Allocation.Record(_time.GetElapsedTime(began).TotalSeconds);
         var answered = new TaskCompletionSource();
         Send(proposals, since, answered);
         if (_allocator.HasMore)
         {
-            await Task.WhenAny(answered.Task, Task.Delay(WavePatience, _time));
+            await Task.WhenAny(answered.Task, Task.Delay(OfferPacing.WaveTimeout, _time));
             _since = since;
             Ask();
         }
@@ -66,15 +56,10 @@ public sealed partial class AllocatorGrain
     /// <summary>One call a slave. None waits for another: a slow slave holds up nothing but itself.</summary>
     private void Send(IReadOnlyList<OfferProposal> proposals, long since, TaskCompletionSource answered)
     {
-        var requests = ImmutableArray.CreateBuilder<OfferRequest>();
-        for (var i = 0; i < proposals.Count; i++)
+        for (var next = 0; next < proposals.Count;)
         {
-            requests.Add(new OfferRequest(proposals[i].Holder, proposals[i].Resources));
-            if (i + 1 == proposals.Count || proposals[i + 1].SlaveId != proposals[i].SlaveId)
-            {
-                _ = Propose(proposals[i].SlaveId, requests.ToImmutable(), since, answered);
-                requests.Clear();
-            }
+            var (slave, requests) = OfferPacing.NextCall(proposals, ref next);
+            _ = Propose(slave, requests, since, answered);
         }
     }
 
@@ -110,21 +95,18 @@ public sealed partial class AllocatorGrain
     /// <summary>A filter that runs out is a reason to allocate. An alarm that comes too early stays: it sets the next one.</summary>
     private void SetAlarm()
     {
-        if (_allocator.NextWake is not { } wake || _alarmAt <= wake)
+        if (_pacing.ScheduleAlarm(_time.GetUtcNow()) is not { } due)
         {
             return;
         }
 
-        // Timers count whole milliseconds, and one that is early would ring again and again.
-        var due = TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling((wake - _time.GetUtcNow()).TotalMilliseconds), 0, int.MaxValue));
-        _alarmAt = wake;
         _alarm?.Dispose();
         _alarm = this.RegisterGrainTimer(Ring, new GrainTimerCreationOptions(due, Timeout.InfiniteTimeSpan) { KeepAlive = true });
     }
 
     private Task Ring(CancellationToken cancel)
     {
-        _alarmAt = null;
+        _pacing.RecordAlarmFired();
         Ask();
         return Task.CompletedTask;
     }

@@ -21,9 +21,6 @@ namespace MesosOrleans.Allocation;
 [GrainType("allocator"), Reentrant]
 public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
 {
-    /// <summary>In this time the silos have agreed on who serves a slave, mostly.</summary>
-    private static readonly TimeSpan DoubtPause = TimeSpan.FromSeconds(5);
-
     private readonly AllocationOrdersStore _orders;
     private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
@@ -32,12 +29,12 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     private readonly ILogger<AllocatorGrain> _log;
     private readonly HierarchicalAllocator _allocator;
     private readonly AllocatorIntake _intake;
+    private readonly OfferPacing _pacing;
     private readonly Pump _pump;
     private readonly WatchedFileStore<Whitelist>? _whitelistFile;
     private readonly LatencyInstruments _latency;
     private long? _since;
     private Whitelist _whitelist = Whitelist.Everybody;
-    private bool _ready;
     private bool _gathering;
 
     public AllocatorGrain(
@@ -60,6 +57,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         _log = log;
         _allocator = new HierarchicalAllocator(new AllocatorSettings(settings.Roles, settings.AllocationInterval) { ImplicitRoles = settings.ImplicitRoles });
         _intake = new AllocatorIntake(_allocator);
+        _pacing = new OfferPacing(_allocator, _intake);
         // Rule 7.10; a file that cannot be read yet refuses nobody.
         _whitelistFile = settings.Whitelist is { } path ? new WatchedFileStore<Whitelist>(path, Whitelist.Parse, Whitelist.Everybody, time, log) : null;
         _pump = new Pump(Allocate, time, e => LogFailed(log, "allocation", e));
@@ -75,7 +73,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
 
     public Task<ImmutableArray<OfferRequest>> ReportLedger(LedgerReport report)
     {
-        var mayGrant = _ready && _intake.MayGrant(report) && !_turnstile.IsJammed;
+        var mayGrant = _pacing.MayGrant(report, _turnstile.IsJammed);
         Take(report);
         var grants = mayGrant ? Grant(report.SlaveId) : [];
         if (_allocator.HasMore)
@@ -123,12 +121,12 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     public Task Wake()
     {
         ReadWhitelist();
-        if (!_ready && !_gathering)
+        if (!_pacing.IsReady && !_gathering)
         {
             _gathering = true;
             _ = Gather();
         }
-        else if (_ready && _refreshing.IsCompleted)
+        else if (_pacing.IsReady && _refreshing.IsCompleted)
         {
             _refreshing = RefreshOrders();
         }
@@ -174,7 +172,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
                 Take(report);
             }
 
-            _ready = true;
+            _pacing.IsReady = true;
             Ask();
             LogReady(_log, registry.Slaves.Length, registry.Frameworks.Length);
         }
@@ -202,7 +200,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     {
         if (_intake.Take(report, _time.GetUtcNow()))
         {
-            _ = AskAgain(report.SlaveId, DoubtPause);
+            _ = AskAgain(report.SlaveId, OfferPacing.RecheckDelay);
         }
 
         Follow(report);

@@ -50,11 +50,10 @@ public sealed partial class FrameworkGrain
         }
 
         BeginLookAtRecord();
-        var line = _scheduler;
-        switch (FrameworkTenure.Tick(_state.State, line is null ? null : line.Misses += mastersWereDown ? 0 : 1, _time.GetUtcNow()))
+        switch (_lifecycle.Tick(_state.State, mastersWereDown, _time.GetUtcNow()))
         {
             case TenureVerdict.Ping:
-                _ = Ping(line!);
+                _ = Ping(_scheduler!);
                 break;
             case TenureVerdict.Disconnect:
                 await Disconnect();
@@ -63,10 +62,10 @@ public sealed partial class FrameworkGrain
                 // A new activation: the scheduler, if it lives, subscribes soon; from now on it is waited for.
                 await StartFailover(wasSchedulerLost: false);
                 break;
-            case TenureVerdict.End when _state.State.Ending:
+            case TenureVerdict.End:
                 await End("its end was decided before");
                 break;
-            case TenureVerdict.End:
+            case TenureVerdict.Expire:
                 await Expire("its failover timeout has run out");
                 break;
         }
@@ -78,7 +77,7 @@ public sealed partial class FrameworkGrain
         {
             if (await line.Observer.Ping(line.Epoch) == Receipt.Taken)
             {
-                line.Misses = 0;
+                _lifecycle.RecordHeartbeat(line.Epoch);
             }
         }
         catch (Exception e)
@@ -90,13 +89,12 @@ public sealed partial class FrameworkGrain
     private async Task Disconnect()
     {
         LogDisconnected(_log, Id.Value);
-        _scheduler!.Events.Close();
-        _scheduler = null;
+        CloseSession();
         _machine.Deactivate(_effects);
         CarryOut();
         _allocator.Raise();
         await StartFailover(wasSchedulerLost: true);
-        if (_state.State.FailoverDeadline <= _time.GetUtcNow())
+        if (FrameworkTenure.IsOverdue(_state.State, _time.GetUtcNow()))
         {
             await Expire("its scheduler is gone and it has no failover timeout");
         }
@@ -105,20 +103,19 @@ public sealed partial class FrameworkGrain
     /// <summary>Ends the framework, unless its scheduler could not subscribe now if it tried.</summary>
     private async Task Expire(string reason)
     {
+        var mastersWereDown = true;
         try
         {
             await GrainFactory.Registrar().Read(brief: true);
+            // A subscription may have queued while this grain waited for a database.
+            mastersWereDown = _downtime.HasGrown(ref _downtimeSeen);
         }
         catch (Exception e)
         {
             LogFailed(_log, Id.Value, "question to the registrar", e);
-            FrameworkTenure.ExcludeDowntime(_state.State, mastersWereDown: true, _time.GetUtcNow());
-            return;
         }
 
-        // A subscription may have queued while this grain waited for a database.
-        FrameworkTenure.ExcludeDowntime(_state.State, _downtime.HasGrown(ref _downtimeSeen), _time.GetUtcNow());
-        if (_state.State.FailoverDeadline <= _time.GetUtcNow())
+        if (FrameworkTenure.ConfirmExpiry(_state.State, mastersWereDown, _time.GetUtcNow()))
         {
             await End(reason);
         }
@@ -150,8 +147,7 @@ public sealed partial class FrameworkGrain
         await Persist(FrameworkTenure.End);
         // Else it would be offered again what its slaves take back, until the last of them has answered.
         _offersEnd.Raise();
-        _scheduler?.Events.Close();
-        _scheduler = null;
+        CloseSession();
         if (_completed is null)
         {
             foreach (var task in _machine.Unfinished())
@@ -160,8 +156,10 @@ public sealed partial class FrameworkGrain
             }
 
             // Those of an activation before are not known here: then every slave is told.
-            var met = _subscribedHere ? _slaves.Receivers : (await GrainFactory.Registrar().Read()).Slaves.Select(slave => slave.Id!.Value);
-            _machine.End(met, _effects);
+            var met = _lifecycle.KnowsItsSlaves
+                ? _slaves.Receivers
+                : (await GrainFactory.Registrar().Read()).Slaves.Select(slave => slave.Id!.Value);
+            _lifecycle.EndTasks(met, _effects);
             CarryOut();
             _completed = View(_state.State.Info!) with { Active = false, UnregisteredAt = _time.GetUtcNow() };
             _gauges.Show(false, false);

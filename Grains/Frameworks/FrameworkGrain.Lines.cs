@@ -1,4 +1,3 @@
-using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -119,7 +118,7 @@ public sealed partial class FrameworkGrain
         }
         catch (TimeoutException)
         {
-            _deferredOverrulings.UnionWith(overrulings);
+            _deferredOverrulings.Defer(overrulings);
             return true;
         }
         catch
@@ -141,10 +140,10 @@ public sealed partial class FrameworkGrain
     {
         var grain = GrainFactory.Slave(slave);
         // A scheduler may name any: nothing is made for one that there is not.
-        var exists = _slaves.Knows(slave) || _inboxes.ContainsKey(slave);
+        var exists = _slaves.Knows(slave) || _lifecycle.HasReportFrom(slave);
         return new Outbox<FrameworkCall>(
             async batch => (exists = exists || await _lookup.Exists(slave))
-                ? await _instruments.Latency.Call("slave", grain.Submit(new FrameworkSubmission(_state.State.Info ?? Ended(), Epoch, batch)))
+                ? await _instruments.Latency.Call("slave", grain.Submit(_lifecycle.Submission(_state.State, batch)))
                 : Receipt.Gone,
             receipt => SlaveRefused(slave, receipt),
             _time,
@@ -153,36 +152,23 @@ public sealed partial class FrameworkGrain
         { MakeRepeats = () => new RepeatedCalls() };
     }
 
-    /// <summary>Stands for a framework that has ended while its last words travel.</summary>
-    private FrameworkInfo Ended() => new() { Name = "", Id = Id };
-
     private void SlaveRefused(SlaveId slave, Receipt receipt)
     {
         _slaves.Close(slave);
-        if (receipt == Receipt.Gone)
+        if (_lifecycle.RecordRefusal(slave, receipt, Now, _effects) == RefusalResult.SlaveLost)
         {
-            _machine.SlaveLost(slave, $"Slave {slave} was removed", Now, _effects);
             CarryOut();
         }
         else
         {
-            // A slave has seen a newer epoch: another activation serves the framework.
             LogFenced(_log, Id.Value, slave.Value);
             DeactivateOnIdle();
         }
     }
 
-    private FrameworkReport? Report() => FrameworkTenure.HasEnded(_state.State) || _state.State.Info is not { } info ? null : new FrameworkReport
-    {
-        FrameworkId = Id,
-        Roles = _machine.Wishes(info),
-        Checkpoint = info.Checkpoint,
-        Epoch = _state.State.Epoch,
-    };
-
     private async Task TellAllocator()
     {
-        if (Report() is { } report)
+        if (_lifecycle.ReportToAllocator(_state.State) is { } report)
         {
             await GrainFactory.Allocator().SetFramework(report);
         }

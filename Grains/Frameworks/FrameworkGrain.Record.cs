@@ -1,6 +1,3 @@
-using MesosOrleans.Protocol;
-using MesosOrleans.Slaves;
-
 namespace MesosOrleans.Frameworks;
 
 /// <summary>What is kept of the framework in grain storage: of several activations it tells who is the newest.</summary>
@@ -9,7 +6,7 @@ public sealed partial class FrameworkGrain
     /// <summary>Launches wait at most this long for the cluster database; after that, overrulings wait on their own.</summary>
     private static readonly TimeSpan OverruleTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly HashSet<(SlaveId Slave, FrameworkCall Call)> _deferredOverrulings = [];
+    private readonly DeferredOverrulings _deferredOverrulings = new();
     private Task _looking = Task.CompletedTask;
     private bool _isCopyDue = true;
 
@@ -49,21 +46,15 @@ public sealed partial class FrameworkGrain
         var wasCopying = false;
         try
         {
-            var overrulings = _deferredOverrulings.ToArray();
+            var overrulings = _deferredOverrulings.Snapshot();
             if (!await IsNewest())
             {
                 return;
             }
 
-            _deferredOverrulings.ExceptWith(overrulings);
-            foreach (var (slave, call) in overrulings)
+            foreach (var (slave, call) in _deferredOverrulings.Release(overrulings, _machine))
             {
-                // The scheduler may have used the task ID again while the kill waited.
-                if (call is not FrameworkCall.Kill kill || _machine.Find(kill.TaskId) is not { } task
-                    || task.State.IsTerminal() || task.SlaveId != slave)
-                {
-                    _slaves.To(slave).Add(call);
-                }
+                _slaves.To(slave).Add(call);
             }
 
             if (_isCopyDue)

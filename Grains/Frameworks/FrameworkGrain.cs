@@ -27,7 +27,6 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly ILogger<FrameworkGrain> _log;
     private readonly FrameworkEffects _effects = new();
     private readonly Outboxes<SlaveId, FrameworkCall> _slaves;
-    private readonly Dictionary<SlaveId, Inbox> _inboxes = [];
     private readonly Dictionary<TaskId, ITaskGrain> _watchers = [];
     private readonly Pump _allocator;
     private readonly Pump _offersEnd;
@@ -35,9 +34,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly LaunchTimes _launches;
     private readonly TokenBucket _allowance;
     private FrameworkMachine _machine = null!;
+    private FrameworkLifecycle _lifecycle = null!;
     private SchedulerLine? _scheduler;
-    private bool _subscribedHere;
-    private long _epochNumber;
     private TimeSpan _downtimeSeen;
 
     public FrameworkGrain(
@@ -74,11 +72,10 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
     private double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
-    private Epoch Epoch => _scheduler?.Epoch ?? new Epoch(Guid.Empty, Math.Max(_epochNumber, _state.State.Epoch));
-
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids);
+        _lifecycle = new FrameworkLifecycle(Id, _machine);
         await _state.Load();
         this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(FrameworkPings.Interval, FrameworkPings.Interval) { KeepAlive = true });
     }
@@ -96,18 +93,14 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     public async Task<SubscribeAnswer> Subscribe(SchedulerSubscription subscription, ISchedulerObserver scheduler)
     {
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
-        // Then this activation knows nothing yet, and the scheduler perhaps not all: every slave tells what it has.
-        var takesOver = _state.State.Info is not null && !_subscribedHere;
-        var mayBeMissing = _state.MayBeMissing;
-        var isBrief = !takesOver && !mayBeMissing && subscription.Unfinished.IsEmpty;
+        var isBrief = !_lifecycle.NeedsSlaveList(_state.Stored, subscription);
         var registry = await GrainFactory.Registrar().Read(isBrief, awaited: Id);
         var isListed = registry.Frameworks.Contains(Id);
-        takesOver |= mayBeMissing && !isListed;
+        var plan = _lifecycle.PlanSubscription(_state.Stored, subscription, isListed, _settings);
         var principal = PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
-        if ((FrameworkTenure.Refusal(_state.State, subscription, (isListed && !_state.IsCleared) || mayBeMissing, _settings)
-            ?? Forbids(subscription.Info, principal, owner)) is { } refusal)
+        if ((plan.Refusal ?? Forbids(subscription.Info, principal, owner)) is { } refusal)
         {
             LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);
             if (isListed && (owner is null || owner == principal))
@@ -119,26 +112,16 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         }
 
         await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow()), copiesToLog: true);
-        if (_scheduler is { } former)
+        _scheduler?.Events.Close();
+        if (plan.ReplacesScheduler)
         {
-            former.Events.Close();
-            if (former.Scheduler != subscription.Scheduler)
-            {
-                TellFormer(former);
-            }
+            TellFormer(_scheduler!);
         }
 
-        _epochNumber = _state.State.Epoch;
-        var epoch = new Epoch(Guid.NewGuid(), _epochNumber);
-        _scheduler = new SchedulerLine(epoch, subscription.Scheduler, scheduler, SchedulerOutbox(epoch, scheduler), subscription.Http is not null);
+        var epoch = new Epoch(Guid.NewGuid(), _state.State.Epoch);
+        _scheduler = new SchedulerLine(epoch, scheduler, SchedulerOutbox(epoch, scheduler), subscription.Http is not null);
         var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
-        if (takesOver)
-        {
-            _machine.AskAll(admitted, _effects);
-        }
-
-        _machine.Subscribe(_epochNumber, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Contains(slave), Now, _effects);
-        _subscribedHere = true;
+        _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
         CarryOut();
         _allocator.Raise();
@@ -157,14 +140,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         while (!IsCrowded && line.Calls.TryTakeOne(calls, out var call))
         {
             _instruments.Count(call);
-            if (FrameworkValidation.Concerns(call, _state.State.Info!))
-            {
-                var (waiting, answers) = (_machine.UnacknowledgedCount, _effects.Events.Count);
-                _machine.Submit(call, Now, _effects);
-                // That it has heard of a task is free: there are no more such words than tasks have states.
-                _allowance.Spend(_machine.UnacknowledgedCount < waiting ? 0 : 1 + _effects.Events.Count - answers);
-                hasNews |= call is SchedulerCall.Revive or SchedulerCall.Suppress or SchedulerCall.Deactivate;
-            }
+            var result = _lifecycle.Submit(_state.State, call, Now, _effects);
+            _allowance.Spend(result.Cost);
+            hasNews |= result.ConcernsAllocator;
         }
 
         CarryOut();
@@ -187,61 +165,41 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
     public async Task<Receipt> Teardown(Epoch epoch)
     {
-        if (FrameworkTenure.HasEnded(_state.State))
+        var receipt = _lifecycle.JudgeTeardown(_state.State, epoch);
+        if (receipt == Receipt.Taken)
         {
-            return Receipt.Gone;
+            _instruments.UnregisterFramework.Add(1);
+            await End("its scheduler asked for it");
         }
 
-        if (Heard(epoch) is null)
-        {
-            return Receipt.UnknownSession;
-        }
-
-        _instruments.UnregisterFramework.Add(1);
-        await End("its scheduler asked for it");
-        return Receipt.Taken;
+        return receipt;
     }
 
     public async Task<Receipt> Report(SlaveId slave, long epoch, Batch<SlaveFact> facts)
     {
         // All slaves may call at once, and after each call that has waited for something Orleans looks through all behind it: so the usual ones wait for nothing.
-        if (_state.State.Info is null && _completed is null)
+        switch (_lifecycle.PrepareReport(_state.Stored))
         {
-            if (_state.MayBeMissing)
-            {
-                // Its tasks go on while its scheduler has time to return.
+            case ReportReadiness.AwaitScheduler:
                 return Receipt.Busy;
-            }
-
-            // Another activation has perhaps registered it since.
-            await _state.Load();
+            case ReportReadiness.ReloadState:
+                await _state.Load();
+                break;
         }
 
-        var inbox = _inboxes.GetValueOrDefault(slave);
-        if (FrameworkTenure.IsSuperseded(_state.State, epoch) || inbox?.Misses(facts) == true)
+        switch (_lifecycle.Report(_state.State, slave, epoch, facts, Now, _effects))
         {
-            LogFenced(_log, Id.Value, slave.Value);
-            DeactivateOnIdle();
-            return Receipt.Busy;
-        }
-
-        if (FrameworkTenure.HasEnded(_state.State))
-        {
-            if (facts.Items.Any(fact => fact is SlaveFact.Offered))
-            {
-                // An allocator that is newer than the end has it by a word of a former activation, and would offer for ever what comes back each time.
+            case ReportResult.Superseded:
+                LogFenced(_log, Id.Value, slave.Value);
+                DeactivateOnIdle();
+                return Receipt.Busy;
+            case ReportResult.EndedButOffered:
                 _offersEnd.Raise();
-            }
-
-            return Receipt.Gone;
+                return Receipt.Gone;
+            case ReportResult.Ended:
+                return Receipt.Gone;
         }
 
-        if (inbox is null)
-        {
-            _inboxes.Add(slave, inbox = new Inbox());
-        }
-
-        _machine.Report(slave, epoch, inbox.Take(facts), Now, _effects);
         (SlaveId, FrameworkCall)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
         if (overrulings.Length > 0 && !await Overrule(overrulings))
@@ -258,7 +216,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         return Receipt.Taken;
     }
 
-    public Task<FrameworkReport?> ReportToAllocator() => Task.FromResult(Report());
+    public Task<FrameworkReport?> ReportToAllocator() => Task.FromResult(_lifecycle.ReportToAllocator(_state.State));
 
     public Task<FrameworkView?> Describe() => Task.FromResult(_state.State.Info is { } info ? View(info) : null);
 
@@ -295,21 +253,17 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         ReregisteredAt = _state.State.ReregisteredAt,
     };
 
-    private SchedulerLine? Heard(Epoch epoch)
-    {
-        if (_scheduler is null || _scheduler.Epoch != epoch)
-        {
-            return null;
-        }
+    private SchedulerLine? Heard(Epoch epoch) => _lifecycle.RecordHeartbeat(epoch) ? _scheduler : null;
 
-        _scheduler.Misses = 0;
-        return _scheduler;
+    private void CloseSession()
+    {
+        _scheduler?.Events.Close();
+        _scheduler = null;
+        _lifecycle.CloseSession();
     }
 
-    private sealed record SchedulerLine(Epoch Epoch, Guid Scheduler, ISchedulerObserver Observer, Outbox<SchedulerEvent> Events, bool SpeaksHttp)
+    private sealed record SchedulerLine(Epoch Epoch, ISchedulerObserver Observer, Outbox<SchedulerEvent> Events, bool SpeaksHttp)
     {
         public Inbox Calls { get; } = new();
-
-        public int Misses { get; set; }
     }
 }

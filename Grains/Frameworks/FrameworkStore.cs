@@ -23,8 +23,7 @@ internal sealed class FrameworkStore(IGrainStorage storage, GrainId grain, Regis
 
     public static GrainStateRow<FrameworkState> RowOf(IGrainStorage storage, GrainId grain) => new(storage, "framework", grain);
 
-    /// <summary>True if nothing is stored, but the framework may have subscribed after the backup that was just restored.</summary>
-    public bool MayBeMissing => _row.ETag is null && _restoreGrace;
+    public StoredFramework Stored => new(State, IsCleared, MayBeMissing: _row.ETag is null && _restoreGrace);
 
     public async Task Load()
     {

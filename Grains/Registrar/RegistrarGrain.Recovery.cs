@@ -1,5 +1,4 @@
 using System.Globalization;
-using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Registrar;
@@ -19,16 +18,10 @@ public sealed partial class RegistrarGrain
     private readonly SlaveRecovery _recovery;
     private readonly ISiloStatusOracle _silos;
     private readonly ISiloEnd _end;
-    private readonly Queue<SlaveId> _asleep = new();
-    private readonly Queue<FrameworkId> _frameworksAsleep = new();
-    private readonly Queue<SlaveId> _late = new();
-    private readonly Queue<FrameworkId> _frameworksToKeep = new();
+    private readonly RecoveryRounds _rounds;
     private readonly Dictionary<FrameworkId, DateTimeOffset> _drawn = [];
-    private DateTimeOffset _keepFrameworksAt;
     private DateTimeOffset _restoreGraceEnd;
     private HashSet<SiloAddress>? _seen;
-    private bool _begin;
-    private bool _refused;
     private Task _round = Task.CompletedTask;
 
     /// <summary>Stands still while the masters cannot answer.</summary>
@@ -45,7 +38,7 @@ public sealed partial class RegistrarGrain
         }
 
         LookAtSilos();
-        if (_round.IsCompleted && !_refused)
+        if (_round.IsCompleted && !_rounds.HasRefused)
         {
             _round = Round();
         }
@@ -56,13 +49,9 @@ public sealed partial class RegistrarGrain
     private void LookAtSilos()
     {
         var now = _silos.GetApproximateSiloStatuses(onlyActive: true).Keys.ToHashSet();
-        if (_seen is null)
+        if (_seen?.Except(now).ToArray() is { Length: > 0 } gone)
         {
-            _begin = true;
-        }
-        else if (_seen.Except(now).ToArray() is { Length: > 0 } gone)
-        {
-            _begin = true;
+            _rounds.RecordSiloLoss();
             LogSilosGone(_log, string.Join(' ', gone.Select(silo => silo.ToString())));
         }
 
@@ -73,22 +62,16 @@ public sealed partial class RegistrarGrain
     {
         try
         {
-            if (_begin)
+            if (_rounds.IsRestartDue)
             {
                 await Begin();
             }
 
-            await Each(_asleep, WakeSlave);
-            await Each(_frameworksAsleep, framework => GrainFactory.Framework(framework).Wake());
+            await Each(_rounds.SlavesToWake, WakeSlave);
+            await Each(_rounds.FrameworksToWake, framework => GrainFactory.Framework(framework).Wake());
             await KeepFrameworks();
-
-            // Before all were asked, who has a session and has only not said so yet would count as late.
-            if (_asleep.Count == 0 && !_begin)
-            {
-                Judge();
-            }
-
-            await Each(_late, Expire);
+            Judge();
+            await Each(_rounds.SlavesToExpire, Expire);
             if (RecoveryClock >= _restoreGraceEnd && _store.Current.Records.Find(RecordKinds.RestoreGrace.Name) is { } grace)
             {
                 await WriteRecords([_store.Current.Records.Next(grace.Kind, grace.Key, null)]);
@@ -101,7 +84,7 @@ public sealed partial class RegistrarGrain
         }
         catch (Exception e)
         {
-            LogWakeFailed(_log, _asleep.Count + _frameworksAsleep.Count + _late.Count, e);
+            LogWakeFailed(_log, _rounds.PendingCount, e);
         }
     }
 
@@ -109,22 +92,7 @@ public sealed partial class RegistrarGrain
     {
         var registry = await ReadStore();
         var now = _time.GetUtcNow();
-        _begin = false;
-        _holders.Clear();
-        _recovery.Begin(registry.Slaves.Keys, RecoveryClock);
-        _asleep.Clear();
-        _late.Clear();
-        foreach (var slave in registry.Slaves.Keys)
-        {
-            _asleep.Enqueue(slave);
-        }
-
-        _frameworksAsleep.Clear();
-        foreach (var framework in _index.Frameworks)
-        {
-            _frameworksAsleep.Enqueue(framework);
-        }
-
+        _rounds.Restart(registry.Slaves.Keys, _index.Frameworks, RecoveryClock);
         if (registry.Slaves.Count > 0)
         {
             LogWaiting(_log, registry.Slaves.Count, now + _settings.SlaveReregisterTimeout);
@@ -134,17 +102,8 @@ public sealed partial class RegistrarGrain
     private Task KeepFrameworks()
     {
         var now = _time.GetUtcNow();
-        if (now >= _keepFrameworksAt)
-        {
-            _keepFrameworksAt = now + (FrameworkPings.Interval * FrameworkPings.MissesMax);
-            _frameworksToKeep.Clear();
-            foreach (var framework in _index.Frameworks)
-            {
-                _frameworksToKeep.Enqueue(framework);
-            }
-        }
-
-        return Each(_frameworksToKeep, async framework =>
+        _rounds.ScheduleKeepAlive(_index.Frameworks, now);
+        return Each(_rounds.FrameworksToKeepAlive, async framework =>
         {
             var isOld = _drawn.TryGetValue(framework, out var drawn) && now - drawn >= DrawnMax;
             await GrainFactory.Framework(framework).KeepAlive(isOld);
@@ -165,18 +124,12 @@ public sealed partial class RegistrarGrain
 
     private void Judge()
     {
-        switch (_recovery.Judge(RecoveryClock))
+        switch (_rounds.Judge(RecoveryClock))
         {
             case RecoveryVerdict.Remove remove:
                 LogLate(_log, remove.Slaves.Count);
-                foreach (var slave in remove.Slaves)
-                {
-                    _late.Enqueue(slave);
-                }
-
                 break;
             case RecoveryVerdict.Refuse refuse:
-                _refused = true;
                 var reason = string.Create(CultureInfo.InvariantCulture,
                     $"{refuse.Late} of {refuse.Total} slaves of the registry did not come back within --slave_reregister_timeout, more than "
                     + $"--recovery_slave_removal_limit={_settings.RecoverySlaveRemovalLimit:0.##}% allows to remove. Find out why they stay away, or start with a higher limit.");
@@ -189,14 +142,6 @@ public sealed partial class RegistrarGrain
     /// <summary>The slave's grain decides: it alone knows whether its agent has registered meanwhile.</summary>
     private Task Expire(SlaveId slave) =>
         _store.Current.Slaves.GetValueOrDefault(slave) is { } admitted ? GrainFactory.Slave(slave).Expire(admitted.Info) : Task.CompletedTask;
-
-    private void Back(AdmitAnswer answer)
-    {
-        if (answer.SlaveId is { } slave)
-        {
-            _recovery.Back(slave);
-        }
-    }
 
     /// <summary>What fails stays in the queue for the next round.</summary>
     private static async Task Each<T>(Queue<T> queue, Func<T, Task> act)

@@ -35,6 +35,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
     private readonly TimeProvider _time;
     private readonly ILogger<RegistrarGrain> _log;
     private readonly SlaveHolders _holders = new();
+    private readonly SlaveAdmissions _admissions;
     private RegistrarLogStore _store = null!;
     private MasterInfo _master = null!;
     private (Registry? Of, ImmutableArray<SlaveInfo> Slaves) _view = (null, []);
@@ -67,6 +68,8 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         _registrarInstruments = registrarInstruments;
         _settings = settings;
         _recovery = new SlaveRecovery(settings.SlaveReregisterTimeout, settings.RecoverySlaveRemovalLimit);
+        _admissions = new SlaveAdmissions(_recovery, _holders);
+        _rounds = new RecoveryRounds(_recovery, _holders);
         _silos = silos;
         _end = end;
         _time = time;
@@ -114,16 +117,17 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
             return new AdmitAnswer { Refusal = refusal };
         }
 
-        var verdict = (await Store([new RegistryOperation.Admit(registrationId, registrationId, info with { Id = _identity.NewSlaveId(), Principal = Caller.Principal })]))[0];
-        // Not for a repeated question: that slave is counted and waited for already, or has come.
+        var operation = new RegistryOperation.Admit(
+            registrationId, registrationId, info with { Id = _identity.NewSlaveId(), Principal = Caller.Principal });
+        var verdict = (await Store([operation]))[0];
+        // Not for a repeated question: that slave is counted already.
         if (verdict is RegistryVerdict.Mutated { Slave: var slave })
         {
             _instruments.SlaveRegistrations.Add(1);
-            _recovery.Await(slave, RecoveryClock);
             LogAdmitted(_log, slave.Value, info.Hostname);
         }
 
-        return Answer(verdict);
+        return Complete(operation, verdict);
     }
 
     public async Task<AdmitAnswer> Readmit(Guid operationId, SlaveInfo info, Epoch holder) => (await ReadmitAll([new(operationId, info, holder)]))[0].UnlessForbidden();
@@ -143,47 +147,26 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         }
 
         var (verdicts, next) = (operations.Count > 0 ? await Store(operations) : [], 0);
-        var all = ImmutableArray.CreateRange(Array.ConvertAll(answers, forbidden => forbidden ?? Answer(verdicts[next++])));
-        foreach (var answer in all)
-        {
-            Back(answer);
-        }
-
-        return all;
+        return ImmutableArray.CreateRange(
+            Array.ConvertAll(answers, forbidden => forbidden ?? Complete(operations[next], verdicts[next++])));
     }
 
     public async Task<AdmitAnswer> Remove(Guid operationId, SlaveId slave, Guid? activation)
     {
-        if (activation is { } who && (!await GrainFactory.Slave(slave).ConfirmRemoval(who) || !_holders.MayRemove(slave, who)))
+        if (activation is { } who
+            && !_admissions.TryApproveRemoval(slave, who, await GrainFactory.Slave(slave).ConfirmRemoval(who), RecoveryClock))
         {
             LogSuperseded(_log, slave.Value);
-            _recovery.Await(slave, RecoveryClock);
             return new AdmitAnswer { Superseded = true };
         }
 
         LogRemoving(_log, slave.Value);
-        var answer = Answer((await Store([new RegistryOperation.Remove(operationId, slave)]))[0]);
-        _holders.Forget(slave);
-        Back(answer);
-        return answer;
+        var operation = new RegistryOperation.Remove(operationId, slave);
+        return Complete(operation, (await Store([operation]))[0]);
     }
 
-    public Task<AdmitAnswer> Await(SlaveId slave)
-    {
-        if (_store.Current.Removed.Contains(slave))
-        {
-            return Task.FromResult(new AdmitAnswer { Refusal = $"Slave {slave} was removed from the cluster", Frameworks = _index.Frameworks });
-        }
-
-        if (!_store.Current.Slaves.ContainsKey(slave))
-        {
-            return Task.FromResult(new AdmitAnswer { Frameworks = _index.Frameworks });
-        }
-
-        _holders.Forget(slave);
-        _recovery.Await(slave, RecoveryClock);
-        return Task.FromResult(Answer(slave));
-    }
+    public Task<AdmitAnswer> Await(SlaveId slave) =>
+        Task.FromResult(_admissions.Await(_store.Current, slave, _index.Frameworks, RecoveryClock));
 
     public async Task<SlaveInfo?> Find(SlaveId slave) => (await ReadStore()).Slaves.GetValueOrDefault(slave)?.Info;
 
@@ -306,13 +289,8 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         }
     }
 
-    private AdmitAnswer Answer(RegistryVerdict verdict) => verdict switch
-    {
-        RegistryVerdict.Mutated mutated => Answer(mutated.Slave),
-        RegistryVerdict.Unchanged unchanged => Answer(unchanged.Slave),
-        RegistryVerdict.Refused refused => new AdmitAnswer { Refusal = refused.Message, Frameworks = _index.Frameworks },
-        _ => throw new InvalidOperationException($"{verdict} is no verdict"),
-    };
+    private AdmitAnswer Complete(RegistryOperation operation, RegistryVerdict verdict) =>
+        _admissions.Complete(operation, verdict, _index.Frameworks, RecoveryClock);
 
     private RegistrarFigures Measure()
     {
@@ -324,8 +302,6 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
             replicas.Count(replica => replica.Metadata is not null),
             replicas.Count(replica => replica.Whole));
     }
-
-    private AdmitAnswer Answer(SlaveId slave) => new() { SlaveId = slave, Frameworks = _index.Frameworks };
 
     private async Task<Registry> ReadStore()
     {

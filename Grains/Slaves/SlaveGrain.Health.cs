@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -10,24 +9,20 @@ public sealed partial class SlaveGrain
 {
     public Task<bool> Wake(SlaveInfo info)
     {
-        if (_removed is null)
-        {
-            Machine(info);
-        }
-
+        var isSettled = _lifecycle.Wake(info);
         // The allocator may have heard last of an activation that another silo was lost with.
         _allocatorPump.Raise();
-        return Task.FromResult(_removed is not null || _agent is not null || _machine!.Removing);
+        return Task.FromResult(isSettled);
     }
 
-    public Task<bool> ConfirmRemoval(Guid activation) => Task.FromResult(activation == _activation && _machine?.Removing == true);
+    public Task<bool> ConfirmRemoval(Guid activation) => Task.FromResult(_lifecycle.ConfirmsRemoval(activation));
 
     public Task Expire(SlaveInfo info)
     {
-        if (_removed is null && _agent is null && !Machine(info).Removing)
+        if (_lifecycle.Expire(info) is { } removal)
         {
             _instruments.RecoverySlaveRemovals.Add(1);
-            BeginRemoval("it did not register in time");
+            BeginRemoval(removal.Reason);
         }
 
         return Task.CompletedTask;
@@ -35,10 +30,9 @@ public sealed partial class SlaveGrain
 
     public Task MarkGone(SlaveInfo info)
     {
-        if (_removed is null && !Machine(info).Removing)
+        if (_lifecycle.MarkGone(info) is { } removal)
         {
-            _isGone = true;
-            BeginRemoval("an operator has marked it gone");
+            BeginRemoval(removal.Reason);
         }
 
         return Task.CompletedTask;
@@ -46,66 +40,51 @@ public sealed partial class SlaveGrain
 
     private AgentLine? Heard(Epoch epoch)
     {
-        if (_agent is null || _agent.Epoch != epoch || _machine?.Removing != false)
+        var result = _lifecycle.RecordHeartbeat(epoch, _effects);
+        if (result == HeartbeatResult.Connected)
         {
-            return null;
-        }
-
-        _health.Heard();
-        if (!_machine.Connected)
-        {
-            _machine.Hear(_effects);
             CarryOut();
         }
 
-        return _agent;
+        return result == HeartbeatResult.UnknownSession ? null : _agent;
     }
 
     private Task Probe(CancellationToken cancel)
     {
-        if (_removed is not null || _machine?.Removing == true)
+        var plan = _lifecycle.Probe(_downtime.HasGrown(ref _downtimeSeen), isAskingRegistrar: !_awaiting.IsCompleted, _effects);
+        if (plan.Disconnected)
         {
-            if (_machine is null)
-            {
-                // It never served the slave, and whoever asks again is answered again.
-                DeactivateOnIdle();
-            }
-
-            return Task.CompletedTask;
+            LogSilent(_log, Id.Value);
         }
 
-        switch (_health.Tick(_downtime.HasGrown(ref _downtimeSeen)))
+        if (plan.HasEffects)
         {
-            case ProbeVerdict.Remove when _machine is not null:
-                BeginRemoval("health check timed out");
-                return Task.CompletedTask;
-            case ProbeVerdict.Silent when _machine?.Connected == true:
-                LogSilent(_log, Id.Value);
-                _machine.Disconnect(_effects);
-                CarryOut();
-                break;
-        }
-
-        if (_health.Reminds)
-        {
-            _machine?.Remind(_effects);
             CarryOut();
+        }
 
-            // It may have heard last of an activation that counts no more.
+        if (plan.Reminded)
+        {
             _allocatorPump.Raise();
         }
 
-        if (_agent is { } agent)
+        switch (plan.Action)
         {
-            _ = Ping(agent);
-            if (_health.AsksRegistrar && _awaiting.IsCompleted)
-            {
+            case ProbeAction.Ping:
+                _ = Ping(_agent!);
+                break;
+            case ProbeAction.PingAndReaffirm:
+                _ = Ping(_agent!);
                 _awaiting = Reaffirm();
-            }
-        }
-        else if (_awaiting.IsCompleted)
-        {
-            _awaiting = Await();
+                break;
+            case ProbeAction.AwaitAgent:
+                _awaiting = Await();
+                break;
+            case ProbeAction.Remove:
+                BeginRemoval("health check timed out");
+                break;
+            case ProbeAction.Deactivate:
+                DeactivateOnIdle();
+                break;
         }
 
         return Task.CompletedTask;
@@ -114,19 +93,19 @@ public sealed partial class SlaveGrain
     private void BeginRemoval(string reason)
     {
         LogRemoving(_log, Id.Value, reason);
-        _machine!.BeginRemoval(_effects);
+        Machine!.BeginRemoval(_effects);
         CarryOut();
         _removal.Raise();
     }
 
     private async Task Ping(AgentLine agent)
     {
-        var questions = _machine!.Questions;
+        var questions = Machine!.Questions;
         try
         {
             if (await agent.Observer.Ping(agent.Epoch) == Receipt.Taken && agent == _agent)
             {
-                _machine.Back(questions);
+                Machine.Back(questions);
                 Heard(agent.Epoch);
             }
         }
@@ -141,15 +120,14 @@ public sealed partial class SlaveGrain
     {
         try
         {
-            var answer = await GrainFactory.Registrar().Await(Id);
-            if (answer.Refusal is { } refusal && _removed is null)
+            switch (_lifecycle.RecordAwaitAnswer(await GrainFactory.Registrar().Await(Id), _effects))
             {
-                Forget(refusal, answer.Frameworks);
-            }
-            else if (answer.SlaveId is null && _machine is null)
-            {
-                // Somebody has asked after a slave that there is not: nothing of it stays.
-                DeactivateOnIdle();
+                case AwaitResult.Removed:
+                    Forget();
+                    break;
+                case AwaitResult.UnknownSlave:
+                    DeactivateOnIdle();
+                    break;
             }
         }
         catch (Exception e)
@@ -163,10 +141,10 @@ public sealed partial class SlaveGrain
     {
         try
         {
-            var answer = (await Readmit(_machine!.Info, _machine.Epoch.Number)).UnlessForbidden();
-            if (answer.Refusal is { } refusal && _removed is null && !_machine.Removing)
+            var answer = (await Readmit(Machine!.Info, Machine.Epoch.Number)).UnlessForbidden();
+            if (_lifecycle.JudgeReaffirmation(answer) is { } removal)
             {
-                BeginRemoval(refusal);
+                BeginRemoval(removal.Reason);
             }
         }
         catch (Exception e)
@@ -188,8 +166,8 @@ public sealed partial class SlaveGrain
         }
 
         _instruments.SlaveRemovals.Add(1);
-        var reason = _isGone ? "an operator has marked it gone" : _agent is null ? "it did not register in time" : "it did not answer pings";
-        Forget($"Slave {Id} was removed from the cluster: {reason}", answer.Frameworks);
+        _lifecycle.CompleteRemoval(answer.Frameworks, _effects);
+        Forget();
         // A report that came after the removal would bring the slave back to the allocator.
         await _reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await GrainFactory.Allocator().RemoveSlave(Id);
@@ -197,10 +175,8 @@ public sealed partial class SlaveGrain
     }
 
     /// <summary>The slave is no part of the cluster any more: the frameworks are told.</summary>
-    private void Forget(string reason, ImmutableArray<FrameworkId> frameworks)
+    private void Forget()
     {
-        _removed = reason;
-        _machine?.Removed(frameworks, _isGone, _effects);
         CarryOut();
         _agent?.Commands.Close();
         _gauges.Clear();

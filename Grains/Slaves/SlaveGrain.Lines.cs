@@ -13,20 +13,12 @@ public sealed partial class SlaveGrain
     /// <summary>Messages are dropped while so much waits for whom they are for: they are not reliable, and must not crowd out what is.</summary>
     private const int MessagesWaitingMax = 10_000;
 
-    /// <summary>A framework's calls wait with it while so much waits that follows from earlier ones.</summary>
-    private const int WaitingMax = 50_000;
-
     private Outbox<AgentCommand> AgentOutbox(Epoch epoch, IAgentObserver agent) => new(
         batch => agent.Deliver(epoch, batch),
         _ => LogSessionEnded(_log, Id.Value, epoch.ToString()),
         _time,
         e => LogFailed(_log, Id.Value, "commands to the agent", e))
     { MakeRepeats = () => new RepeatedCommands() };
-
-    private bool IsCrowded(FrameworkId framework) =>
-        _agent?.Commands.Count >= WaitingMax
-        || _machine?.EarlyKillCount >= WaitingMax
-        || _frameworks.Find(framework)?.Count >= WaitingMax;
 
     /// <param name="untilOffered">Facts are held until the allocator has answered, and no longer than an outbox holds anything.</param>
     private void CarryOut(bool untilOffered = false)
@@ -45,30 +37,31 @@ public sealed partial class SlaveGrain
             }
             else if (untilOffered)
             {
-                outbox.Hold(_fences.Sign(framework, fact));
+                outbox.Hold(_lifecycle.Fences.Sign(framework, fact));
                 _heldFor = _heldFor.Contains(framework) ? _heldFor : _heldFor.Add(framework);
             }
             else
             {
-                outbox.Add(_fences.Sign(framework, fact));
+                outbox.Add(_lifecycle.Fences.Sign(framework, fact));
             }
         }
 
         foreach (var framework in _effects.Ended)
         {
-            _fences.Forget(framework);
+            _lifecycle.Fences.Forget(framework);
             _frameworks.Close(framework);
         }
 
         _effects.Clear();
-        if (_machine is null)
+        if (Machine is null)
         {
             return;
         }
 
         _gauges.Show(
-            _registeredAt is not null && _removed is null, _machine.Connected, _machine.OfferCount, _machine.Total, _machine.Used);
-        if (!_machine.IsLedgerTold)
+            _registeredAt is not null && _lifecycle.RemovalMessage is null,
+            Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used);
+        if (!Machine.IsLedgerTold)
         {
             _allocatorPump.Raise();
         }
@@ -116,7 +109,7 @@ public sealed partial class SlaveGrain
     {
         var (grain, id) = (GrainFactory.Framework(framework), Id);
         return new Outbox<SlaveFact>(
-            batch => _instruments.Latency.Call("framework", grain.Report(id, _fences.EpochOf(framework), batch)),
+            batch => _instruments.Latency.Call("framework", grain.Report(id, _lifecycle.Fences.EpochOf(framework), batch)),
             _ => EndFramework(framework),
             _time,
             e => LogFailed(_log, id.Value, "facts to a framework", e));
@@ -124,25 +117,25 @@ public sealed partial class SlaveGrain
 
     private void EndFramework(FrameworkId framework)
     {
-        _machine?.EndFramework(framework, _effects);
+        Machine?.EndFramework(framework, _effects);
         CarryOut();
     }
 
     private async Task ReportToAllocator()
     {
-        if (_machine is null || _removed is not null)
+        if (!_lifecycle.MayReportLedger)
         {
             return;
         }
 
         // The answer is no reason to send what is held meanwhile: this report does not tell what that has freed.
-        (var report, var held, _heldFor) = (_machine.ReportLedger(), _heldFor, []);
+        (var report, var held, _heldFor) = (Machine!.ReportLedger(), _heldFor, []);
         var reporting = _pool.ReportLedger(report);
         _reporting = reporting;
         var grants = await reporting;
         if (!grants.IsDefaultOrEmpty && !_allocatorPump.IsStopped)
         {
-            _machine.Offer(report, grants.AsSpan(), _effects);
+            Machine.Offer(report, grants.AsSpan(), _effects);
             WatchNewOffers();
             CarryOut();
         }
@@ -177,7 +170,7 @@ public sealed partial class SlaveGrain
     {
         while (_deadlines.TryTake(_time.GetUtcNow(), out var offer))
         {
-            _machine?.Rescind(offer, _effects);
+            Machine?.Rescind(offer, _effects);
         }
 
         _offerTimer?.Dispose();

@@ -25,20 +25,16 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private readonly SlaveEffects _effects = new();
     private readonly SlaveGauges _gauges;
     private readonly Outboxes<FrameworkId, SlaveFact> _frameworks;
-    private readonly FrameworkFences _fences = new();
     private readonly Pump _allocatorPump;
     private readonly Pump _removal;
     private readonly OfferDeadlines _deadlines;
     private ImmutableArray<FrameworkId> _heldFor = [];
     private SlaveId? _id;
-    private SlaveMachine? _machine;
     private IGrainTimer? _offerTimer;
-    private HealthProbe _health = null!;
+    private SlaveLifecycle _lifecycle = null!;
     private AgentLine? _agent;
     private DateTimeOffset? _registeredAt;
     private DateTimeOffset? _reregisteredAt;
-    private string? _removed;
-    private bool _isGone;
     private string? _owner;
     private Task _awaiting = Task.CompletedTask;
     private Task _reporting = Task.CompletedTask;
@@ -67,12 +63,16 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 
     private SlaveId Id => _id ??= new(this.GetPrimaryKeyString());
 
+    private SlaveMachine? Machine => _lifecycle.Machine;
+
     private double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _health = new HealthProbe(_settings.MaxSlavePingTimeouts, this.GetGrainId().GetUniformHashCode());
-        this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(_health.FirstTick(_settings.SlavePingTimeout), _settings.SlavePingTimeout));
+        var health = new HealthProbe(_settings.MaxSlavePingTimeouts, this.GetGrainId().GetUniformHashCode());
+        _lifecycle = new SlaveLifecycle(Id, _activation, health, _identity.NewOfferId, Guid.NewGuid);
+        var period = _settings.SlavePingTimeout;
+        this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(health.FirstTick(period), period));
         return Task.CompletedTask;
     }
 
@@ -99,31 +99,16 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
             _instruments.ReregisterSlave.Add(1);
         }
 
-        ImmutableArray<FrameworkId> frameworks = [];
-        if (_removed is null && _machine?.Removing != true)
+        var admitted = _lifecycle.BeginRegistration() ? (await Readmit(registration.Info, registration.Number)).UnlessForbidden() : null;
+        switch (_lifecycle.JudgeRegistration(registration, admitted))
         {
-            _health.RecordRegistrationAttempt();
-            var admitted = (await Readmit(registration.Info, registration.Number)).UnlessForbidden();
-            _removed ??= admitted.Refusal;
-            frameworks = admitted.Frameworks;
-        }
-
-        if (_removed is null && _machine?.Removing == true)
-        {
-            // The outcome of the removal is not known yet: the agent tries again (invariant 3).
-            throw new InvalidOperationException($"slave {Id} is being removed; its registration waits for the outcome");
-        }
-
-        if (_removed is not null)
-        {
-            LogRefused(_log, Id.Value, _removed);
-            return new RegisterAnswer { Shutdown = _removed };
-        }
-
-        var machine = Machine(registration.Info);
-        if (_agent is not null && registration.Number <= machine.Epoch.Number)
-        {
-            throw new InvalidOperationException($"slave {Id} has registered since this registration was composed");
+            case RegistrationVerdict.Removed:
+                LogRefused(_log, Id.Value, _lifecycle.RemovalMessage!);
+                return new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage };
+            case RegistrationVerdict.RemovalPending:
+                throw new InvalidOperationException($"slave {Id} is being removed; its registration waits for the outcome");
+            case RegistrationVerdict.Stale:
+                throw new InvalidOperationException($"slave {Id} has registered since this registration was composed");
         }
 
         _owner = registration.Info.Principal;
@@ -137,11 +122,10 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 
         _reregisteredAt = _registeredAt is null ? null : _time.GetUtcNow();
         _registeredAt ??= _time.GetUtcNow();
-        _health.Heard();
-        machine.Register(registration, epoch, frameworks, _effects);
+        _lifecycle.OpenSession(registration, epoch, admitted!.Frameworks, _effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
-        return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout, IsHeard = machine.Connected };
+        return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout, IsHeard = Machine!.Connected };
     }
 
     public Task<Receipt> Report(Epoch epoch, Batch<AgentFact> facts)
@@ -154,10 +138,10 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         }
 
         var fresh = agent.Facts.Take(facts);
-        _instruments.Count(fresh, _machine!);
-        _machine!.Report(fresh, _effects);
+        _instruments.Count(fresh, Machine!);
+        Machine!.Report(fresh, _effects);
         // What the ends have freed is offered in a moment, mostly to whom they are told: both travel in one call.
-        CarryOut(untilOffered: !_machine.IsLedgerTold);
+        CarryOut(untilOffered: !Machine.IsLedgerTold);
         return Task.FromResult(Receipt.Taken);
     }
 
@@ -168,7 +152,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
             return Task.FromResult(Receipt.UnknownSession);
         }
 
-        if (!_machine!.Questions.IsEmpty)
+        if (!Machine!.Questions.IsEmpty)
         {
             // The ping may have been lost with the silo that the agent was connected to.
             _ = Ping(agent);
@@ -179,28 +163,14 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 
     public async Task<Receipt> Submit(FrameworkSubmission submission)
     {
-        if (_machine is null && _removed is null)
+        if (_lifecycle.NeedsLookup)
         {
-            if (await GrainFactory.Registrar().Find(Id) is { } info)
-            {
-                Machine(info);
-            }
-            else
-            {
-                _removed = $"Slave {Id} is not part of the cluster";
-            }
+            _lifecycle.RecordLookup(await GrainFactory.Registrar().Find(Id));
         }
 
-        if (IsCrowded(submission.Framework.Id!.Value))
-        {
-            return Receipt.Busy;
-        }
-
-        var items = submission.Calls.Items;
-        // Of a removed slave a framework hears first why it was removed: that is on its way.
-        var isTold = _frameworks.Find(submission.Framework.Id.Value) is not { Count: > 0 };
-        var (verdict, ready) = _removed is null ? _machine!.Judge(submission.Calls) : isTold ? new CallsJudgement(CallsVerdict.Take, items.Length) : new CallsJudgement(CallsVerdict.Wait, 0);
-        switch (verdict)
+        var factsWaiting = _frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;
+        var judgement = _lifecycle.JudgeCalls(submission.Calls, _agent?.Commands.Count ?? 0, factsWaiting);
+        switch (judgement.Verdict)
         {
             case CallsVerdict.Superseded:
                 DeactivateOnIdle();
@@ -210,40 +180,27 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
                 break;
         }
 
-        if (ready == 0)
+        var result = _lifecycle.Submit(submission, judgement, Now, _effects);
+        switch (result)
         {
-            return Receipt.Busy;
+            case { Receipt: Receipt.UnknownSession }:
+                _instruments.Dropped.Add(submission.Calls.Items.Length);
+                break;
+            case { Receipt: Receipt.Gone }:
+                CountLost(submission.Calls.Items);
+                break;
+            case { HasEffects: true }:
+                _instruments.InvalidMessages.AddAny(result.LostMessages);
+                CarryOut();
+                break;
         }
 
-        if (!_fences.TryTake(submission with { Calls = submission.Calls with { Items = items[..ready] } }, out var calls))
-        {
-            _instruments.Dropped.Add(submission.Calls.Items.Length);
-            return Receipt.UnknownSession;
-        }
-
-        if (_removed is not null)
-        {
-            CountLost(submission.Calls.Items);
-            return Receipt.Gone;
-        }
-
-        foreach (var call in calls)
-        {
-            if (call is FrameworkCall.Message && !_machine!.Connected)
-            {
-                _instruments.InvalidMessages.Add(1);
-            }
-
-            _machine!.Submit(submission.Framework, call, Now, _effects);
-        }
-
-        CarryOut();
-        return verdict == CallsVerdict.Take ? Receipt.Taken : Receipt.Busy;
+        return result.Receipt;
     }
 
     public Task<LedgerReport> Offer(ImmutableArray<OfferRequest> requests)
     {
-        _machine?.Offer(requests.AsSpan(), _effects);
+        Machine?.Offer(requests.AsSpan(), _effects);
         WatchNewOffers();
         // Before the rest is carried out: the allocator needs no call for what this answer tells.
         var report = ReportLedger();
@@ -253,30 +210,27 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
 
     public Task RescindOffers()
     {
-        _machine?.RescindAll(_effects);
+        Machine?.RescindAll(_effects);
         CarryOut();
         return Task.CompletedTask;
     }
 
     public Task Drain(SlaveDrain? drain)
     {
-        _machine?.Drain(drain, _effects);
+        Machine?.Drain(drain, _effects);
         CarryOut();
-        return drain is { IsDone: true, MarksGone: true } && _machine is not null ? MarkGone(_machine.Info) : Task.CompletedTask;
+        return drain is { IsDone: true, MarksGone: true } && Machine is not null ? MarkGone(Machine.Info) : Task.CompletedTask;
     }
 
-    public Task<LedgerReport> ReportLedger() =>
-        Task.FromResult(_machine?.ReportLedger() ?? new LedgerReport { SlaveId = Id, Activation = _activation, Version = 0 });
+    public Task<LedgerReport> ReportLedger() => Task.FromResult(_lifecycle.ReportLedger());
 
     public Task<SlaveView> Describe() => Task.FromResult(
-        _machine?.Describe(_registeredAt, _reregisteredAt)
+        Machine?.Describe(_registeredAt, _reregisteredAt)
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
     public Task<SlaveView> Summarize() => Task.FromResult(
-        _machine?.Summarize(_registeredAt, _reregisteredAt)
+        Machine?.Summarize(_registeredAt, _reregisteredAt)
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
-
-    private SlaveMachine Machine(SlaveInfo info) => _machine ??= new SlaveMachine(info, _activation, _identity.NewOfferId, Guid.NewGuid);
 
     private sealed record AgentLine(Epoch Epoch, IAgentObserver Observer, Outbox<AgentCommand> Commands)
     {

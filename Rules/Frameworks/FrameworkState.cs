@@ -40,10 +40,12 @@ public sealed class FrameworkState
     [Id(8)]
     public DateTimeOffset? CountedUntil { get; set; }
 
+    public FrameworkState Copy() => (FrameworkState)MemberwiseClone();
+
     /// <summary>Without the deadline: a framework that is rebuilt from the log gets its whole failover timeout.</summary>
     public FrameworkState CopyForLog()
     {
-        var copy = (FrameworkState)MemberwiseClone();
+        var copy = Copy();
         (copy.FailoverDeadline, copy.CountedUntil) = (null, null);
         return copy;
     }

@@ -15,8 +15,11 @@ public enum TenureVerdict
     /// <summary>There is time left.</summary>
     Wait,
 
-    /// <summary>The time is over, or its end was decided before and is not done.</summary>
+    /// <summary>Its end was decided before and is not done.</summary>
     End,
+
+    /// <summary>The failover timeout has run out: ask the registrar, then call <see cref="FrameworkTenure.ConfirmExpiry"/>.</summary>
+    Expire,
 }
 
 /// <summary>
@@ -126,6 +129,15 @@ public static class FrameworkTenure
         return !mastersWereDown && since.Minute != now.Minute;
     }
 
+    public static bool IsOverdue(FrameworkState state, DateTimeOffset now) => state.FailoverDeadline <= now;
+
+    /// <summary>True if the framework must end. If its scheduler could not have subscribed just now, the deadline moves instead.</summary>
+    public static bool ConfirmExpiry(FrameworkState state, bool mastersWereDown, DateTimeOffset now)
+    {
+        ExcludeDowntime(state, mastersWereDown, now);
+        return IsOverdue(state, now);
+    }
+
     /// <summary>Asked every <see cref="FrameworkPings.Interval"/>.</summary>
     /// <param name="state">As written last.</param>
     /// <param name="misses">Pings in a row that were not answered, this one counted; null if nobody is subscribed.</param>
@@ -143,8 +155,8 @@ public static class FrameworkTenure
             return missed > FrameworkPings.MissesMax ? TenureVerdict.Disconnect : TenureVerdict.Ping;
         }
 
-        return state.FailoverDeadline is not { } deadline ? TenureVerdict.StartFailover
-            : now >= deadline ? TenureVerdict.End
+        return state.FailoverDeadline is null ? TenureVerdict.StartFailover
+            : IsOverdue(state, now) ? TenureVerdict.Expire
             : TenureVerdict.Wait;
     }
 }

@@ -57,7 +57,7 @@ internal static class PlantedClusterFault
         },
         ["5: a slave's grain answers questions about tasks without asking its agent whether it is still the one that serves it"] = new()
         {
-            Judge = (machine, calls) => machine.Judge(calls) is var judged && judged.Verdict is CallsVerdict.AskAgent ? new CallsJudgement(CallsVerdict.Take, calls.Items.Length) : judged,
+            Judge = (judged, calls) => judged.Verdict is CallsVerdict.AskAgent ? new(CallsVerdict.Take, calls.Items.Length) : judged,
         },
         ["5: tasks of a silent slave are told lost at once"] = new()
         {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -6,12 +7,13 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>What <see cref="AgentSession"/> does, around the real ledger.</summary>
-internal sealed class AgentProcess
+internal sealed class AgentProcess : IAgentWork
 {
     private readonly SimulatedCluster _cluster;
     private readonly AgentMachine _machine;
     private readonly AgentLedger _ledger;
     private readonly Guid _registrationId;
+    private readonly bool _isRecovered;
     private SlaveInfo _info;
     private Session? _session;
     private TimeSpan _heardAt;
@@ -24,7 +26,7 @@ internal sealed class AgentProcess
     {
         (_cluster, _machine, _info, Start) = (cluster, machine, info, start);
         Process = new SimulatedProcess(cluster.World, $"agent {start} of {machine.Name}");
-        _registrationId = cluster.World.Draw();
+        (_registrationId, _isRecovered) = (cluster.World.Draw(), kept is not null);
         _ledger = new AgentLedger(cluster.Machinery.AgentTotal(machine.Total), cluster.Machinery.UpdateWindow);
         if (kept is not null)
             _ledger.Restore(kept);
@@ -71,7 +73,7 @@ internal sealed class AgentProcess
         _opening = true;
         if (_info.Id is not null)
         {
-            Open(isFirst: false);
+            Open();
             return;
         }
 
@@ -86,7 +88,7 @@ internal sealed class AgentProcess
                 if (answer.SlaveId is { } id)
                 {
                     _info = _info with { Id = id };
-                    Open(isFirst: _number == 0);
+                    Open();
                 }
                 else
                 {
@@ -133,19 +135,35 @@ internal sealed class AgentProcess
             _session?.Facts.Add(new AgentFact.ExecutorExited(framework, executor, 0));
     }
 
+    void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others)
+    {
+        foreach (var member in others.Prepend(task))
+        {
+            var launch = _cluster.Model.Of(member.Name);
+            _cluster.Model.Starts(launch, _info.Id!.Value);
+            _machine.Launch(framework, member, launch);
+        }
+    }
+
+    void IAgentWork.Kill(FrameworkId framework, TaskId task, KillPolicy? policy) => _machine.Kill(framework, task);
+
+    void IAgentWork.Forget(FrameworkId framework, TaskId task) => _machine.End(framework, task);
+
+    void IAgentWork.ShutdownFramework(FrameworkId framework) => _machine.EndFramework(framework);
+
     private void TellDue()
     {
         while (_ledger.TryTakeDue(out var update))
             _session?.Facts.Add(new AgentFact.Updated(update));
     }
 
-    private void Open(bool isFirst)
+    private void Open()
     {
         _session?.Facts.Close();
         var session = new Session();
         session.Facts = new SimulatedLine<AgentFact>(_cluster.World, Process, (batch, receipt) => Report(session, batch, receipt), _ => Broken(session));
         (_session, _openedAt) = (session, _cluster.World.Now);
-        _number = Math.Max(_number + 1, _cluster.World.GetUtcNow().ToUnixTimeMilliseconds());
+        (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _isRecovered, _cluster.World.GetUtcNow());
         var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst };
         _cluster.Network.Call<RegisterAnswer>(
             Process,
@@ -219,7 +237,7 @@ internal sealed class AgentProcess
                 session.Facts.Add(new AgentFact.Updated(update));
         }
 
-        if (_confirming || _cluster.World.Now - _heardAt < _cluster.Settings.SlavePingTimeout * 1.5)
+        if (_confirming || _cluster.World.Now - _heardAt < AgentSessionRules.SilenceTimeout(_cluster.Settings.SlavePingTimeout))
             return;
         _confirming = true;
         _cluster.Network.Call(
@@ -247,40 +265,17 @@ internal sealed class AgentProcess
 
     private void Carry(AgentCommand command)
     {
-        switch (command)
+        switch (AgentSessionRules.Apply(command, _ledger, this))
         {
-            case AgentCommand.Launch launch:
-                Launch(launch);
-                break;
-            case AgentCommand.Kill kill when _ledger.Runs(kill.FrameworkId, kill.TaskId):
-                _machine.Kill(kill.FrameworkId, kill.TaskId);
-                break;
-            case AgentCommand.Acknowledge known:
-                _ledger.Acknowledge(known.FrameworkId, known.TaskId, known.Uuid);
+            case AgentCommandResult.Acknowledged:
                 TellDue();
                 break;
-            case AgentCommand.ShutdownFramework gone:
-                _ledger.Forget(gone.FrameworkId);
-                _machine.EndFramework(gone.FrameworkId);
+            case AgentCommandResult.LaunchRefused refused:
+                foreach (var task in refused.Tasks)
+                    Tell(refused.Framework, task.TaskId, _cluster.Model.Of(task.Name), TaskState.Lost);
+                if (refused.Exit is { } exit)
+                    _session?.Facts.Add(exit);
                 break;
-        }
-    }
-
-    private void Launch(AgentCommand.Launch command)
-    {
-        var framework = command.Framework.Id!.Value;
-        var launch = _cluster.Model.Of(command.Task.Name);
-        var refusal = _ledger.Launch(command.Framework, command.Task, command.StartsExecutor);
-        if (refusal is null)
-        {
-            _cluster.Model.Starts(launch, _info.Id!.Value);
-            _machine.Launch(command.Framework, command.Task, launch);
-        }
-        else if (refusal.Length > 0)
-        {
-            Tell(framework, command.Task.TaskId, launch, TaskState.Lost);
-            if (command is { StartsExecutor: true, Task.Executor.ExecutorId: var executor } && !_ledger.Runs(framework, executor))
-                _session?.Facts.Add(new AgentFact.ExecutorExited(framework, executor, -1));
         }
     }
 

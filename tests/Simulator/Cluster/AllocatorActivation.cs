@@ -11,30 +11,34 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     private readonly HierarchicalAllocator _allocator;
     private readonly AllocatorIntake _intake;
-    private bool _ready;
+    private readonly OfferPacing _pacing;
     private int _missing;
     private bool _raised;
-    private DateTimeOffset? _alarm;
+    private int _alarms;
 
     public AllocatorActivation(SimulatedCluster cluster, SimulatedProcess silo)
         : base(cluster, silo)
     {
         _allocator = new HierarchicalAllocator(new AllocatorSettings(cluster.Settings.Roles, cluster.Settings.AllocationInterval));
         _intake = new AllocatorIntake(_allocator);
+        _pacing = new OfferPacing(_allocator, _intake);
     }
 
     public ImmutableArray<OfferRequest> ReportLedger(LedgerReport report)
     {
-        var mayGrant = _ready && _intake.MayGrant(report);
+        var mayGrant = _pacing.MayGrant(report, isGatewayJammed: false);
         Take(report);
-        return mayGrant ? _allocator.Grant(report.SlaveId, World.GetUtcNow()) : [];
+        var grants = mayGrant ? _allocator.Grant(report.SlaveId, World.GetUtcNow()) : [];
+        if (_allocator.HasMore)
+            Raise();
+        SetAlarm();
+        return grants;
     }
 
     private void Take(LedgerReport report)
     {
         if (_intake.Take(report, World.GetUtcNow()))
-            AskAgain(report.SlaveId, TimeSpan.FromSeconds(5));
-        Raise();
+            AskAgain(report.SlaveId, OfferPacing.RecheckDelay);
     }
 
     public bool Take(FrameworkReport report)
@@ -59,7 +63,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     public void Wake()
     {
-        if (_ready || _missing > 0)
+        if (_pacing.IsReady || _missing > 0)
             return;
         _missing = 1;
         Ask(
@@ -114,7 +118,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
         {
             if (--_missing > 0 || failed)
                 return;
-            _ready = true;
+            _pacing.IsReady = true;
             Raise();
         }
     }
@@ -131,26 +135,28 @@ internal sealed class AllocatorActivation : SimulatedActivation
     private void Allocate()
     {
         _raised = false;
-        if (!_ready)
+        if (!_pacing.IsReady)
             return;
-        var proposals = _allocator.Allocate(World.GetUtcNow());
-        var requests = ImmutableArray.CreateBuilder<OfferRequest>();
-        for (var i = 0; i < proposals.Count; i++)
+        var wave = _allocator.Allocate(World.GetUtcNow(), OfferPacing.WaveSize);
+        for (var next = 0; next < wave.Count;)
         {
-            requests.Add(new OfferRequest(proposals[i].Holder, proposals[i].Resources));
-            if (i + 1 == proposals.Count || proposals[i + 1].SlaveId != proposals[i].SlaveId)
-            {
-                Propose(proposals[i].SlaveId, requests.ToImmutable());
-                requests.Clear();
-            }
+            var (slave, requests) = OfferPacing.NextCall(wave, ref next);
+            Propose(slave, requests);
         }
 
-        SetAlarm();
+        if (_allocator.HasMore)
+            After(OfferPacing.WaveTimeout, Raise);
+        else
+            SetAlarm();
     }
 
     private void Propose(SlaveId slave, ImmutableArray<OfferRequest> requests) => Ask(
         () => Cluster.Silos.Slave(slave).Hears((SlaveActivation grain, Action<LedgerReport> reply) => reply(grain.Offer(requests))),
-        Take,
+        report =>
+        {
+            Take(report);
+            Raise();
+        },
         () => AskAgain(slave, Cluster.Settings.AllocationInterval));
 
     private void AskAgain(SlaveId slave, TimeSpan pause) => After(pause, () =>
@@ -161,11 +167,15 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     private void SetAlarm()
     {
-        if (_allocator.NextWake is not { } wake || wake == _alarm)
+        if (_pacing.ScheduleAlarm(World.GetUtcNow()) is not { } due)
             return;
-        _alarm = wake;
-        var due = wake - World.GetUtcNow();
-        if (due < TimeSpan.FromDays(1))
-            After(due > TimeSpan.Zero ? due : TimeSpan.Zero, Raise);
+        var alarm = ++_alarms;
+        After(due, () =>
+        {
+            if (alarm != _alarms)
+                return;
+            _pacing.RecordAlarmFired();
+            Raise();
+        });
     }
 }

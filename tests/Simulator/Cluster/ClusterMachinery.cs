@@ -25,7 +25,7 @@ internal sealed record ClusterMachinery
     public Func<FrameworkSubmission, FrameworkSubmission> Submit { get; init; } = submission => submission;
 
     /// <summary>What a slave grain does with a framework's calls.</summary>
-    public Func<SlaveMachine, Batch<FrameworkCall>, CallsJudgement> Judge { get; init; } = (machine, calls) => machine.Judge(calls);
+    public Func<CallsJudgement, Batch<FrameworkCall>, CallsJudgement> Judge { get; init; } = (judged, _) => judged;
 
     /// <summary>What the allocator hears of a ledger.</summary>
     public Func<LedgerReport, LedgerReport> Report { get; init; } = report => report;

@@ -33,28 +33,14 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
     }
 
     public (FrameworkState State, int Version) Read(FrameworkId framework) =>
-        _states.TryGetValue(framework, out var stored) ? (Copy(stored.State), stored.Version) : (new FrameworkState(), 0);
+        _states.TryGetValue(framework, out var stored) ? (stored.State.Copy(), stored.Version) : (new FrameworkState(), 0);
 
     /// <summary>Writes over a version. False: another one is there.</summary>
     public bool Write(FrameworkId framework, FrameworkState state, int version)
     {
         if (_states.TryGetValue(framework, out var stored) ? stored.Version != version : version != 0)
             return false;
-        _states[framework] = (Copy(state), version + 1);
+        _states[framework] = (state.Copy(), version + 1);
         return true;
     }
-
-    /// <summary>It has ended: nothing of it stays on record.</summary>
-    public bool Clear(FrameworkId framework, int version) => Write(framework, new FrameworkState(), version) && _states.Remove(framework);
-
-    private static FrameworkState Copy(FrameworkState state) => new()
-    {
-        Info = state.Info,
-        Epoch = state.Epoch,
-        Scheduler = state.Scheduler,
-        FailoverDeadline = state.FailoverDeadline,
-        RegisteredAt = state.RegisteredAt,
-        ReregisteredAt = state.ReregisteredAt,
-        Ending = state.Ending,
-    };
 }

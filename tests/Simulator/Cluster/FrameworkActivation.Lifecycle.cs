@@ -21,43 +21,60 @@ internal sealed partial class FrameworkActivation
         if (FrameworkTenure.ExcludeDowntime(_state, mastersWereDown: false, World.GetUtcNow()) && !Persist(_ => { }))
             return;
 
-        var line = _scheduler;
-        switch (FrameworkTenure.Tick(_state, line is null ? null : ++line.Misses, World.GetUtcNow()))
+        switch (_lifecycle.Tick(_state, mastersWereDown: false, World.GetUtcNow()))
         {
             case TenureVerdict.Ping:
-                Ask<Receipt>(
-                    () => new Route<Receipt>(line!.Process.Process, reply => reply(line.Process.Ping(line.Epoch))),
-                    receipt => line!.Misses = receipt == Receipt.Taken ? 0 : line.Misses);
-                IsNewest();
+                Ping(_scheduler!);
                 break;
             case TenureVerdict.Disconnect:
                 Disconnect();
                 break;
             case TenureVerdict.StartFailover:
-                StartFailover();
+                StartFailover(wasSchedulerLost: false);
                 break;
-            case TenureVerdict.Wait:
-                IsNewest();
+            case TenureVerdict.End when !_lifecycle.HasEndedTasks:
+                End("its end was decided before");
                 break;
-            case TenureVerdict.End when !_ending:
-                End("its failover timeout has run out, or the activation before could not end it");
+            case TenureVerdict.Expire:
+                Turn(Expire);
                 break;
         }
+
+        LookAtRecord();
     }
+
+    private void Ping(SchedulerLine line) => Ask<Receipt>(
+        () => new Route<Receipt>(line.Process.Process, reply => reply(line.Process.Ping(line.Epoch))),
+        receipt =>
+        {
+            if (receipt == Receipt.Taken)
+                _lifecycle.RecordHeartbeat(line.Epoch);
+        });
 
     private void Disconnect()
     {
-        _scheduler!.Events.Close();
-        _scheduler = null;
+        CloseSession();
         Machine.Deactivate(_effects);
         CarryOut();
         TellAllocator();
-        StartFailover();
-        if (Lives && _state.FailoverDeadline <= World.GetUtcNow())
-            End("its scheduler is gone and it has no failover timeout");
+        if (StartFailover(wasSchedulerLost: true) && FrameworkTenure.IsOverdue(_state, World.GetUtcNow()))
+            Turn(Expire);
     }
 
-    private void StartFailover() => Persist(state => FrameworkTenure.StartFailover(state, _subscribedHere, World.GetUtcNow()));
+    private void Expire(Action done)
+    {
+        Ask(Registry, _ => Confirm(mastersWereDown: false), () => Confirm(mastersWereDown: true));
+
+        void Confirm(bool mastersWereDown)
+        {
+            if (FrameworkTenure.ConfirmExpiry(_state, mastersWereDown, World.GetUtcNow()))
+                End("its failover timeout has run out");
+            done();
+        }
+    }
+
+    private bool StartFailover(bool wasSchedulerLost) =>
+        Persist(state => FrameworkTenure.StartFailover(state, wasSchedulerLost, World.GetUtcNow()));
 
     /// <returns>False: another activation has written since.</returns>
     private bool End(string reason)
@@ -67,13 +84,19 @@ internal sealed partial class FrameworkActivation
             return false;
         Cluster.Model.Ended(Id);
         EndOffers();
-        _scheduler?.Events.Close();
-        _scheduler = null;
-        if (_subscribedHere)
+        CloseSession();
+        if (_lifecycle.KnowsItsSlaves)
             EndOn(_slaves.Keys);
         else
             Ask(Registry, registry => EndOn(registry.Slaves));
         return true;
+    }
+
+    private void CloseSession()
+    {
+        _scheduler?.Events.Close();
+        _scheduler = null;
+        _lifecycle.CloseSession();
     }
 
     private void EndOffers() => Ask(() => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<bool> reply) => reply(allocator.RemoveFramework(Id))), _ => { }, () => { });
@@ -81,9 +104,8 @@ internal sealed partial class FrameworkActivation
     /// <summary>The slaves must have heard it before it is forgotten that it is to be told.</summary>
     private void EndOn(IEnumerable<SlaveId> met)
     {
-        Machine.End(met, _effects);
+        _lifecycle.EndTasks(met, _effects);
         CarryOut();
-        _ending = true;
         Turn(Leave);
     }
 
@@ -116,7 +138,7 @@ internal sealed partial class FrameworkActivation
 
     private void Clear()
     {
-        if (Cluster.Records.Clear(Id, _version))
+        if (Cluster.Records.Write(Id, new FrameworkState(), _version))
             Read();
         else
             Deactivate();

@@ -13,14 +13,12 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 {
     private readonly FrameworkEffects _effects = new();
     private readonly Dictionary<SlaveId, SimulatedLine<FrameworkCall>> _slaves = [];
-    private readonly Dictionary<SlaveId, Inbox> _inboxes = [];
+    private readonly DeferredOverrulings _deferredOverrulings = new();
+    private readonly FrameworkLifecycle _lifecycle;
     private FrameworkState _state;
     private int _version;
     private SchedulerLine? _scheduler;
-    private bool _subscribedHere;
-    private long _epochNumber;
     private bool _telling;
-    private bool _ending;
 
     public FrameworkActivation(SimulatedCluster cluster, SimulatedProcess silo, FrameworkId id)
         : base(cluster, silo)
@@ -28,6 +26,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         Id = id;
         Read();
         Machine = new FrameworkMachine(id, World.Draw);
+        _lifecycle = new FrameworkLifecycle(id, Machine);
         Every(FrameworkPings.Interval, Tick);
     }
 
@@ -38,7 +37,9 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     /// <summary>Everything that it wanted to tell has arrived.</summary>
     public bool HasTold => _slaves.Values.All(line => line.Count == 0) && (_scheduler?.Events.Count ?? 0) == 0;
 
-    private Epoch Epoch => _scheduler?.Epoch ?? new Epoch(Guid.Empty, Math.Max(_epochNumber, _state.Epoch));
+    private StoredFramework Stored => new(_state, IsCleared: _state.Info is null && _version > 0);
+
+    private int EventsWaiting => (_scheduler?.Events.Count ?? 0) + _effects.Events.Count;
 
     public void Subscribe(SchedulerSubscription subscription, SchedulerProcess scheduler, Action<SubscribeAnswer> answer, Action done) => Ask(
         Registry,
@@ -52,52 +53,53 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 
     public Receipt Submit(Epoch epoch, Batch<SchedulerCall> calls)
     {
-        if (!Heard(epoch))
+        if (!_lifecycle.RecordHeartbeat(epoch))
             return Receipt.UnknownSession;
-        var before = (Machine.Revives, Machine.Active);
-        foreach (var call in _scheduler!.Calls.Take(calls))
-            Machine.Submit(call, Cluster.Now, _effects);
+        var (inbox, callsWaiting) = (_scheduler!.Calls, _slaves.Values.Sum(line => line.Count));
+        while (!Machine.IsCrowded(EventsWaiting, callsWaiting + _effects.Calls.Count) && inbox.TryTakeOne(calls, out var call))
+        {
+            if (_lifecycle.Submit(_state, call, Cluster.Now, _effects).ConcernsAllocator)
+                TellAllocator();
+        }
+
         CarryOut();
-        if ((Machine.Revives, Machine.Active) != before)
-            TellAllocator();
-        return Receipt.Taken;
+        return inbox.Fresh(calls).IsEmpty ? Receipt.Taken : Receipt.Busy;
     }
 
-    public Receipt Confirm(Epoch epoch) => Heard(epoch) ? Receipt.Taken : Receipt.UnknownSession;
+    public Receipt Confirm(Epoch epoch) => _lifecycle.RecordHeartbeat(epoch) ? Receipt.Taken : Receipt.UnknownSession;
 
     public Receipt Teardown(Epoch epoch)
     {
-        if (FrameworkTenure.HasEnded(_state))
-            return Receipt.Gone;
-        if (!Heard(epoch))
-            return Receipt.UnknownSession;
+        var receipt = _lifecycle.JudgeTeardown(_state, epoch);
         // Where the end cannot be written the grain's call fails, and is made again.
-        return End("its scheduler asked for it") ? Receipt.Taken : Receipt.UnknownSession;
+        return receipt != Receipt.Taken || End("its scheduler asked for it") ? receipt : Receipt.UnknownSession;
     }
 
     public Receipt Report(SlaveId slave, long epoch, Batch<SlaveFact> facts)
     {
-        if (_state.Info is null && !_ending)
+        if (_lifecycle.PrepareReport(Stored) == ReportReadiness.ReloadState)
             Read();
-        var inbox = _inboxes.GetValueOrDefault(slave);
-        if (FrameworkTenure.IsSuperseded(_state, epoch) || inbox?.Misses(facts) == true)
+        switch (_lifecycle.Report(_state, slave, epoch, facts, Cluster.Now, _effects))
         {
-            Deactivate();
-            return Receipt.Busy;
-        }
-
-        if (FrameworkTenure.HasEnded(_state))
-        {
-            if (facts.Items.Any(fact => fact is SlaveFact.Offered))
+            case ReportResult.Superseded:
+                Deactivate();
+                return Receipt.Busy;
+            case ReportResult.EndedButOffered:
                 EndOffers();
-            return Receipt.Gone;
+                return Receipt.Gone;
+            case ReportResult.Ended:
+                return Receipt.Gone;
         }
 
-        if (inbox is null)
-            _inboxes.Add(slave, inbox = new Inbox());
-        Machine.Report(slave, epoch, inbox.Take(facts), Cluster.Now, _effects);
         (SlaveId Slave, FrameworkCall Call)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
+        // While the network is faulty, the cluster database often answers too late.
+        if (overrulings.Length > 0 && Cluster.Network.FaultPercent > 0 && Cluster.Chance(50))
+        {
+            _deferredOverrulings.Defer(overrulings);
+            return Receipt.Taken;
+        }
+
         if (overrulings.Length > 0 && !IsNewest())
             return Receipt.Busy;
 
@@ -112,16 +114,11 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         {
             Machine.AskSlaves(_effects);
             CarryOut();
+            LookAtRecord();
         }
     }
 
-    public FrameworkReport? ReportToAllocator() => FrameworkTenure.HasEnded(_state) || _state.Info is not { } info ? null : new FrameworkReport
-    {
-        FrameworkId = Id,
-        Roles = Machine.Wishes(info),
-        Checkpoint = info.Checkpoint,
-        Epoch = _state.Epoch,
-    };
+    public FrameworkReport? ReportToAllocator() => _lifecycle.ReportToAllocator(_state);
 
     protected override void Closed()
     {
@@ -132,28 +129,20 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 
     private SubscribeAnswer? Subscribe(SchedulerSubscription subscription, SchedulerProcess scheduler, ImmutableArray<SlaveId> admitted, bool isRegistered)
     {
-        if (FrameworkTenure.Refusal(_state, subscription, isRegistered, Cluster.Settings) is { } refusal)
+        HashSet<SlaveId> slaves = _lifecycle.NeedsSlaveList(Stored, subscription) ? [.. admitted] : [];
+        var plan = _lifecycle.PlanSubscription(Stored, subscription, isRegistered, Cluster.Settings);
+        if (plan.Refusal is { } refusal)
             return new SubscribeAnswer { Error = refusal };
-        var isNew = _state.Info is null;
         if (!Persist(state => FrameworkTenure.Subscribe(state, subscription, null, World.GetUtcNow())))
             return null;
 
-        if (_scheduler is { } former)
-        {
-            former.Events.Close();
-            if (former.Scheduler != subscription.Scheduler)
-                LineTo(former.Process, former.Epoch).Add(new SchedulerEvent.Error("Framework failed over"));
-        }
-
-        _epochNumber = _state.Epoch;
-        var epoch = new Epoch(World.Draw(), _epochNumber);
-        _scheduler = new SchedulerLine(epoch, subscription.Scheduler, scheduler, LineTo(scheduler, epoch));
+        _scheduler?.Events.Close();
+        if (plan.ReplacesScheduler)
+            LineTo(_scheduler!.Process, _scheduler.Epoch).Add(new SchedulerEvent.Error("Framework failed over"));
+        var epoch = new Epoch(World.Draw(), _state.Epoch);
+        _scheduler = new SchedulerLine(epoch, scheduler, LineTo(scheduler, epoch));
         Cluster.Trace?.Invoke($"{Id} subscribes in {Silo.Name} with {subscription.Unfinished.Length} tasks, epoch {epoch.Number}");
-        var slaves = admitted.ToHashSet();
-        if (!isNew && !_subscribedHere)
-            Machine.AskAll(admitted, _effects);
-        Machine.Subscribe(_epochNumber, subscription.Unfinished, subscription.FormerEnds, slave => !slaves.Contains(slave), Cluster.Now, _effects);
-        _subscribedHere = true;
+        _lifecycle.OpenSession(subscription, plan, epoch, slaves, Cluster.Now, _effects);
         CarryOut();
         TellAllocator();
         return new SubscribeAnswer { Epoch = epoch };
@@ -168,16 +157,14 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     private Route<RegistryReading>? Registry() =>
         Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<RegistryReading> reply) => registrar.Read(reply));
 
-    private bool Heard(Epoch epoch)
-    {
-        if (_scheduler is null || _scheduler.Epoch != epoch)
-            return false;
-        _scheduler.Misses = 0;
-        return true;
-    }
-
     [MemberNotNull(nameof(_state))]
     private void Read() => (_state, _version) = Cluster.Records.Read(Id);
+
+    private void LookAtRecord()
+    {
+        foreach (var (slave, call) in IsNewest() ? _deferredOverrulings.Release(_deferredOverrulings.Snapshot(), Machine) : [])
+            LineTo(slave).Add(call);
+    }
 
     private bool IsNewest()
     {
@@ -209,6 +196,8 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         foreach (var (slave, call) in _effects.Calls)
             LineTo(slave).Add(call);
         _effects.Clear();
+        if (Machine.Pace(EventsWaiting))
+            TellAllocator();
     }
 
     private SimulatedLine<FrameworkCall> LineTo(SlaveId slave)
@@ -224,7 +213,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 
     private void Send(SlaveId slave, Batch<FrameworkCall> batch, Action<Receipt> receipt)
     {
-        var submission = new FrameworkSubmission(_state.Info ?? new FrameworkInfo { Name = "", Id = Id }, Epoch, batch);
+        var submission = _lifecycle.Submission(_state, batch);
         Ask(
             () => Cluster.Silos.Slave(slave).HearsLong((SlaveActivation grain, Action<Receipt> reply, Action done) => grain.Submit(submission, reply, done)), receipt);
     }
@@ -232,15 +221,10 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     private void Refused(SlaveId slave, Receipt receipt)
     {
         _slaves.Remove(slave);
-        if (receipt == Receipt.Gone)
-        {
-            Machine.SlaveLost(slave, $"Slave {slave} was removed", Cluster.Now, _effects);
+        if (_lifecycle.RecordRefusal(slave, receipt, Cluster.Now, _effects) == RefusalResult.SlaveLost)
             CarryOut();
-        }
         else
-        {
             Deactivate();
-        }
     }
 
     private void TellAllocator()
@@ -263,10 +247,8 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         }
     }
 
-    private sealed record SchedulerLine(Epoch Epoch, Guid Scheduler, SchedulerProcess Process, SimulatedLine<SchedulerEvent> Events)
+    private sealed record SchedulerLine(Epoch Epoch, SchedulerProcess Process, SimulatedLine<SchedulerEvent> Events)
     {
         public Inbox Calls { get; } = new();
-
-        public int Misses { get; set; }
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -16,16 +15,16 @@ internal sealed class RegistrarActivation : SimulatedActivation
 {
     private readonly SlaveRecovery _recovery;
     private readonly SlaveHolders _holders = new();
-    private readonly HashSet<SlaveId> _asleep = [];
-    private readonly HashSet<FrameworkId> _frameworksAsleep = [];
-    private readonly HashSet<SlaveId> _late = [];
-    private TimeSpan _keepFrameworksAt;
+    private readonly SlaveAdmissions _admissions;
+    private readonly RecoveryRounds _rounds;
+    private bool _isInRound;
     private int _losses = -1;
 
     public RegistrarActivation(SimulatedCluster cluster, SimulatedProcess silo)
         : base(cluster, silo)
     {
         _recovery = new SlaveRecovery(cluster.Settings.SlaveReregisterTimeout, cluster.Settings.RecoverySlaveRemovalLimit);
+        (_admissions, _rounds) = (new(_recovery, _holders), new(_recovery, _holders));
         cluster.Records.Registrar = this;
     }
 
@@ -41,57 +40,19 @@ internal sealed class RegistrarActivation : SimulatedActivation
         () => Cluster.Silos.Slave(operation.Slave).Hears((SlaveActivation grain, Action<bool> reply) => reply(grain.ConfirmRemoval(activation))),
         confirmed =>
         {
-            if (confirmed && _holders.MayRemove(operation.Slave, activation))
+            if (_admissions.TryApproveRemoval(operation.Slave, activation, confirmed, World.GetUtcNow()))
                 Apply(operation, answer);
             else
-            {
-                _recovery.Await(operation.Slave, World.GetUtcNow());
                 answer(new AdmitAnswer { Superseded = true });
-            }
         });
 
-    public void Apply(RegistryOperation operation, Action<AdmitAnswer> answer) => After(World.Between(1, 30), () =>
-    {
-        if (!Leads)
-        {
-            Deactivate();
-            return;
-        }
+    public void Apply(RegistryOperation operation, Action<AdmitAnswer> answer) => After(World.Between(0.5, 25), () => Confirmed(() =>
+        answer(_admissions.Complete(operation, Cluster.Records.Apply(operation), [.. Cluster.Records.Frameworks], World.GetUtcNow()))));
 
-        var verdict = Cluster.Records.Apply(operation);
-        var slave = verdict switch
-        {
-            RegistryVerdict.Mutated mutated => mutated.Slave,
-            RegistryVerdict.Unchanged unchanged => unchanged.Slave,
-            _ => (SlaveId?)null,
-        };
-        if (slave is { } known && operation is RegistryOperation.Admit)
-            _recovery.Await(known, World.GetUtcNow());
-        else if (slave is { } back)
-            _recovery.Back(back);
-        answer(slave is null
-            ? new AdmitAnswer { Refusal = ((RegistryVerdict.Refused)verdict).Message, Frameworks = [.. Cluster.Records.Frameworks] }
-            : new AdmitAnswer { SlaveId = slave, Frameworks = [.. Cluster.Records.Frameworks] });
-    });
+    public AdmitAnswer Await(SlaveId slave) =>
+        _admissions.Await(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks], World.GetUtcNow());
 
-    public AdmitAnswer Await(SlaveId slave)
-    {
-        if (Cluster.Records.Registry.Removed.Contains(slave))
-            return new AdmitAnswer { Refusal = "removed", Frameworks = [.. Cluster.Records.Frameworks] };
-        if (Cluster.Records.Registry.Slaves.ContainsKey(slave))
-        {
-            _holders.Forget(slave);
-            _recovery.Await(slave, World.GetUtcNow());
-        }
-
-        return new AdmitAnswer { SlaveId = slave };
-    }
-
-    public void Find(SlaveId slave, Action<(bool Known, SlaveInfo? Info)> answer) => Confirmed(() =>
-    {
-        var info = Cluster.Records.Registry.Slaves.GetValueOrDefault(slave)?.Info;
-        answer((info is not null, info));
-    });
+    public void Find(SlaveId slave, Action<SlaveInfo?> answer) => Confirmed(() => answer(InfoOf(slave)));
 
     public void Read(Action<RegistryReading> answer) => Confirmed(() =>
         answer(new RegistryReading([.. Cluster.Records.Slaves], [.. Cluster.Records.Frameworks])));
@@ -113,98 +74,65 @@ internal sealed class RegistrarActivation : SimulatedActivation
         }
 
         if (_losses != Cluster.Silos.Losses)
-            Begin();
-        foreach (var slave in _asleep.ToArray())
-            WakeSlave(slave);
-        foreach (var framework in _frameworksAsleep.ToArray())
         {
-            Ask(
-                () => Cluster.Silos.Framework(framework).Hears((FrameworkActivation grain, Action<bool> reply) =>
-                {
-                    grain.Wake();
-                    reply(true);
-                }),
-                InThisRound<bool>(_ => _frameworksAsleep.Remove(framework)));
+            _losses = Cluster.Silos.Losses;
+            Cluster.Silos.Hear(Silo);
+            _rounds.RecordSiloLoss();
         }
 
-        KeepFrameworks();
-        if (_asleep.Count == 0 && _recovery.Judge(World.GetUtcNow()) is RecoveryVerdict.Remove remove)
-            _late.UnionWith(remove.Slaves);
-        foreach (var slave in _late.ToArray())
-            Expire(slave);
+        if (_isInRound || _rounds.HasRefused)
+            return;
+        _isInRound = true;
+        if (_rounds.IsRestartDue)
+            _rounds.Restart(Cluster.Records.Slaves, Cluster.Records.Frameworks, World.GetUtcNow());
+        CallEach(_rounds.SlavesToWake, WakeSlave, WakeFrameworks, _recovery.Back);
     }
 
     protected override void Closed()
     {
     }
 
-    private void Begin()
-    {
-        _losses = Cluster.Silos.Losses;
-        Cluster.Silos.Hear(Silo);
-        _holders.Clear();
-        var slaves = Cluster.Records.Slaves;
-        _recovery.Begin(slaves, World.GetUtcNow());
-        _late.Clear();
-        _asleep.Clear();
-        _asleep.UnionWith(slaves);
-        _frameworksAsleep.UnionWith(Cluster.Records.Frameworks);
-    }
+    private SlaveInfo? InfoOf(SlaveId slave) => Cluster.Records.Registry.Slaves.GetValueOrDefault(slave)?.Info;
+
+    private Route<bool>? WakeSlave(SlaveId slave) =>
+        InfoOf(slave) is { } info ? Cluster.Silos.Serving(slave).Answers(grain => grain.Wake(info)) : this.Answers(_ => true);
+
+    private Route<bool>? ExpireSlave(SlaveId slave) =>
+        InfoOf(slave) is { } info ? Cluster.Silos.Serving(slave).Runs(grain => grain.Expire(info)) : this.Answers(_ => true);
+
+    private void WakeFrameworks() =>
+        CallEach(_rounds.FrameworksToWake, framework => Cluster.Silos.Framework(framework).Runs(grain => grain.Wake()), KeepFrameworks);
 
     private void KeepFrameworks()
     {
-        if (World.Now < _keepFrameworksAt)
-            return;
-        _keepFrameworksAt = World.Now + (FrameworkPings.Interval * FrameworkPings.MissesMax);
-        foreach (var framework in Cluster.Records.Frameworks)
-            Ask(() => Cluster.Silos.Framework(framework).Hears((FrameworkActivation _, Action<bool> reply) => reply(true)), _ => { });
+        _rounds.ScheduleKeepAlive(Cluster.Records.Frameworks, World.GetUtcNow());
+        CallEach(_rounds.FrameworksToKeepAlive, framework => Cluster.Silos.Framework(framework).Answers(_ => true), ExpireSlaves);
     }
 
-    /// <summary>What is answered after the next loss of a silo was known is not this round's answer: the grain waits for a round before it begins another.</summary>
-    private Action<T> InThisRound<T>(Action<T> answered)
+    private void ExpireSlaves()
     {
-        var round = _losses;
-        return answer =>
-        {
-            if (round == _losses)
-                answered(answer);
-        };
+        _rounds.Judge(World.GetUtcNow());
+        CallEach(_rounds.SlavesToExpire, ExpireSlave, () => _isInRound = false);
     }
 
-    private void WakeSlave(SlaveId slave)
+    /// <summary>One step of a round. A failed call puts its target back in the queue and ends the round, as in the grain.</summary>
+    private void CallEach<T>(Queue<T> queue, Func<T, Route<bool>?> route, Action nextStep, Action<T>? answeredTrue = null)
     {
-        if (Cluster.Records.Registry.Slaves.GetValueOrDefault(slave) is not { } admitted)
+        var (targets, pending) = (queue.ToArray(), queue.Count);
+        queue.Clear();
+        if (pending == 0)
+            nextStep();
+        foreach (var target in targets)
+            Ask(() => route(target), answer => Finish(target, answer ? answeredTrue : null), () => Finish(target, queue.Enqueue));
+
+        void Finish(T target, Action<T>? record)
         {
-            _recovery.Back(slave);
-            _asleep.Remove(slave);
-            return;
+            record?.Invoke(target);
+            if (--pending == 0 && queue.Count == 0)
+                nextStep();
+            else if (pending == 0)
+                _isInRound = false;
         }
-
-        Ask(
-            () => Cluster.Silos.Serving(slave).Hears((SlaveActivation grain, Action<bool> reply) => reply(grain.Wake(admitted.Info))),
-            InThisRound<bool>(awake =>
-            {
-                _asleep.Remove(slave);
-                if (awake)
-                    _recovery.Back(slave);
-            }));
-    }
-
-    private void Expire(SlaveId slave)
-    {
-        if (Cluster.Records.Registry.Slaves.GetValueOrDefault(slave) is not { } admitted)
-        {
-            _late.Remove(slave);
-            return;
-        }
-
-        Ask(
-            () => Cluster.Silos.Serving(slave).Hears((SlaveActivation grain, Action<bool> reply) =>
-            {
-                grain.Expire(admitted.Info);
-                reply(true);
-            }),
-            InThisRound<bool>(_ => _late.Remove(slave)));
     }
 
     private void Confirmed(Action act) => After(World.Between(0.5, 5), () =>

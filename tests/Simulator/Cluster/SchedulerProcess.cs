@@ -9,8 +9,6 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 /// <summary>What the scheduler's session does, around the real ledger, and a user's program that launches, kills, declines and asks.</summary>
 internal sealed class SchedulerProcess
 {
-    private static readonly TimeSpan Silence = FrameworkPings.Interval * 1.5;
-
     private readonly SimulatedCluster _cluster;
     private readonly FrameworkUser _user;
     private readonly SchedulerLedger _ledger = new();
@@ -112,18 +110,11 @@ internal sealed class SchedulerProcess
         _opening = true;
         var session = new Session();
         session.Calls = new SimulatedLine<SchedulerCall>(_cluster.World, Process, (batch, receipt) => Submit(session, batch, receipt), _ => Broken(session));
-        foreach (var call in (_session?.Calls.Close() ?? []).Where(call => call is not (SchedulerCall.Accept or SchedulerCall.Acknowledge)))
+        foreach (var call in (_session?.Calls.Close() ?? []).Where(SchedulerSessionRules.OutlivesSession))
             session.Calls.Add(call);
         _session = session;
         _offers.Clear();
-        var subscription = new SchedulerSubscription
-        {
-            Info = _user.Info,
-            Unfinished = _ledger.Unfinished(),
-            FormerEnds = _ledger.FormerEnds(),
-            Scheduler = _id,
-            First = !_subscribedBefore,
-        };
+        var subscription = SchedulerSessionRules.Subscription(_ledger, _user.Info, _id, isFirst: !_subscribedBefore);
         _cluster.Network.Call<SubscribeAnswer>(
             Process,
             () => _cluster.Silos.Framework(_user.Id).HearsLong((FrameworkActivation grain, Action<SubscribeAnswer> reply, Action done) =>
@@ -249,8 +240,9 @@ internal sealed class SchedulerProcess
             case SchedulerEvent.Error error:
                 Over(error.Message);
                 break;
-            case SchedulerEvent.TaskUpdated { Update: var update } when !_ledger.Take(update):
-                if (!_ledger.IsHanded(update.Uuid))
+            case SchedulerEvent.TaskUpdated { Update: var update }
+                when SchedulerSessionRules.Receive(_ledger, update) is not UpdateAction.Deliver and var action:
+                if (action == UpdateAction.Acknowledge)
                     Add(new SchedulerCall.Acknowledge(update.Status.TaskId, update.SlaveId, update.Uuid));
                 break;
             case SchedulerEvent.TaskUpdated { Update: { Status.IsReconciliation: true } answer }:
@@ -268,7 +260,8 @@ internal sealed class SchedulerProcess
 
     private void Confirm()
     {
-        if (_session is not { Epoch: { } epoch } session || _opening || _confirming || _cluster.World.Now - _heardAt < Silence)
+        if (_session is not { Epoch: { } epoch } session || _opening || _confirming
+            || _cluster.World.Now - _heardAt < SchedulerSessionRules.SilenceTimeout)
             return;
         _confirming = true;
         _cluster.Network.Call(

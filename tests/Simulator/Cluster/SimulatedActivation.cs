@@ -92,6 +92,18 @@ internal static class ActivationRoutes
     public static Route<T>? Hears<TGrain, T>(this TGrain grain, Action<TGrain, Action<T>> serve)
         where TGrain : SimulatedActivation => new Route<T>(grain.Silo, answer => grain.Turn(() => serve(grain, answer)));
 
+    /// <summary>A call that returns its answer within its turn.</summary>
+    public static Route<T>? Answers<TGrain, T>(this TGrain grain, Func<TGrain, T> serve)
+        where TGrain : SimulatedActivation => new Route<T>(grain.Silo, answer => grain.Turn(() => answer(serve(grain))));
+
+    /// <summary>A call without a result.</summary>
+    public static Route<bool>? Runs<TGrain>(this TGrain grain, Action<TGrain> serve)
+        where TGrain : SimulatedActivation => grain.Answers(_ =>
+        {
+            serve(grain);
+            return true;
+        });
+
     /// <summary>The same of a call that waits for others and says when it is done.</summary>
     public static Route<T>? HearsLong<TGrain, T>(this TGrain grain, Action<TGrain, Action<T>, Action> serve)
         where TGrain : SimulatedActivation => new Route<T>(grain.Silo, answer => grain.Turn(done => serve(grain, answer, done)));

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -11,43 +10,43 @@ internal sealed partial class SlaveActivation
 {
     private void Probe()
     {
-        if (_removed is not null || Machine?.Removing == true)
-            return;
         while (_deadlines.TryTake(World.GetUtcNow(), out var offer))
             Machine?.Rescind(offer, _effects);
-        switch (_health.Tick())
+        var plan = _lifecycle.Probe(mastersWereDown: false, _isAskingRegistrar, _effects);
+        CarryOut();
+        if (plan.Reminded)
+            Raise();
+        switch (plan.Action)
         {
-            case ProbeVerdict.Remove:
+            case ProbeAction.Ping:
+                Ping();
+                break;
+            case ProbeAction.PingAndReaffirm:
+                Ping();
+                _isAskingRegistrar = true;
+                Readmit(Machine!.Info, Machine.Epoch.Number, Reaffirmed, () => _isAskingRegistrar = false);
+                break;
+            case ProbeAction.AwaitAgent:
+                _isAskingRegistrar = true;
+                Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Await(Id)), Awaited, () => _isAskingRegistrar = false);
+                break;
+            case ProbeAction.Remove:
                 BeginRemoval();
-                return;
-            case ProbeVerdict.Silent when Machine?.Connected == true:
-                Machine.Disconnect(_effects);
+                break;
+            case ProbeAction.Deactivate:
+                Deactivate();
                 break;
         }
+    }
 
-        if (_health.Reminds)
-        {
-            Machine?.Remind(_effects);
-            Raise();
-        }
-
-        CarryOut();
-        if (_agent is not null)
-        {
-            Ping();
-            if (_health.AsksRegistrar)
-                Readmit(Machine!.Info, Machine.Epoch.Number, Reaffirmed);
-        }
-        else
-        {
-            Ask(
-                () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) => reply(registrar.Await(Id))),
-                answer =>
-                {
-                    if (answer.Refusal is { } refusal && _removed is null)
-                        Forget(refusal, answer.Frameworks);
-                });
-        }
+    private void Awaited(AdmitAnswer answer)
+    {
+        _isAskingRegistrar = false;
+        var result = _lifecycle.RecordAwaitAnswer(answer, _effects);
+        if (result == AwaitResult.Removed)
+            Forget();
+        else if (result == AwaitResult.UnknownSlave)
+            Deactivate();
     }
 
     private void Ping()
@@ -77,7 +76,8 @@ internal sealed partial class SlaveActivation
 
     private void Reaffirmed(AdmitAnswer answer)
     {
-        if (answer.Refusal is not null && _removed is null && !Machine!.Removing)
+        _isAskingRegistrar = false;
+        if (_lifecycle.JudgeReaffirmation(answer) is not null)
             BeginRemoval();
     }
 
@@ -101,15 +101,14 @@ internal sealed partial class SlaveActivation
                 return;
             }
 
-            Forget($"Slave {Id} was removed from the cluster", answer.Frameworks);
+            _lifecycle.CompleteRemoval(answer.Frameworks, _effects);
+            Forget();
             TellAllocator();
         },
         () => After(TimeSpan.FromSeconds(1), Remove));
 
-    private void Forget(string reason, ImmutableArray<FrameworkId> frameworks)
+    private void Forget()
     {
-        _removed = reason;
-        Machine?.Removed(frameworks, byOperator: false, _effects);
         CarryOut();
         _agent?.Commands.Close();
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -12,14 +13,13 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 {
     private readonly Guid _activation;
     private readonly SlaveEffects _effects = new();
-    private readonly FrameworkFences _fences = new();
     private readonly OfferDeadlines _deadlines;
     private readonly Dictionary<FrameworkId, SimulatedLine<SlaveFact>> _frameworks = [];
     private readonly Dictionary<(Guid Stream, long Number), TimeSpan> _askedAt = [];
-    private readonly HealthProbe _health;
+    private readonly SlaveLifecycle _lifecycle;
     private readonly Guid _removalId;
     private (Epoch Epoch, AgentProcess Agent, SimulatedLine<AgentCommand> Commands, Inbox Facts)? _agent;
-    private string? _removed;
+    private bool _isAskingRegistrar;
     private bool _reporting;
     private bool _changed;
 
@@ -28,7 +28,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     {
         Id = id;
         (_activation, _removalId) = (World.Draw(), World.Draw());
-        _health = new HealthProbe(cluster.Settings.MaxSlavePingTimeouts);
+        var health = new HealthProbe(cluster.Settings.MaxSlavePingTimeouts);
+        _lifecycle = new SlaveLifecycle(id, _activation, health, cluster.NewOfferId, World.Draw);
         _deadlines = new OfferDeadlines(cluster.Settings.OfferTimeout);
         Every(cluster.Settings.SlavePingTimeout, Probe);
     }
@@ -36,7 +37,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     public SlaveId Id { get; }
 
     /// <summary>Null until it was told of its slave.</summary>
-    public SlaveMachine? Machine { get; private set; }
+    public SlaveMachine? Machine => _lifecycle.Machine;
 
     public bool HasSession => _agent is not null && Machine?.Connected == true;
 
@@ -45,23 +46,21 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public void Register(AgentRegistration registration, AgentProcess agent, Action<RegisterAnswer> answer, Action done)
     {
-        if (_removed is not null || Machine?.Removing == true)
-        {
-            Admitted(registration, [], agent, answer);
-            done();
-            return;
-        }
+        if (_lifecycle.BeginRegistration())
+            Readmit(registration.Info, registration.Number, Judge, done);
+        else
+            Judge(null);
 
-        Readmit(
-            registration.Info,
-            registration.Number,
-            admitted =>
-            {
-                _removed ??= admitted.Refusal;
-                Admitted(registration, admitted.Frameworks, agent, answer);
-                done();
-            },
-            done);
+        // Where the grain throws, the agent gets no answer here and tries again.
+        void Judge(AdmitAnswer? admitted)
+        {
+            var verdict = _lifecycle.JudgeRegistration(registration, admitted);
+            if (verdict == RegistrationVerdict.Accepted)
+                answer(OpenSession(registration, admitted!.Frameworks, agent));
+            else if (verdict == RegistrationVerdict.Removed)
+                answer(new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage });
+            done();
+        }
     }
 
     public Receipt Report(Epoch epoch, Batch<AgentFact> facts)
@@ -84,7 +83,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public void Submit(FrameworkSubmission submission, Action<Receipt> answer, Action done)
     {
-        if (Machine is not null || _removed is not null)
+        if (!_lifecycle.NeedsLookup)
         {
             answer(Submit(submission));
             done();
@@ -92,13 +91,10 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         }
 
         Ask(
-            () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<(bool, SlaveInfo?)> reply) => registrar.Find(Id, reply)),
+            () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<SlaveInfo?> reply) => registrar.Find(Id, reply)),
             found =>
             {
-                if (found.Item2 is { } info)
-                    Machine ??= Make(info);
-                else
-                    _removed ??= $"Slave {Id} is not part of the cluster";
+                _lifecycle.RecordLookup(found);
                 answer(Submit(submission));
                 done();
             },
@@ -112,25 +108,19 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         return ReportLedger();
     }
 
-    public LedgerReport ReportLedger()
-    {
-        var report = Machine?.ReportLedger() ?? new LedgerReport { SlaveId = Id, Activation = _activation, Version = 0 };
-        return Cluster.Machinery.Report(report);
-    }
+    public LedgerReport ReportLedger() => Cluster.Machinery.Report(_lifecycle.ReportLedger());
 
     public bool Wake(SlaveInfo info)
     {
-        if (_removed is null)
-            Machine ??= Make(info);
         Raise();
-        return _removed is not null || _agent is not null || Machine!.Removing;
+        return _lifecycle.Wake(info);
     }
 
-    public bool ConfirmRemoval(Guid activation) => activation == _activation && Machine?.Removing == true;
+    public bool ConfirmRemoval(Guid activation) => _lifecycle.ConfirmsRemoval(activation);
 
     public void Expire(SlaveInfo info)
     {
-        if (_removed is null && _agent is null && !(Machine ??= Make(info)).Removing)
+        if (_lifecycle.Expire(info) is not null)
             BeginRemoval();
     }
 
@@ -141,29 +131,15 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             line.Close();
     }
 
-    private void Admitted(AgentRegistration registration, ImmutableArray<FrameworkId> frameworks, AgentProcess agent, Action<RegisterAnswer> answer)
+    private RegisterAnswer OpenSession(AgentRegistration registration, ImmutableArray<FrameworkId> frameworks, AgentProcess agent)
     {
-        if (_removed is not null)
-        {
-            answer(new RegisterAnswer { Shutdown = _removed });
-            return;
-        }
-
-        // While the outcome of the removal is not known, the agent gets no answer and asks again (invariant 3).
-        if (Machine?.Removing == true)
-            return;
-
-        var machine = Machine ??= Make(registration.Info);
-        if (_agent is not null && registration.Number <= machine.Epoch.Number)
-            return;
         var epoch = new Epoch(World.Draw(), registration.Number);
         _agent?.Commands.Close();
         _agent = (epoch, agent, new SimulatedLine<AgentCommand>(World, Silo, (batch, receipt) => Deliver(agent, epoch, batch, receipt), _ => { }), new Inbox());
-        _health.Heard();
-        machine.Register(Cluster.Machinery.Hear(registration), epoch, frameworks, _effects);
+        _lifecycle.OpenSession(Cluster.Machinery.Hear(registration), epoch, frameworks, _effects);
         Cluster.Trace?.Invoke($"{Id} registers in {Silo.Name} with {registration.Tasks.Length} tasks, epoch {epoch.Number}");
         CarryOut();
-        answer(new RegisterAnswer { Epoch = epoch, IsHeard = machine.Connected });
+        return new RegisterAnswer { Epoch = epoch, IsHeard = Machine!.Connected };
     }
 
     private void Deliver(AgentProcess agent, Epoch epoch, Batch<AgentCommand> batch, Action<Receipt> receipt) =>
@@ -171,11 +147,12 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     private Receipt Submit(FrameworkSubmission submission)
     {
-        var items = submission.Calls.Items;
         foreach (var question in Questions(submission.Calls))
             _askedAt.TryAdd(question, World.Now);
-        var (verdict, ready) = _removed is null ? Cluster.Machinery.Judge(Machine!, submission.Calls) : new CallsJudgement(CallsVerdict.Take, items.Length);
-        switch (verdict)
+        var factsWaiting = _frameworks.GetValueOrDefault(submission.Framework.Id!.Value)?.Count ?? 0;
+        var judgement = _lifecycle.JudgeCalls(submission.Calls, _agent?.Commands.Count ?? 0, factsWaiting);
+        judgement = Cluster.Machinery.Judge(judgement, submission.Calls);
+        switch (judgement.Verdict)
         {
             case CallsVerdict.Superseded:
                 Deactivate();
@@ -185,19 +162,14 @@ internal sealed partial class SlaveActivation : SimulatedActivation
                 break;
         }
 
-        if (ready == 0)
-            return Receipt.Busy;
-        var taken = submission with { Calls = submission.Calls with { Items = items[..ready] } };
-        if (!_fences.TryTake(Cluster.Machinery.Submit(taken), out var calls))
-            return Receipt.UnknownSession;
-        if (_removed is not null)
-            return Receipt.Gone;
-        foreach (var call in calls)
-            Machine!.Submit(submission.Framework, call, Cluster.Now, _effects);
-        if (_effects.Facts.Any(fact => fact.Fact is SlaveFact.TasksListed) && Questions(taken.Calls).Any(question => _agent?.Agent.HasLeft(_agent.Value.Epoch, _askedAt[question]) == true))
+        var result = _lifecycle.Submit(Cluster.Machinery.Submit(submission), judgement, Cluster.Now, _effects);
+        var taken = Questions(submission.Calls).Where(question => question.Number < submission.Calls.First + judgement.Ready);
+        if (_effects.Facts.Any(fact => fact.Fact is SlaveFact.TasksListed)
+            && taken.Any(question => _agent?.Agent.HasLeft(_agent.Value.Epoch, _askedAt[question]) == true))
             Cluster.Model.Violate(5, $"{Id} in {Silo.Name} tells {submission.Framework.Id} its tasks, and its agent had left before it was asked");
-        CarryOut();
-        return verdict == CallsVerdict.Take ? Receipt.Taken : Receipt.Busy;
+        if (result.HasEffects)
+            CarryOut();
+        return result.Receipt;
     }
 
     private static IEnumerable<(Guid Stream, long Number)> Questions(Batch<FrameworkCall> calls) =>
@@ -205,19 +177,11 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     private bool Heard(Epoch epoch)
     {
-        if (_agent is null || _agent.Value.Epoch != epoch || Machine?.Removing != false)
-            return false;
-        _health.Heard();
-        if (!Machine.Connected)
-        {
-            Machine.Hear(_effects);
+        var result = _lifecycle.RecordHeartbeat(epoch, _effects);
+        if (result == HeartbeatResult.Connected)
             CarryOut();
-        }
-
-        return true;
+        return result != HeartbeatResult.UnknownSession;
     }
-
-    private SlaveMachine Make(SlaveInfo info) => new(info, _activation, Cluster.NewOfferId, World.Draw);
 
     private void CarryOut()
     {
@@ -230,10 +194,10 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         foreach (var command in _effects.Commands)
             _agent?.Commands.Add(command);
         foreach (var (framework, fact) in _effects.Facts)
-            LineTo(framework).Add(_fences.Sign(framework, fact));
+            LineTo(framework).Add(_lifecycle.Fences.Sign(framework, fact));
         foreach (var framework in _effects.Ended)
         {
-            _fences.Forget(framework);
+            _lifecycle.Fences.Forget(framework);
             if (_frameworks.Remove(framework, out var line))
                 line.Close();
         }
@@ -253,7 +217,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     private void Raise()
     {
         _changed = true;
-        if (_reporting || _removed is not null)
+        if (_reporting)
             return;
         _reporting = true;
         After(TimeSpan.FromMilliseconds(1), Tell);
@@ -261,7 +225,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     private void Tell()
     {
-        if (_removed is not null)
+        _reporting = _lifecycle.MayReportLedger;
+        if (!_reporting)
             return;
         _changed = false;
         var report = ReportLedger();
@@ -286,7 +251,9 @@ internal sealed partial class SlaveActivation : SimulatedActivation
                 World,
                 Silo,
                 (batch, receipt) => Ask(
-                    () => Cluster.Silos.Framework(framework).Hears((FrameworkActivation grain, Action<Receipt> reply) => reply(grain.Report(Id, _fences.EpochOf(framework), batch))), receipt),
+                    () => Cluster.Silos.Framework(framework).Answers(grain =>
+                        grain.Report(Id, _lifecycle.Fences.EpochOf(framework), batch)),
+                    receipt),
                 _ =>
                 {
                     Machine?.EndFramework(framework, _effects);

@@ -57,8 +57,8 @@ public sealed class FrameworkTenureTests
         FrameworkTenure.StartFailover(state, subscribedHere, Now);
 
         Assert.Equal(Now.AddSeconds(seconds), state.FailoverDeadline);
-        Assert.Equal(seconds > 0 ? TenureVerdict.Wait : TenureVerdict.End, FrameworkTenure.Tick(state, null, Now));
-        Assert.Equal(TenureVerdict.End, FrameworkTenure.Tick(state, null, Now.AddSeconds(seconds)));
+        Assert.Equal(seconds > 0 ? TenureVerdict.Wait : TenureVerdict.Expire, FrameworkTenure.Tick(state, null, Now));
+        Assert.Equal(TenureVerdict.Expire, FrameworkTenure.Tick(state, null, Now.AddSeconds(seconds)));
         Assert.Equal(TimeSpan.FromSeconds(15), Grace);
     }
 

@@ -1,0 +1,148 @@
+using MesosOrleans.Allocation;
+using MesosOrleans.Protocol;
+using MesosOrleans.Sessions;
+using MesosOrleans.Slaves;
+
+namespace MesosOrleans.Frameworks;
+
+/// <summary>
+/// Decides for one activation of a framework which scheduler session is current and which calls and reports reach the machine.
+/// Its state ends with the activation. <see cref="FrameworkTenure"/> has the rules for the stored <see cref="FrameworkState"/>.
+/// </summary>
+public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
+{
+    private readonly Dictionary<SlaveId, Inbox> _inboxes = [];
+    private Epoch? _session;
+    private Guid _scheduler;
+    private long _lastEpochNumber;
+    private int _missedPings;
+
+    /// <summary>False until a scheduler subscribes here: only a previous activation may know where the framework has tasks.</summary>
+    public bool KnowsItsSlaves { get; private set; }
+
+    public bool HasEndedTasks { get; private set; }
+
+    /// <summary>Wraps calls to a slave. The last calls of an ended framework may leave after its stored state was cleared.</summary>
+    public FrameworkSubmission Submission(FrameworkState state, Batch<FrameworkCall> calls) =>
+        new(state.Info ?? new() { Name = "", Id = id }, _session ?? new Epoch(Guid.Empty, Math.Max(_lastEpochNumber, state.Epoch)), calls);
+
+    public bool HasReportFrom(SlaveId slave) => _inboxes.ContainsKey(slave);
+
+    /// <summary>False if the subscription can do without the registry's list of slaves, which may be long.</summary>
+    public bool NeedsSlaveList(StoredFramework stored, SchedulerSubscription subscription) =>
+        IsInherited(stored.State) || stored.MayBeMissing || !subscription.Unfinished.IsEmpty;
+
+    /// <summary>Call this before the subscription is stored. A framework is listed if the registrar has its ID.</summary>
+    public SubscribePlan PlanSubscription(
+        StoredFramework stored, SchedulerSubscription subscription, bool isListed, MasterSettings settings) => new(
+        FrameworkTenure.Refusal(stored.State, subscription, (isListed && !stored.IsCleared) || stored.MayBeMissing, settings),
+        AsksAllSlaves: IsInherited(stored.State) || (stored.MayBeMissing && !isListed),
+        ReplacesScheduler: _session is not null && _scheduler != subscription.Scheduler);
+
+    /// <summary>Starts the session of a stored subscription, which ends the previous session.</summary>
+    public void OpenSession(
+        SchedulerSubscription subscription, SubscribePlan plan, Epoch epoch, IReadOnlySet<SlaveId> admitted, double now,
+        FrameworkEffects effects)
+    {
+        (_session, _scheduler, _lastEpochNumber, _missedPings) = (epoch, subscription.Scheduler, epoch.Number, 0);
+        if (plan.AsksAllSlaves)
+        {
+            machine.AskAll(admitted, effects);
+        }
+
+        machine.Subscribe(epoch.Number, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Contains(slave), now, effects);
+        KnowsItsSlaves = true;
+    }
+
+    public void CloseSession() => _session = null;
+
+    /// <summary>Any message from the scheduler counts as a heartbeat.</summary>
+    /// <returns>False if the session is not the current one.</returns>
+    public bool RecordHeartbeat(Epoch epoch)
+    {
+        if (_session != epoch)
+        {
+            return false;
+        }
+
+        _missedPings = 0;
+        return true;
+    }
+
+    public CallResult Submit(FrameworkState state, SchedulerCall call, double now, FrameworkEffects effects)
+    {
+        if (!FrameworkValidation.Concerns(call, state.Info!))
+        {
+            return new(Cost: 0, ConcernsAllocator: false);
+        }
+
+        var (unacknowledged, events) = (machine.UnacknowledgedCount, effects.Events.Count);
+        machine.Submit(call, now, effects);
+        // Acknowledgements do not count against the rate limit: there is at most one for each update.
+        return new(
+            Cost: machine.UnacknowledgedCount < unacknowledged ? 0 : 1 + effects.Events.Count - events,
+            ConcernsAllocator: call is SchedulerCall.Revive or SchedulerCall.Suppress or SchedulerCall.Deactivate);
+    }
+
+    /// <returns><see cref="Receipt.Taken"/> if the framework must end now.</returns>
+    public Receipt JudgeTeardown(FrameworkState state, Epoch epoch) =>
+        FrameworkTenure.HasEnded(state) ? Receipt.Gone : RecordHeartbeat(epoch) ? Receipt.Taken : Receipt.UnknownSession;
+
+    /// <summary>Call this before <see cref="Report"/>, because an absent state alone does not prove that the framework has ended.</summary>
+    public ReportReadiness PrepareReport(StoredFramework stored) =>
+        stored.State.Info is not null || HasEndedTasks ? ReportReadiness.Ready
+        : stored.MayBeMissing ? ReportReadiness.AwaitScheduler
+        : ReportReadiness.ReloadState;
+
+    public ReportResult Report(
+        FrameworkState state, SlaveId slave, long epoch, Batch<SlaveFact> facts, double now, FrameworkEffects effects)
+    {
+        var inbox = _inboxes.GetValueOrDefault(slave);
+        if (FrameworkTenure.IsSuperseded(state, epoch) || inbox?.Misses(facts) == true)
+        {
+            return ReportResult.Superseded;
+        }
+
+        if (FrameworkTenure.HasEnded(state))
+        {
+            return facts.Items.Any(fact => fact is SlaveFact.Offered) ? ReportResult.EndedButOffered : ReportResult.Ended;
+        }
+
+        if (inbox is null)
+        {
+            _inboxes.Add(slave, inbox = new Inbox());
+        }
+
+        machine.Report(slave, epoch, inbox.Take(facts), now, effects);
+        return ReportResult.Taken;
+    }
+
+    /// <summary>Takes a slave's final refusal of this activation's calls.</summary>
+    public RefusalResult RecordRefusal(SlaveId slave, Receipt receipt, double now, FrameworkEffects effects)
+    {
+        if (receipt != Receipt.Gone)
+        {
+            return RefusalResult.Superseded;
+        }
+
+        machine.SlaveLost(slave, $"Slave {slave} was removed", now, effects);
+        return RefusalResult.SlaveLost;
+    }
+
+    /// <summary>Runs once in each ping period. A ping does not count as missed while the masters are down (invariant 8).</summary>
+    public TenureVerdict Tick(FrameworkState state, bool mastersWereDown, DateTimeOffset now) =>
+        FrameworkTenure.Tick(state, _session is null ? null : _missedPings += mastersWereDown ? 0 : 1, now);
+
+    /// <summary>Tells the slaves that the framework has ended. Pass all admitted slaves unless <see cref="KnowsItsSlaves"/>.</summary>
+    public void EndTasks(IEnumerable<SlaveId> slaves, FrameworkEffects effects)
+    {
+        machine.End(slaves, effects);
+        HasEndedTasks = true;
+    }
+
+    public FrameworkReport? ReportToAllocator(FrameworkState state) => state is { Info: { } info, Ending: false }
+        ? new() { FrameworkId = id, Roles = machine.Wishes(info), Checkpoint = info.Checkpoint, Epoch = state.Epoch }
+        : null;
+
+    private bool IsInherited(FrameworkState state) => state.Info is not null && !KnowsItsSlaves;
+}

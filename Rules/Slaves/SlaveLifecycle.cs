@@ -1,0 +1,236 @@
+using System.Collections.Immutable;
+using MesosOrleans.Allocation;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Sessions;
+
+namespace MesosOrleans.Slaves;
+
+/// <summary>
+/// Decides for one activation of a slave which session is current, which calls are taken, and when the slave is removed.
+/// An activation starts without a <see cref="Machine"/> and gets one when it learns of the slave. Removal is final: it is pending
+/// from <see cref="SlaveMachine.BeginRemoval"/> on, and done once there is a <see cref="RemovalMessage"/> (invariant 3).
+/// </summary>
+public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe health, Func<OfferId> newOfferId, Func<Guid> newUuid)
+{
+    /// <summary>A framework's calls are answered Busy while this many commands, facts or early kills wait.</summary>
+    public const int WaitingMax = 50_000;
+
+    private const string MarkedGone = "an operator has marked it gone";
+    private const string NotRegistered = "it did not register in time";
+
+    private Epoch? _session;
+    private bool _isMarkedGone;
+
+    public SlaveMachine? Machine { get; private set; }
+
+    public FrameworkFences Fences { get; } = new();
+
+    /// <summary>Why the slave is not part of the cluster. Null until the registrar has said so.</summary>
+    public string? RemovalMessage { get; private set; }
+
+    /// <summary>The registrar must be asked for the slave before calls can be judged; see <see cref="RecordLookup"/>.</summary>
+    public bool NeedsLookup => Machine is null && RemovalMessage is null;
+
+    /// <summary>A report of an unknown or removed slave would add that slave to the allocator.</summary>
+    public bool MayReportLedger => Machine is not null && RemovalMessage is null;
+
+    private bool IsLeaving => RemovalMessage is not null || Machine?.Removing == true;
+
+    /// <returns>True if the registrar need not wait for the agent.</returns>
+    public bool Wake(SlaveInfo info)
+    {
+        if (RemovalMessage is null)
+        {
+            MachineFor(info);
+        }
+
+        return IsLeaving || _session is not null;
+    }
+
+    public void RecordLookup(SlaveInfo? found)
+    {
+        if (found is null)
+        {
+            RemovalMessage = $"Slave {id} is not part of the cluster";
+        }
+        else
+        {
+            MachineFor(found);
+        }
+    }
+
+    /// <returns>True if the registrar must readmit the slave before <see cref="JudgeRegistration"/>.</returns>
+    public bool BeginRegistration()
+    {
+        health.RecordRegistrationAttempt();
+        return !IsLeaving;
+    }
+
+    public RegistrationVerdict JudgeRegistration(AgentRegistration registration, AdmitAnswer? readmission)
+    {
+        RemovalMessage ??= readmission?.Refusal;
+        return RemovalMessage is not null ? RegistrationVerdict.Removed
+            : IsLeaving ? RegistrationVerdict.RemovalPending
+            : registration.Number <= _session?.Number ? RegistrationVerdict.Stale
+            : RegistrationVerdict.Accepted;
+    }
+
+    /// <summary>Starts the session of an accepted registration, which ends the previous session.</summary>
+    public void OpenSession(AgentRegistration registration, Epoch epoch, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
+    {
+        _session = epoch;
+        health.Heard();
+        MachineFor(registration.Info).Register(registration, epoch, frameworks, effects);
+    }
+
+    /// <summary>Any message from the agent counts as a heartbeat.</summary>
+    public HeartbeatResult RecordHeartbeat(Epoch epoch, SlaveEffects effects)
+    {
+        if (_session != epoch || Machine!.Removing)
+        {
+            return HeartbeatResult.UnknownSession;
+        }
+
+        health.Heard();
+        if (Machine.Connected)
+        {
+            return HeartbeatResult.Current;
+        }
+
+        Machine.Hear(effects);
+        return HeartbeatResult.Connected;
+    }
+
+    /// <summary>Decides how many of a framework's calls <see cref="Submit"/> may take now.</summary>
+    /// <param name="calls">The framework's batch.</param>
+    /// <param name="commandsWaiting">Commands that the agent has yet to take.</param>
+    /// <param name="factsWaiting">Facts that this framework has yet to take.</param>
+    public CallsJudgement JudgeCalls(Batch<FrameworkCall> calls, int commandsWaiting, int factsWaiting)
+    {
+        if (commandsWaiting >= WaitingMax || factsWaiting >= WaitingMax || Machine?.EarlyKillCount >= WaitingMax)
+        {
+            return new(CallsVerdict.Wait, 0);
+        }
+
+        if (RemovalMessage is null)
+        {
+            return Machine!.Judge(calls);
+        }
+
+        // The answer Gone must not overtake the facts, which tell the framework why the slave was removed.
+        return factsWaiting > 0 ? new(CallsVerdict.Wait, 0) : new(CallsVerdict.Take, calls.Items.Length);
+    }
+
+    public SubmitResult Submit(FrameworkSubmission submission, CallsJudgement judgement, double now, SlaveEffects effects)
+    {
+        if (judgement.Ready == 0)
+        {
+            return new(Receipt.Busy);
+        }
+
+        var ready = submission.Calls with { Items = submission.Calls.Items[..judgement.Ready] };
+        if (!Fences.TryTake(submission with { Calls = ready }, out var calls))
+        {
+            return new(Receipt.UnknownSession);
+        }
+
+        if (RemovalMessage is not null)
+        {
+            return new(Receipt.Gone);
+        }
+
+        var lostMessages = 0;
+        foreach (var call in calls)
+        {
+            lostMessages += call is FrameworkCall.Message && !Machine!.Connected ? 1 : 0;
+            Machine!.Submit(submission.Framework, call, now, effects);
+        }
+
+        return new(judgement.Verdict == CallsVerdict.Take ? Receipt.Taken : Receipt.Busy, HasEffects: true, lostMessages);
+    }
+
+    public LedgerReport ReportLedger() => Machine?.ReportLedger() ?? new() { SlaveId = id, Activation = activation, Version = 0 };
+
+    /// <summary>Runs once in each ping period. Only one question to the registrar is under way at a time.</summary>
+    public ProbePlan Probe(bool mastersWereDown, bool isAskingRegistrar, SlaveEffects effects)
+    {
+        if (IsLeaving)
+        {
+            return new(Machine is null ? ProbeAction.Deactivate : ProbeAction.None);
+        }
+
+        var verdict = health.Tick(mastersWereDown);
+        if (verdict == ProbeVerdict.Remove && Machine is not null)
+        {
+            return new(ProbeAction.Remove);
+        }
+
+        var disconnects = verdict == ProbeVerdict.Silent && Machine?.Connected == true;
+        if (disconnects)
+        {
+            Machine!.Disconnect(effects);
+        }
+
+        if (health.Reminds)
+        {
+            Machine?.Remind(effects);
+        }
+
+        var action = (HasSession: _session is not null, isAskingRegistrar) switch
+        {
+            (true, false) when health.AsksRegistrar => ProbeAction.PingAndReaffirm,
+            (true, _) => ProbeAction.Ping,
+            (false, false) => ProbeAction.AwaitAgent,
+            (false, true) => ProbeAction.None,
+        };
+        return new(action, disconnects, health.Reminds);
+    }
+
+    /// <summary>Takes the registrar's answer to <see cref="ProbeAction.AwaitAgent"/>.</summary>
+    public AwaitResult RecordAwaitAnswer(AdmitAnswer answer, SlaveEffects effects)
+    {
+        if (answer.Refusal is { } refusal && RemovalMessage is null)
+        {
+            MarkRemoved(refusal, answer.Frameworks, effects);
+            return AwaitResult.Removed;
+        }
+
+        return answer.SlaveId is null && Machine is null ? AwaitResult.UnknownSlave : AwaitResult.Waiting;
+    }
+
+    /// <summary>Takes the registrar's answer to <see cref="ProbeAction.PingAndReaffirm"/>.</summary>
+    public RemovalOrder? JudgeReaffirmation(AdmitAnswer answer) => answer.Refusal is { } refusal && !IsLeaving ? new(refusal) : null;
+
+    /// <summary>The registrar has stopped waiting for the agent, which may have registered here in the meantime.</summary>
+    public RemovalOrder? Expire(SlaveInfo info) => Wake(info) ? null : new(NotRegistered);
+
+    public RemovalOrder? MarkGone(SlaveInfo info)
+    {
+        if (IsLeaving)
+        {
+            return null;
+        }
+
+        MachineFor(info);
+        _isMarkedGone = true;
+        return new(MarkedGone);
+    }
+
+    public bool ConfirmsRemoval(Guid asker) => asker == activation && Machine?.Removing == true;
+
+    /// <summary>The registry has stored the removal, so the frameworks are told that their tasks are lost.</summary>
+    public void CompleteRemoval(ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
+    {
+        var reason = _isMarkedGone ? MarkedGone : _session is null ? NotRegistered : "it did not answer pings";
+        MarkRemoved($"Slave {id} was removed from the cluster: {reason}", frameworks, effects);
+    }
+
+    private void MarkRemoved(string message, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
+    {
+        RemovalMessage = message;
+        Machine?.Removed(frameworks, _isMarkedGone, effects);
+    }
+
+    private SlaveMachine MachineFor(SlaveInfo info) => Machine ??= new SlaveMachine(info, activation, newOfferId, newUuid);
+}
