@@ -1,6 +1,5 @@
 using MesosOrleans.Sessions;
 using Orleans.Configuration;
-using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Placement;
 using Polly.Registry;
 
@@ -18,20 +17,10 @@ internal sealed class GatewayPlacement : PlacementStrategy
     private const int PlacesMax = 150_000;
 
     public static void Use(ISiloBuilder silo) => silo
-        .Configure<GrainDirectoryOptions>(options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom)
+        .Configure<GrainDirectoryOptions>(options => options.CacheSize = PlacesMax)
         .AddPlacementDirector<GatewayPlacement, Director>().Services
         .AddSingleton<PlacementStrategy, GatewayPlacement>()
-        .AddSingleton<ResiliencePipelineProvider<string>, PlacementPipelines>()
-        .AddSingleton<IGrainDirectoryCache>(Places);
-
-    private static PlaceCache Places(IServiceProvider services)
-    {
-        var membership = services.GetRequiredService<IClusterMembershipService>();
-        return new PlaceCache(
-            GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, new GrainDirectoryOptions { CacheSize = PlacesMax }),
-            services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
-            () => membership.CurrentSnapshot);
-    }
+        .AddSingleton<ResiliencePipelineProvider<string>, PlacementPipelines>();
 
     private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
     {
