@@ -1,7 +1,6 @@
 using MesosOrleans.Sessions;
 using Orleans.Configuration;
 using Orleans.Runtime.Placement;
-using Polly.Registry;
 
 namespace MesosOrleans.Silo.Gateway;
 
@@ -19,8 +18,7 @@ internal sealed class GatewayPlacement : PlacementStrategy
     public static void Use(ISiloBuilder silo) => silo
         .Configure<GrainDirectoryOptions>(options => options.CacheSize = PlacesMax)
         .AddPlacementDirector<GatewayPlacement, Director>().Services
-        .AddSingleton<PlacementStrategy, GatewayPlacement>()
-        .AddSingleton<ResiliencePipelineProvider<string>, PlacementPipelines>();
+        .AddSingleton<PlacementStrategy, GatewayPlacement>();
 
     private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
     {
