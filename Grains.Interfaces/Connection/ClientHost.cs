@@ -49,7 +49,6 @@ internal static class ClientHost
             })
             .AddClusterConnectionLostHandler((_, _) => changed())
             .AddGatewayCountChangedHandler((_, _) => changed()));
-        InterfaceNames.Use(services);
         // With any filter Orleans takes a longer way for each call.
         if (authentication is not null)
         {
