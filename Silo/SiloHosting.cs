@@ -50,7 +50,11 @@ internal static class SiloHosting
         services.AddHostedService<DowntimeService>();
         services.AddHostedService<WakerService>();
         services.AddHostedService<NativeHeapService>();
-        services.AddHostedService<CollectorService>();
+        services.AddHostedService(provider =>
+            new CollectorService(provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<CollectorService>>())
+            {
+                LowersPriority = flags.Get(SiloFlags.LowPriorityGc),
+            });
         services.AddSecurity(AuthenticationOf(flags), flags.Get(SecurityFlags.Credentials), flags.Get(SecurityFlags.Acls));
     }
 

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace MesosOrleans.Silo.Memory;
 
 /// <summary>
-/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, old at the <see cref="OldGarbagePace"/>, and on Linux the threads that collect old garbage in the background give way to the others.
+/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, old at the <see cref="OldGarbagePace"/>.
+/// With <see cref="LowersPriority"/>, on Linux, the threads that collect old garbage in the background give way to the others.
 /// A server has up to one of them for each processor, and as equals they take half of the machine while they work.
 /// </summary>
 /// <remarks>They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of its own (docs/performance.md).</remarks>
@@ -18,6 +19,9 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
 
     /// <summary>Once a collection leaves so many bytes the heap is large, and they give way, for good. With a small heap on a busy machine that made the silo stand still for longer (docs/performance.md).</summary>
     public long LargeHeap { get; init; } = 256 << 20;
+
+    /// <summary>Off by default: on a busy machine, a starved collector thread can prolong a pause of the whole silo.</summary>
+    public bool LowersPriority { get; init; }
 
     private bool IsLarge => GC.GetGCMemoryInfo().HeapSizeBytes >= LargeHeap;
 
@@ -37,7 +41,7 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         }
 
         // The threads are made when a full collection needs them.
-        if (GC.CollectionCount(2) is var full && full != _fullCollections && OperatingSystem.IsLinux())
+        if (LowersPriority && GC.CollectionCount(2) is var full && full != _fullCollections && OperatingSystem.IsLinux())
         {
             _fullCollections = full;
             if (IsLarge)

@@ -132,6 +132,11 @@ public static class SiloFlags
     public static readonly Flag<bool> OrleansDashboard = Flag.Bool("orleans_dashboard", false,
         "Serves the Orleans dashboard at /dashboard. Use the same value on all silos.");
 
+    /// <summary>Whether .NET's background garbage collection runs at a lower priority than calls.</summary>
+    public static readonly Flag<bool> LowPriorityGc = Flag.Bool("low_priority_gc", false,
+        "Lowers the priority of .NET's background garbage collection once the heap reaches 256 MB (Linux only). "
+        + "Calls then wait less for a CPU, but the silo can stall if other processes keep the machine busy.");
+
     /// <summary>All of them.</summary>
     public static readonly FlagSet Set = new FlagSet(
         "mesos silo", "Runs a silo: the master of a cluster, with its HTTP endpoints.",
@@ -139,7 +144,7 @@ public static class SiloFlags
         Ip, Port, Hostname, WorkDir, Cluster, ClusterDatabase, SiloProbeTimeout, Roles, Weights, AllocationInterval, Whitelist, OfferTimeout,
         SlavePingTimeout, MaxSlavePingTimeouts, SlaveReregisterTimeout, RecoverySlaveRemovalLimit, Registry, RegistryStrict,
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
-        .. SecurityFlags.All, .. TlsFlags.All,
+        LowPriorityGc, .. SecurityFlags.All, .. TlsFlags.All,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
         .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).WithRule(UnsupportedProtection.ValidateSilo);

@@ -62,20 +62,23 @@ public sealed class CollectorServiceTests
     }
 
     [Fact]
-    public async Task The_threads_that_collect_in_the_background_give_way_once_the_heap_is_large_and_no_others()
+    public async Task The_threads_that_collect_in_the_background_give_way_on_request_once_the_heap_is_large_and_no_others()
     {
         var time = new FakeTimeProvider();
         var usual = Threads().Single(thread => thread.Id == Environment.ProcessId).Nice;
-        using var ofSmallHeap = new CollectorService(time, NullLogger<CollectorService>.Instance) { LargeHeap = long.MaxValue };
+        var log = NullLogger<CollectorService>.Instance;
+        using var byDefault = new CollectorService(time, log) { LargeHeap = 0 };
+        using var ofSmallHeap = new CollectorService(time, log) { LargeHeap = long.MaxValue, LowersPriority = true };
         await Eventually.Holds("there are such threads", () =>
         {
             GC.Collect(2, GCCollectionMode.Forced, blocking: false);
             return Threads().Any(thread => thread.Name == CollectorService.ThreadName);
         });
+        byDefault.Look();
         ofSmallHeap.Look();
         Assert.All(Threads(), thread => Assert.Equal(usual, thread.Nice));
 
-        using var service = new CollectorService(time, NullLogger<CollectorService>.Instance) { LargeHeap = 1 << 20 };
+        using var service = new CollectorService(time, log) { LargeHeap = 1 << 20, LowersPriority = true };
         await service.StartAsync(TestContext.Current.CancellationToken);
         await Eventually.Holds("they are nicer", () =>
         {
