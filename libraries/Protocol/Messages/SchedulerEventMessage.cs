@@ -8,7 +8,7 @@ namespace MesosOrleans.Protocol;
 internal sealed record SchedulerEventMessage
 {
     [Id(1)]
-    public required SchedulerEventType Type { get; init; }
+    public required SchedulerEventType? Type { get; init; }
 
     [Id(2)]
     public SubscriptionMessage? Subscribed { get; init; }

@@ -195,7 +195,7 @@ internal enum DrainState
 
 /// <summary>As it was ordered (mesos.DrainConfig).</summary>
 [Message]
-internal sealed record DrainConfigPart([property: Id(2)] bool MarkGone)
+internal sealed record DrainConfigPart([property: Id(2)] bool? MarkGone)
 {
     [Id(1)]
     public TimeSpan? MaxGracePeriod { get; init; }
