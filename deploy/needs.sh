@@ -19,6 +19,8 @@ mesos_need() {
     fi
 }
 
+mesos_need_for_lint() { mesos_need "command -v shellcheck" "which checks the shell scripts" shellcheck; }
+
 mesos_need_for_tests() {
     mesos_need "command -v cc || command -v clang" "which links the native launcher" gcc libc6-dev zlib1g-dev
     mesos_need "ls -d /usr/lib/postgresql/*/bin/initdb /usr/pgsql*/bin/initdb || command -v initdb" \

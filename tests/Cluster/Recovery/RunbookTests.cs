@@ -41,7 +41,8 @@ public sealed class RunbookTests
         await using var site = new ClusterUnderRepair();
         await site.Start();
         site.Settings["MESOS_WORK_DIR"] = Path.Combine(site.Cluster.Folder, "silo");
-        Assert.Contains("agents: 1, deactivated: 0, frameworks: 1, weights: 1", await site.Follow("Take backups"), StringComparison.Ordinal);
+        Assert.Contains(
+            "agents: 1, deactivated: 0, frameworks: 1, weights: 1", await site.Follow("Take backups"), StringComparison.Ordinal);
         await site.AddFramework();
         await site.Cluster.Silo.Kill9();
         Assert.Contains("silo is not empty", await site.Shell("mesos restore cluster.backup", 1), StringComparison.Ordinal);
