@@ -84,7 +84,7 @@ internal static class AgentHosting
             .AddSingleton(identity)
             .AddSingleton<AgentEnd>()
             .AddSingleton(services => new TaskLauncherClient(services.GetRequiredService<ILogger<TaskLauncherClient>>()))
-            .AddFetcher(flags)
+            .AddFetcher(flags, workDirectory)
             .AddSingleton<IHealthChecker, HealthCheckService>()
             .AddSandboxCollector(flags, workDirectory)
             .AddContainerizers(flags, workDirectory)

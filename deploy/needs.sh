@@ -38,6 +38,8 @@ mesos_need_for_tests() {
     mesos_need_compose_2 "$MESOS_ROOT/artifacts/compose-2"
     mesos_need "test -x /usr/bin/chromium" "which looks at the web UI" chromium
     mesos_need "ls /usr/lib/*/faketime/libfaketimeMT.so.1" "with which a silo's clock is slow" libfaketime
+    mesos_need "command -v zip && command -v unzip && command -v bzip2 && command -v xz && command -v zstd" \
+        "with which the fetcher is compared" zip unzip bzip2 xz-utils zstd
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
 

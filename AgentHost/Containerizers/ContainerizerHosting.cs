@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Containerizers;
@@ -36,6 +37,7 @@ internal static class ContainerizerHosting
                     Environment = Executors.AgentCoreHosting.EnvironmentOfTasks(),
                     HadoopHome = flags.Get(SandboxFlags.HadoopHome),
                     FrameworksHome = flags.Get(SandboxFlags.FrameworksHome),
+                    FetcherVariables = FetcherProgram.VariablesOf(FetcherHosting.SettingsOf(flags, workDirectory)),
                     DefaultImage = flags.Get(ContainerizerFlags.DefaultContainerImage),
                     Timeout = flags.Get(ContainerizerFlags.ContainerizerTimeout),
                 })

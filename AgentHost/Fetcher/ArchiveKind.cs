@@ -5,25 +5,24 @@ internal enum ArchiveKind
 {
     None,
     Tar,
-    TarGzip,
-    TarBzip2,
-    TarXz,
+    Gzip,
     Zip,
 }
 
-/// <summary>Names tell what is an archive (rule 17.5; Mesos 0.19 <c>src/launcher/fetcher.cpp</c>); plain <c>.tar</c> came later.</summary>
+/// <summary>The ending of a name says whether the file is an archive. Mesos 0.19 lacks <c>.tar</c> and <c>.gz</c>.</summary>
 internal static class ArchiveNames
 {
     private static readonly (string Ending, ArchiveKind Kind)[] Endings =
     [
-        (".tar.gz", ArchiveKind.TarGzip),
-        (".tgz", ArchiveKind.TarGzip),
-        (".tar.bz2", ArchiveKind.TarBzip2),
-        (".tbz2", ArchiveKind.TarBzip2),
-        (".tar.xz", ArchiveKind.TarXz),
-        (".txz", ArchiveKind.TarXz),
+        (".tar.gz", ArchiveKind.Tar),
+        (".tgz", ArchiveKind.Tar),
+        (".tar.bz2", ArchiveKind.Tar),
+        (".tbz2", ArchiveKind.Tar),
+        (".tar.xz", ArchiveKind.Tar),
+        (".txz", ArchiveKind.Tar),
         (".tar", ArchiveKind.Tar),
         (".zip", ArchiveKind.Zip),
+        (".gz", ArchiveKind.Gzip),
     ];
 
     public static ArchiveKind KindOf(string name)

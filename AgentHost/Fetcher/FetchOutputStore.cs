@@ -19,5 +19,5 @@ internal sealed class FetchOutputStore(string directory)
         }
     }
 
-    public void Say(string line) => File.AppendAllText(_path, line + "\n", Encoding.UTF8);
+    public void Say(string line) => File.AppendAllBytes(_path, Encoding.UTF8.GetBytes(line + "\n"));
 }

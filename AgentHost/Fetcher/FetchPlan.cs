@@ -6,11 +6,12 @@ namespace MesosOrleans.AgentHost.Fetcher;
 
 /// <summary>One file to fetch.</summary>
 /// <param name="Source">Where it is.</param>
-/// <param name="Name">What it is called in the sandbox: one name, no path.</param>
+/// <param name="Name">Its path below the sandbox.</param>
 /// <param name="IsExecutable">Whether it gets the mode 0755.</param>
 /// <param name="Archive">How it is unpacked after it came.</param>
 /// <param name="Shown">The URI for people: without a password, and without a query, where some servers want their keys.</param>
-internal sealed record FetchStep(FetchSource Source, string Name, bool IsExecutable, ArchiveKind Archive, string Shown);
+/// <param name="CacheUri">The URI that the cache knows it by; null if it is not to be cached.</param>
+internal sealed record FetchStep(FetchSource Source, string Name, bool IsExecutable, ArchiveKind Archive, string Shown, string? CacheUri);
 
 /// <summary>
 /// What is to be done for the URIs of a command (rules 17.3 to 17.5; Mesos 0.19 <c>src/launcher/fetcher.cpp</c>). Everything that can be refused
@@ -37,7 +38,13 @@ internal static class FetchPlan
 
     private static FetchStep StepOf(CommandUri uri, FetchSettings settings)
     {
-        var value = uri.Value;
+        // Blanks come with pasted URIs. Only the name of a local file can really end with one.
+        var value = uri.Value.TrimStart();
+        if (value.Contains(SchemeMark, StringComparison.Ordinal) && !value.StartsWith("file:", StringComparison.OrdinalIgnoreCase))
+        {
+            value = value.TrimEnd();
+        }
+
         var shown = FetchUriText.Shown(value);
         if (value.Length == 0 || value.AsSpan().IndexOfAny("\\'\0\r\n") >= 0)
         {
@@ -45,19 +52,31 @@ internal static class FetchPlan
         }
 
         var source = SourceOf(value, shown, settings);
-        var name = FetchUriText.NameOf(value, source);
-        if (name is "" or "." or ".." || System.Text.Encoding.UTF8.GetByteCount(name) > NameMax)
+        var name = uri.OutputFile is { Length: > 0 } outputFile ? OutputPath(outputFile, shown) : FetchUriText.NameOf(value, source);
+        if (!name.Split('/').All(IsFileName))
         {
-            throw Refused(shown, "its last part is no name of a file");
+            throw Refused(shown, "its last part is no name of a file; set output_file");
         }
 
-        if (name is SandboxPath.OutputName or SandboxPath.ErrorsName)
+        if (name.Split('/')[0] is SandboxPath.OutputName or SandboxPath.ErrorsName)
         {
             throw Refused(shown, $"'{name}' in the sandbox is where the task's output goes; give the file another name");
         }
 
         var isExecutable = uri.Executable == true;
-        return new FetchStep(source, name, isExecutable, isExecutable || !uri.Extract ? ArchiveKind.None : ArchiveNames.KindOf(name), shown);
+        var archive = isExecutable || !uri.Extract ? ArchiveKind.None : ArchiveNames.KindOf(name);
+        return new FetchStep(source, name, isExecutable, archive, shown, uri.Cache == true ? value : null);
+    }
+
+    private static bool IsFileName(string name) => name is not ("" or "." or "..")
+        && !name.Contains('\0', StringComparison.Ordinal) && System.Text.Encoding.UTF8.GetByteCount(name) <= NameMax;
+
+    private static string OutputPath(string path, string shown)
+    {
+        var parts = path.Split('/').Where(part => part is not ("" or ".")).ToArray();
+        return path[0] != '/' && IsFileName(Path.GetFileName(path)) && parts.All(IsFileName)
+            ? string.Join('/', parts)
+            : throw Refused(shown, $"output_file '{RawName.Of(path)}' must be a file's relative path without '..', such as bin/app");
     }
 
     private static FetchSource SourceOf(string value, string shown, FetchSettings settings)

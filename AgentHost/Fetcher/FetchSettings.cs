@@ -17,6 +17,12 @@ internal sealed record FetchSettings
     /// <summary>Bytes that the files and unpacked archives of one command may have together (<c>--fetcher_size_limit</c>).</summary>
     public long SizeLimit { get; init; } = 1L << 40;
 
+    /// <summary>Full path of this agent's cache; empty if there is none.</summary>
+    public string CacheDirectory { get; init; } = "";
+
+    /// <summary>The cache's capacity in bytes (<c>--fetcher_cache_size</c>).</summary>
+    public long CacheSize { get; init; }
+
     /// <summary>The variables of <c>hadoop</c>.</summary>
     public ImmutableSortedDictionary<string, string> Environment { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }

@@ -1,7 +1,12 @@
 using System.Collections;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MesosOrleans.AgentHost.Fetcher;
@@ -16,13 +21,24 @@ internal static class FetcherProgram
     public const string Word = "fetch";
 
     private const int Failed = 1;
+    private const string CacheDirectory = "MESOS_FETCHER_CACHE_PATH", CacheSize = "MESOS_FETCHER_CACHE_BYTES";
+    private const string SizeLimit = "MESOS_FETCHER_LIMIT_BYTES", StallTimeout = "MESOS_FETCHER_STALL_MS";
+
+    private static readonly FetchSettings Defaults = new();
+
+    /// <summary>The variables that pass the agent's <c>--fetcher_*</c> flags to this program.</summary>
+    public static ImmutableDictionary<string, string> VariablesOf(FetchSettings settings) => ImmutableDictionary<string, string>.Empty
+        .Add(CacheDirectory, settings.CacheDirectory)
+        .Add(CacheSize, $"{settings.CacheSize}")
+        .Add(SizeLimit, $"{settings.SizeLimit}")
+        .Add(StallTimeout, $"{(long)settings.StallTimeout.TotalMilliseconds}");
 
     /// <returns>The exit code.</returns>
     public static async Task<int> Run()
     {
         try
         {
-            var uris = FetchUriList.Parse(Required(FetchUriList.Variable));
+            var uris = ReadUris();
             var directory = Path.GetFullPath(Required("MESOS_WORK_DIRECTORY"));
             var launcher = new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance);
             using var fetcher = new FetcherService(SettingsOf(), launcher, TimeProvider.System);
@@ -38,8 +54,33 @@ internal static class FetcherProgram
         }
     }
 
+    private static ImmutableArray<CommandUri> ReadUris()
+    {
+        try
+        {
+            return Environment.GetEnvironmentVariable(FetcherUris.Variable) is { Length: > 0 } json
+                ? FetcherUris.Parse(json)
+                : FetchUriList.Parse(Required(FetchUriList.Variable));
+        }
+        catch (Exception e) when (e is JsonException or MessageException)
+        {
+            throw new FetchException($"{FetcherUris.Variable} must be a CommandInfo in JSON: {e.Message}", e);
+        }
+    }
+
+    private static long? Number(string name) => Environment.GetEnvironmentVariable(name) switch
+    {
+        null => null,
+        var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) => number,
+        var text => throw new FetchException($"{name} is '{text}': expected a whole number"),
+    };
+
     private static FetchSettings SettingsOf() => new()
     {
+        CacheDirectory = Environment.GetEnvironmentVariable(CacheDirectory) ?? "",
+        CacheSize = Number(CacheSize) ?? 0,
+        SizeLimit = Number(SizeLimit) ?? Defaults.SizeLimit,
+        StallTimeout = Number(StallTimeout) is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : Defaults.StallTimeout,
         FrameworksHome = Environment.GetEnvironmentVariable("MESOS_FRAMEWORKS_HOME") ?? "",
         HadoopHome = Environment.GetEnvironmentVariable("HADOOP_HOME") ?? "",
         Environment = TaskEnvironment.Cleaned(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()

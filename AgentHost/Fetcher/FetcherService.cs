@@ -8,13 +8,15 @@ namespace MesosOrleans.AgentHost.Fetcher;
 /// Carries a <see cref="FetchPlan"/> out: each file comes under another name first and gets its own when it is whole, then it is unpacked. The
 /// sandbox becomes the user's at the end, from the innermost file outwards, so that he cannot put links where the agent still writes.
 /// </summary>
-internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient launcher, TimeProvider time) : IFetcher, IDisposable
+internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient launcher, TimeProvider time, FetcherMetrics? metrics = null)
+    : IFetcher, IDisposable
 {
     private const UnixFileMode PlainMode = (UnixFileMode)0x1A4; // rw-r--r--
     private const UnixFileMode ExecutableMode = (UnixFileMode)0x1ED; // rwxr-xr-x
 
     private readonly HttpDownloadClient _http = new(settings.StallTimeout);
     private readonly ProgramClient _programs = new(launcher, settings.Environment);
+    private readonly FetcherCache? _cache = FetcherCache.Of(settings, time);
 
     public async Task Fetch(FetchRequest request, CancellationToken cancel)
     {
@@ -25,7 +27,13 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
             if (request.Uris.Length > 0)
             {
                 await FetchAll(request, output, cancel);
+                metrics?.RecordSuccess();
             }
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            metrics?.RecordFailure();
+            throw;
         }
         finally
         {
@@ -63,26 +71,42 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
 
     private async Task FetchOne(FetchStep step, FetchRequest request, FetchBudget budget, FetchOutputStore output, CancellationToken cancel)
     {
-        var path = Path.Combine(request.Directory, step.Name);
         var partial = Path.Combine(request.Directory, $".{Guid.NewGuid():N}.fetching");
+        using var cached = step.CacheUri is { } uri
+            ? new CachedDownload(_cache, FetcherCache.KeyOf(request.Account?.Name ?? Environment.UserName, uri), output)
+            : null;
         try
         {
             output.Say($"Fetching '{step.Shown}'");
-            await Bring(step.Source, partial, request, budget, cancel);
-            if (step.IsExecutable)
+            var hit = cached is null ? null : await cached.Find(cancel);
+            if (hit is null) await Bring(step.Source, partial, request, budget, cancel);
+            await using var file = hit ?? OpenDownload(partial);
+            if (hit is not null) budget.Take(hit.Length);
+            else if (cached is not null) await cached.Add(file, cancel);
+
+            // As in Mesos, a cached archive leaves only its content in the sandbox.
+            if (step.Archive == ArchiveKind.None || cached is not { IsInCache: true })
             {
-                File.SetUnixFileMode(partial, ExecutableMode);
+                if (hit is not null) await CopyFromCache(hit, partial, step.IsExecutable, cancel);
+                else if (step.IsExecutable) File.SetUnixFileMode(file.SafeFileHandle, ExecutableMode);
+                new SandboxTreeStore(request.Directory, budget).Move(partial, ArchivePath.Parse(step.Name));
             }
 
-            File.Move(partial, path, overwrite: true);
-            output.Say($"Fetched '{step.Shown}' as '{step.Name}', {new FileInfo(path).Length} bytes");
-            if (step.Archive == ArchiveKind.None)
-            {
-                return;
-            }
+            output.Say($"Fetched '{step.Shown}' as '{step.Name}', {file.Length} bytes{(hit is null ? "" : ", from the cache")}");
+            if (step.Archive == ArchiveKind.None) return;
 
             var before = budget.Bytes;
-            await Task.Run(() => ArchiveStore.Extract(path, step.Archive, request.Directory, budget, cancel), cancel);
+            try
+            {
+                await Task.Run(() => ArchiveStore.Extract(file, step.Name, request.Directory, budget, cancel), cancel);
+            }
+            catch (FetchException)
+            {
+                // Otherwise one damaged download would fail every later task.
+                cached?.Evict();
+                throw;
+            }
+
             output.Say($"Extracted '{step.Name}', {before - budget.Bytes} bytes");
         }
         catch (Exception e) when (e is FetchException or IOException or UnauthorizedAccessException)
@@ -93,6 +117,19 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
         {
             File.Delete(partial);
         }
+    }
+
+    private static FileStream OpenDownload(string path)
+    {
+        using var sandbox = DirectoryHandle.Open(Path.GetDirectoryName(path)!);
+        return new FileStream(sandbox.OpenFile(RawName.Of(Path.GetFileName(path))), FileAccess.Read);
+    }
+
+    private static async Task CopyFromCache(FileStream entry, string target, bool isExecutable, CancellationToken cancel)
+    {
+        await using var copy = new FileStream(target, FileMode.CreateNew, FileAccess.Write);
+        await entry.CopyToAsync(copy, cancel);
+        File.SetUnixFileMode(copy.SafeFileHandle, isExecutable ? ExecutableMode : File.GetUnixFileMode(entry.SafeFileHandle));
     }
 
     private async Task Bring(FetchSource source, string target, FetchRequest request, FetchBudget budget, CancellationToken cancel)

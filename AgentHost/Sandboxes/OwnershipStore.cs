@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MesosOrleans.AgentHost.Containerizers;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
@@ -8,31 +9,30 @@ namespace MesosOrleans.AgentHost.Sandboxes;
 /// </summary>
 internal static class OwnershipStore
 {
-    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, RecurseSubdirectories = false, IgnoreInaccessible = false };
-
     /// <exception cref="IOException">The system refuses.</exception>
     public static void GiveAll(string directory, UserAccount account)
     {
-        using (var opened = FileNative.Open(directory, FileNative.ReadOnly | FileNative.Directory | FileNative.NoFollow | FileNative.CloseOnExec, 0))
+        try
         {
-            if (opened.IsInvalid)
-            {
-                throw new IOException($"{directory} cannot be given to the user '{account.Name}': it is no directory that can be opened");
-            }
-
-            foreach (var entry in new DirectoryInfo(FileNative.PathOf(opened) + "/").EnumerateFileSystemInfos("*", Everything))
-            {
-                if (entry is DirectoryInfo { LinkTarget: null })
-                {
-                    GiveAll(entry.FullName, account);
-                }
-                else
-                {
-                    UserAccountClient.Give(entry.FullName, account);
-                }
-            }
+            using var opened = DirectoryHandle.Open(directory, FileNative.NoFollow);
+            GiveContent(opened, account);
+        }
+        catch (Exception e) when (e is IOException or InsufficientExecutionStackException)
+        {
+            throw new IOException($"{directory} cannot be given to the user '{account.Name}': {e.Message}", e);
         }
 
         UserAccountClient.Give(directory, account);
+    }
+
+    private static void GiveContent(DirectoryHandle directory, UserAccount account)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        foreach (var name in directory.List())
+        {
+            using var child = directory.OpenDirectory(name);
+            if (child is not null) GiveContent(child, account);
+            directory.SetOwner(name, account);
+        }
     }
 }

@@ -14,17 +14,22 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
     public async Task<int> Launch(LaunchReport report)
     {
         var launch = CallStreams.Read(ContainerizerLaunchCodec.Instance);
-        var plan = LaunchRules.Plan(launch, Environment.GetEnvironmentVariable, settings);
-        if (launch.User is { } name)
+        var asked = LaunchRules.Plan(launch, Environment.GetEnvironmentVariable, settings);
+        ContainerPlan ForUser()
         {
+            if (launch.User is not { } name) return asked;
+
             // The agent has given it to him (rule 18.8).
-            var user = FileOwner.Of(plan.Directory);
-            plan = TaskUserRules.Apply(plan, name, user, path => user.Reach(path, plan.Directory));
+            var user = FileOwner.Of(asked.Directory);
+            return TaskUserRules.Apply(asked, name, user, path => user.Reach(path, asked.Directory));
         }
 
+        var plan = ForUser();
         var agentGone = CallStreams.InputClosed();
         SandboxStore.MakeOutputs(plan.Directory);
         FetcherClient.Fetch(launch.TaskInfo?.Command ?? launch.ExecutorInfo!.Command, launch, settings);
+        // Check the volumes again, because an archive may have replaced the source of one with a link.
+        plan = ForUser();
         // It may have been fetched just now.
         await backend.Launch(EnvironmentFileStore.Read(plan), agentGone);
         if (!report.Runs())

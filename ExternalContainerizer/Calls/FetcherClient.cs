@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
@@ -14,6 +15,7 @@ internal static class FetcherClient
         var fetcher = Path.Combine(settings.LibexecDirectory, "mesos-fetcher");
         if (!File.Exists(fetcher)) throw new ContainerizerException($"{fetcher} is not there: expected it where MESOS_LIBEXEC_DIRECTORY says, to fetch the command's URIs");
         Environment.SetEnvironmentVariable("MESOS_EXECUTOR_URIS", TextOf(command));
+        Environment.SetEnvironmentVariable(FetcherUris.Variable, FetcherUris.Format(command.Uris));
         var agents = Environment.GetEnvironmentVariable("MESOS_WORK_DIRECTORY");
         Environment.SetEnvironmentVariable("MESOS_WORK_DIRECTORY", launch.Directory);
         if (launch.User is { Length: > 0 } user) Environment.SetEnvironmentVariable("MESOS_USER", user);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
 
 namespace MesosOrleans.ExternalContainerizer.Docker;
@@ -20,6 +21,10 @@ internal static class RegistryCredentialStore
         foreach (var file in folders.Where(folder => folder.Length > 0).SelectMany(folder => new[] { Path.Combine(folder, ".docker/config.json"), Path.Combine(folder, ".dockercfg") }))
         {
             if (!File.Exists(file)) continue;
+
+            // A fetched link must not make this program, which may be root, read another user's credentials.
+            if (file.StartsWith(sandbox + "/", StringComparison.Ordinal) && !FileOwner.IsBelow(file, sandbox))
+                throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");
             try
             {
                 if (Header(image.Name!, File.ReadAllBytes(file)) is { } header) return header;

@@ -30,6 +30,9 @@ internal sealed unsafe partial record FileOwner(uint Uid, uint Gid)
         return real;
     }
 
+    /// <summary>True if the existing path is below the directory after all links are resolved.</summary>
+    public static bool IsBelow(string path, string directory) => Real(path).StartsWith(Real(directory) + "/", StringComparison.Ordinal);
+
     private bool MayPass(string directory)
     {
         var (owner, mode) = Status(directory);

@@ -57,7 +57,11 @@ public static class ExecutorCompatibility
         {
             var read = property!.GetMethod!.CreateDelegate<Func<T, TField>>();
             var name = JsonNamingPolicy.SnakeCaseLower.ConvertName(property.Name);
+
+            // Version 0.1.0 dropped these fields, so an executor that it started lacks them even though its framework sent them.
+            var wasDropped = typeof(T) == typeof(CommandUri) && property.Name is nameof(CommandUri.Cache) or nameof(CommandUri.OutputFile);
             return (one, other) => Comparison<TField>.Difference(read(one), read(other)) is { } difference
+                && !(wasDropped && read(one) is null)
                 ? name + (difference[0] == '\'' ? ": " : ".") + difference
                 : null;
         }

@@ -12,7 +12,7 @@ internal static class GroupCommand
         $"""
         cd "$MESOS_SANDBOX" && exec >>stdout 2>>stderr || exit 1
         if [ -n "${Uris}" ]; then MESOS_WORK_DIRECTORY="$MESOS_SANDBOX" "$0" || exit 1; fi
-        unset {Uris}
+        unset {Uris} {FetcherUris.Variable}
         exec "$@"
         """;
 
@@ -26,6 +26,7 @@ internal static class GroupCommand
         foreach (var variable in task.Command?.Environment ?? []) yield return new(variable.Name, variable.Reveal());
         yield return new("MESOS_TASK_ID", task.TaskId.Value);
         yield return new("MESOS_SANDBOX", directory);
+        yield return new(FetcherUris.Variable, FetcherUris.Format(task.Command?.Uris ?? []));
         // As mesos-fetcher wants them: E is 1 for a program, and X to extract.
         yield return new(Uris, string.Join(' ', (task.Command?.Uris ?? []).Select(uri => $"{uri.Value}+{(uri.Executable == true ? '1' : '0')}{(uri.Extract ? 'X' : 'N')}")));
     }

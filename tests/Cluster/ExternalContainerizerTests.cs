@@ -172,6 +172,25 @@ public sealed class ExternalContainerizerTests
         Assert.StartsWith("mesos-fetcher: Failed to fetch '/no/such/file'", errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Fetcher_processes_share_the_cache_and_honour_output_file()
+    {
+        using var folder = new TemporaryFolder();
+        foreach (var content in (string[])["first", "second"])
+        {
+            var file = folder.File("a b", content);
+            var sandbox = Directory.CreateDirectory(Path.Combine(folder.Path, content)).FullName;
+
+            var result = await Fetch(
+                ("MESOS_FETCHER_URIS", $$"""{"uris": [{"value": "{{file}}", "cache": true, "output_file": "d/f"}]}"""),
+                ("MESOS_FETCHER_CACHE_PATH", folder.Path + "/cache"), ("MESOS_FETCHER_CACHE_BYTES", "100"),
+                ("MESOS_WORK_DIRECTORY", sandbox));
+
+            Assert.Equal((0, ""), result);
+            Assert.Equal("first", await File.ReadAllTextAsync(sandbox + "/d/f", TestContext.Current.CancellationToken));
+        }
+    }
+
     private static string[] Flags(TestCluster cluster, string options = "") =>
     [
         "--containerizers=external,mesos", "--default_container_image=docker:///none",

@@ -22,6 +22,11 @@ internal sealed class ExternalCalls(ExternalSettings settings)
         var variables = Variables(ContainerizerCommand.Launch, spec.Id.Value, spec.External!.Environment);
         if (settings.HadoopHome.Length > 0) variables["HADOOP_HOME"] = settings.HadoopHome;
         if (settings.FrameworksHome.Length > 0) variables["MESOS_FRAMEWORKS_HOME"] = settings.FrameworksHome;
+        if (spec.Uris.Length > 0)
+        {
+            foreach (var (name, value) in settings.FetcherVariables) variables[name] = value;
+        }
+
         if (!string.IsNullOrEmpty(settings.DefaultImage)) variables["MESOS_DEFAULT_CONTAINER_IMAGE"] = settings.DefaultImage;
         variables["MESOS_CONTAINERIZER_REPORT"] = $"{ExternalProcessClient.Report}";
         return new ExternalCall

@@ -23,6 +23,9 @@ internal sealed record ExternalSettings
     /// <summary><c>--frameworks_home</c>; empty for none.</summary>
     public string FrameworksHome { get; init; } = "";
 
+    /// <summary>The settings that <c>launch</c> passes on to <c>mesos-fetcher</c>.</summary>
+    public ImmutableDictionary<string, string> FetcherVariables { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     /// <summary><c>--default_container_image</c>; null for none.</summary>
     public string? DefaultImage { get; init; }
 

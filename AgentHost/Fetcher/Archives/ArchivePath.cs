@@ -1,73 +1,30 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Sandboxes;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 
-/// <summary>
-/// The name of an archive's entry as a path below the sandbox. Archives come from anywhere; what leads out of the sandbox, or could when something
-/// else was unpacked before it, is refused and not repaired.
-/// </summary>
+/// <summary>An archive entry's path below the sandbox. As in GNU tar, a leading slash is dropped and <c>..</c> is refused.</summary>
 /// <param name="Parts">Plain names; empty for the sandbox itself.</param>
-internal sealed record ArchivePath(ImmutableArray<string> Parts)
+internal sealed record ArchivePath(ImmutableArray<RawName> Parts)
 {
-    /// <summary>Below the sandbox, with slashes.</summary>
+    /// <summary>Linux's longest path, in bytes.</summary>
+    public const int LengthMax = 4095;
+
+    /// <summary>The path for messages.</summary>
     public string Text => string.Join('/', Parts);
 
-    /// <exception cref="FetchException">The name is absolute, or goes up.</exception>
-    public static ArchivePath Parse(string name)
+    /// <summary>True for the sandbox itself and the task's output files, which nothing may replace.</summary>
+    public bool IsReserved => Parts is [] or [{ Bytes: SandboxPath.OutputName or SandboxPath.ErrorsName }, ..];
+
+    public static ArchivePath Parse(string name) => Parse(RawName.Of(name));
+
+    /// <exception cref="FetchException">The name goes up, or no file can have it.</exception>
+    public static ArchivePath Parse(RawName name)
     {
-        if (name.StartsWith('/'))
-        {
-            throw new FetchException($"'{name}' in it is an absolute path");
-        }
-
-        var parts = ImmutableArray.CreateBuilder<string>();
-        foreach (var part in name.Split('/'))
-        {
-            switch (part)
-            {
-                case "" or ".":
-                    break;
-                case "..":
-                    throw new FetchException($"'{name}' in it leads upwards");
-                default:
-                    parts.Add(part);
-                    break;
-            }
-        }
-
-        return new ArchivePath(parts.ToImmutable());
+        if (name.Bytes.Length > LengthMax || name.Bytes.Contains('\0', StringComparison.Ordinal))
+            throw new FetchException($"a name in it contains NUL or has more than {LengthMax} bytes");
+        var parts = name.Bytes.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        if (parts.Contains("..")) throw new FetchException($"'{name}' in it leads upwards");
+        return new ArchivePath([.. parts.Where(part => part != ".").Select(part => new RawName(part))]);
     }
-
-    /// <summary>
-    /// Refuses a symbolic link here whose target could be outside. A link may go up only at its beginning, and at most to the sandbox: since
-    /// nothing is written through links, and each link has this property, what a link's path meets on its way down stays inside.
-    /// </summary>
-    /// <exception cref="FetchException">It leads out, or cannot be told not to.</exception>
-    public void RefuseLinkOutside(string target)
-    {
-        var up = 0;
-        var isDown = false;
-        foreach (var part in target.Split('/'))
-        {
-            if (part == "..")
-            {
-                up++;
-                if (isDown || up >= Parts.Length)
-                {
-                    throw Outside(target);
-                }
-            }
-            else if (part is not ("" or "."))
-            {
-                isDown = true;
-            }
-        }
-
-        if (target.Length == 0 || target[0] == '/')
-        {
-            throw Outside(target);
-        }
-    }
-
-    private FetchException Outside(string target) => new($"the link '{Text}' in it leads to '{target}', outside of the sandbox");
 }

@@ -1,45 +1,60 @@
-using System.IO.Compression;
-using SharpCompress.Common;
-using SharpCompress.Compressors.BZip2;
-using SharpCompress.Compressors.Xz;
+using MesosOrleans.AgentHost.Sandboxes;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 
-/// <summary>Unpacks archives into a sandbox.</summary>
+/// <summary>
+/// Unpacks an archive to what GNU <c>tar -xf</c>, <c>unzip -o</c> or <c>gunzip</c> gives, or fails; docs/fetcher.md lists the exceptions.
+/// Those programs are not used, because an agent may lack them and they cannot enforce the size limit.
+/// </summary>
 internal static class ArchiveStore
 {
-    /// <exception cref="FetchException">It is broken, or holds what is refused; what it held before that stays.</exception>
-    public static void Extract(string archive, ArchiveKind kind, string directory, FetchBudget budget, CancellationToken cancel)
+    /// <exception cref="FetchException">The archive is damaged or has a refused entry. Earlier entries stay in the sandbox.</exception>
+    public static void Extract(FileStream file, string name, string directory, FetchBudget budget, CancellationToken cancel)
     {
-        using var file = new FileStream(archive, FileMode.Open, FileAccess.Read);
         try
         {
+            file.Position = 0;
             var target = new SandboxTreeStore(directory, budget);
-            if (kind == ArchiveKind.Zip)
+            switch (ArchiveNames.KindOf(name))
             {
-                ZipArchiveStore.Extract(file, target, budget, cancel);
-            }
-            else
-            {
-                using var tar = new UnpackedStream(Decompressor(file, kind), budget, cancel);
-                TarArchiveStore.Extract(tar, target);
+                case ArchiveKind.Zip:
+                    ZipExtractor.Extract(file, target, budget, cancel);
+                    break;
+                case ArchiveKind.Gzip:
+                    Gunzip(file, Path.GetFileNameWithoutExtension(name), target, budget, cancel);
+                    break;
+                default:
+                    Untar(file, target, budget, cancel);
+                    break;
             }
 
             target.Finish();
         }
-        catch (Exception e) when (e is FetchException or IOException or InvalidDataException or UnauthorizedAccessException
-            or SharpCompressException or NotSupportedException or ArgumentException or FormatException or OverflowException or IndexOutOfRangeException)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
-            // The last ones are what the decompressors throw at bytes that nobody has meant.
-            throw new FetchException($"it cannot be extracted: {e.Message}", e);
+            // The decompressors throw many types of exception at damaged data.
+            throw new FetchException($"it cannot be extracted: {(e is EndOfStreamException ? "it is truncated" : e.Message)}", e);
         }
     }
 
-    private static Stream Decompressor(Stream file, ArchiveKind kind) => kind switch
+    private static void Untar(FileStream file, SandboxTreeStore target, FetchBudget budget, CancellationToken cancel)
     {
-        ArchiveKind.TarGzip => new GZipStream(file, System.IO.Compression.CompressionMode.Decompress),
-        ArchiveKind.TarBzip2 => BZip2Stream.Create(file, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true),
-        ArchiveKind.TarXz => new XZStream(file),
-        _ => file,
-    };
+        // A plain archive starts with a file name, which can look like a compressor's signature.
+        using var decompressed = TarHeader.IsAtStartOf(file) ? null : Decompression.Detect(file);
+        using var tar = new UnpackedStream(decompressed ?? file, budget, cancel);
+        new TarExtractor(tar, target).Extract();
+
+        // A compressor's checksum comes after the end of the archive.
+        if (decompressed is not null) tar.CopyTo(Stream.Null);
+    }
+
+    private static void Gunzip(FileStream file, string name, SandboxTreeStore target, FetchBudget budget, CancellationToken cancel)
+    {
+        using var decompressed = Decompression.Gzip(file)
+            ?? throw new FetchException("it is not in gzip format; set extract to false to fetch it as it is");
+        using var content = new UnpackedStream(decompressed, budget, cancel);
+        var sinceEpoch = File.GetLastWriteTimeUtc(file.SafeFileHandle) - DateTime.UnixEpoch;
+        var modified = new FileTime(sinceEpoch.Ticks / TimeSpan.TicksPerSecond);
+        target.AddFile(ArchivePath.Parse(name), File.GetUnixFileMode(file.SafeFileHandle), modified, content.CopyTo);
+    }
 }

@@ -1,131 +1,124 @@
-using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Sandboxes;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 
 /// <summary>
-/// Writes what an archive holds below a sandbox, which nobody else writes to meanwhile. Nothing is written through a link, whoever has put it
-/// there; files are made anew, never opened. Set-user-ID and sticky bits are dropped, owners are not the archive's to say.
+/// Writes files below a sandbox. A symbolic link may point anywhere, because nothing is ever written through one. An existing file is
+/// replaced and never opened. A directory is never replaced, because it may be a volume's source. Setuid and setgid bits are dropped.
 /// </summary>
-internal sealed partial class SandboxTreeStore(string root, FetchBudget budget)
+internal sealed class SandboxTreeStore(string root, FetchBudget budget)
 {
     private const UnixFileMode Permissions = (UnixFileMode)0x1FF; // rwxrwxrwx
-    private const UnixFileMode OwnersOwn = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-    private const int CopyBuffer = 128 << 10;
 
-    private readonly HashSet<string> _directories = [root];
-    private readonly Dictionary<string, UnixFileMode> _modes = [];
-    private readonly byte[] _buffer = new byte[CopyBuffer];
+    // An agent that is not root needs these permissions to fill a directory, and later to delete it.
+    private const UnixFileMode OwnerAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    public void AddDirectory(ArchivePath path, UnixFileMode mode)
+    private readonly Dictionary<RawName, FileTime> _directoryTimes = [];
+
+    public void AddDirectory(ArchivePath path, UnixFileMode mode, FileTime modified, bool replacesFile)
     {
         budget.TakeEntry();
-        if (path.Parts.IsEmpty)
-        {
-            return;
-        }
-
-        var full = Parent(path, path.Parts.Length);
-        _modes[full] = mode & Permissions;
+        if (path.Parts.IsEmpty) return;
+        using var parent = OpenParent(path);
+        if (replacesFile) parent.TryUnlink(path.Parts[^1]);
+        using var directory = Enter(parent, path.Parts[^1], path);
+        directory.SetMode((mode & (Permissions | UnixFileMode.StickyBit)) | OwnerAll);
+        _directoryTimes[new RawName(string.Join('/', path.Parts.Select(part => part.Bytes)))] = modified;
     }
 
-    public void AddFile(ArchivePath path, UnixFileMode mode, DateTimeOffset modified, Stream? content)
+    public void AddFile(ArchivePath path, UnixFileMode mode, FileTime modified, Action<Stream> write)
     {
-        var full = Place(path);
-        using (var file = new FileStream(full, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0))
-        {
-            for (int count; content is not null && (count = content.Read(_buffer)) > 0;)
-            {
-                file.Write(_buffer, 0, count);
-            }
-
-            File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
-            File.SetLastWriteTimeUtc(file.SafeFileHandle, modified.UtcDateTime);
-        }
+        using var parent = MakeRoom(path);
+        using var file = new FileStream(parent.CreateFile(path.Parts[^1]), FileAccess.Write, bufferSize: 0);
+        write(file);
+        File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
+        parent.SetTime(path.Parts[^1], modified);
     }
 
-    public void AddLink(ArchivePath path, string target)
+    public void AddPipe(ArchivePath path, UnixFileMode mode, FileTime modified)
     {
-        path.RefuseLinkOutside(target);
-        File.CreateSymbolicLink(Place(path), target);
+        using var parent = MakeRoom(path);
+        parent.CreatePipe(path.Parts[^1]);
+        using var pipe = parent.OpenFile(path.Parts[^1]);
+        File.SetUnixFileMode(pipe, mode & Permissions);
+        parent.SetTime(path.Parts[^1], modified);
     }
 
-    /// <summary>One more name for a file that is there already, below the sandbox and not by way of a link.</summary>
+    public void AddLink(ArchivePath path, RawName target, FileTime modified)
+    {
+        using var parent = MakeRoom(path);
+        parent.CreateLink(path.Parts[^1], target);
+        parent.SetTime(path.Parts[^1], modified);
+    }
+
     public void AddHardLink(ArchivePath path, ArchivePath existing)
     {
-        var from = existing.Parts.IsEmpty ? root : Path.Combine(Parent(existing, existing.Parts.Length - 1), existing.Parts[^1]);
-        if (FileStatusStore.Of(from)?.Kind != FileKind.File)
+        using var from = OpenParent(existing);
+        if (path.Parts.SequenceEqual(existing.Parts))
         {
-            throw new FetchException($"the hard link '{path.Text}' in it leads to '{existing.Text}', which is no file of the archive");
+            // GNU tar stores a file that was named twice as a link to itself.
+            if (from.Contains(existing.Parts[^1])) return;
+        }
+        else
+        {
+            using var parent = MakeRoom(path);
+            if (parent.TryCreateHardLink(path.Parts[^1], from, existing.Parts[^1])) return;
         }
 
-        if (Link(from, Place(path)) != 0)
-        {
-            throw new IOException($"'{path.Text}' cannot be linked to '{existing.Text}': {Marshal.GetLastPInvokeErrorMessage()}");
-        }
+        throw new FetchException($"the hard link '{path.Text}' in it leads to '{existing.Text}', which is no file of the archive");
     }
 
-    /// <summary>Only now do directories get their modes: one that is not writable must still be filled.</summary>
+    /// <summary>Gives a finished download its place.</summary>
+    public void Move(string file, ArchivePath path)
+    {
+        using var parent = MakeRoom(path);
+        parent.MoveHere(file, path.Parts[^1]);
+    }
+
+    /// <summary>Sets the directories' times, which changed while the directories were filled.</summary>
     public void Finish()
     {
-        foreach (var (path, mode) in _modes)
+        foreach (var (name, modified) in _directoryTimes)
         {
-            File.SetUnixFileMode(path, mode | OwnersOwn);
+            var path = ArchivePath.Parse(name);
+            using var parent = OpenParent(path);
+            parent.SetTime(path.Parts[^1], modified);
         }
     }
 
-    /// <summary>Full path of a place for something new, with its directories; a file or link that was there is gone.</summary>
-    private string Place(ArchivePath path)
+    /// <summary>Frees the path's name and returns its parent.</summary>
+    private DirectoryHandle MakeRoom(ArchivePath path)
     {
         budget.TakeEntry();
-        if (path.Parts is [] or [SandboxPath.OutputName or SandboxPath.ErrorsName])
+        var parent = OpenParent(path);
+        try
         {
-            throw new FetchException($"'{path.Text}' in it would take the place of the sandbox or of the task's output");
+            return parent.TryUnlink(path.Parts[^1]) ? parent : throw new FetchException($"'{path.Text}' is a directory already");
         }
-
-        var full = Path.Combine(Parent(path, path.Parts.Length - 1), path.Parts[^1]);
-        switch (FileStatusStore.Of(full)?.Kind)
+        catch
         {
-            case null:
-                break;
-            case FileKind.Directory:
-                throw new FetchException($"'{path.Text}' in it is a directory already");
-            default:
-                File.Delete(full);
-                break;
+            parent.Dispose();
+            throw;
         }
-
-        return full;
     }
 
-    /// <summary>The first parts of the path as directories, made if missing.</summary>
-    private string Parent(ArchivePath path, int length)
+    private DirectoryHandle OpenParent(ArchivePath path)
     {
-        var full = root;
-        for (var i = 0; i < length; i++)
+        if (path.IsReserved) throw new FetchException($"'{path.Text}' would take the place of the sandbox or of the task's output");
+        var current = DirectoryHandle.Open(root);
+        foreach (var name in path.Parts.AsSpan()[..^1])
         {
-            full = Path.Combine(full, path.Parts[i]);
-            if (_directories.Contains(full))
-            {
-                continue;
-            }
-
-            switch (FileStatusStore.Of(full)?.Kind)
-            {
-                case null:
-                    budget.TakeEntry();
-                    Directory.CreateDirectory(full);
-                    break;
-                case not FileKind.Directory:
-                    throw new FetchException($"'{path.Text}' in it leads through '{path.Parts[i]}', which is a link or a file");
-            }
-
-            _directories.Add(full);
+            using var above = current;
+            current = Enter(above, name, path);
         }
 
-        return full;
+        return current;
     }
 
-    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
-    private static partial int Link(string from, string to);
+    private DirectoryHandle Enter(DirectoryHandle parent, RawName name, ArchivePath path)
+    {
+        if (parent.OpenDirectory(name) is { } existing) return existing;
+        if (parent.TryCreateDirectory(name)) budget.TakeEntry();
+        return parent.OpenDirectory(name) ?? throw new FetchException($"'{path.Text}' leads through '{name}', which is a link or a file");
+    }
 }

@@ -1,59 +1,33 @@
+using System.Buffers;
+using System.IO.Hashing;
+
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 
-/// <summary>
-/// What comes out of a decompressor, counted: with everything that a reader skips. A reader that wants much at once is refused: readers of tar
-/// take extended headers into memory whole, and a few kilobytes can unpack to a header of gigabytes.
-/// </summary>
-internal sealed class UnpackedStream(Stream inner, FetchBudget budget, CancellationToken cancel) : Stream
+/// <summary>Counts a decompressor's output against the budget, including what the reader skips. Leaves the inner stream open.</summary>
+internal sealed class UnpackedStream(Stream inner, FetchBudget budget, CancellationToken cancel) : ForwardStream
 {
-    private const int ReadMax = 1 << 20;
+    private const int CopyBuffer = 128 << 10;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
+    /// <exception cref="EndOfStreamException">The stream has fewer bytes.</exception>
+    public void CopyExactly(Stream target, long length, Crc32? checksum = null)
     {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
+        ArgumentOutOfRangeException.ThrowIfNegative(length);
+        using var buffer = MemoryPool<byte>.Shared.Rent(CopyBuffer);
+        while (length > 0)
+        {
+            var part = buffer.Memory.Span[..(int)Math.Min(length, CopyBuffer)];
+            ReadExactly(part);
+            checksum?.Append(part);
+            target.Write(part);
+            length -= part.Length;
+        }
     }
 
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-    public override int Read(Span<byte> buffer)
+    protected override int ReadSome(Span<byte> buffer)
     {
         cancel.ThrowIfCancellationRequested();
-        if (buffer.Length > ReadMax)
-        {
-            throw new FetchException($"a header in it has more than {ReadMax} bytes");
-        }
-
         var count = inner.Read(buffer);
         budget.Take(count);
         return count;
-    }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing)
-        {
-            inner.Dispose();
-        }
-
-        base.Dispose(disposing);
     }
 }

@@ -24,6 +24,14 @@ public static class SandboxFlags
     public static readonly Flag<long> FetcherSizeLimit = Flag.Of("fetcher_size_limit", FlagKinds.Bytes(0, long.MaxValue, 100L << 30), "1TB",
         "Maximum size of one command's fetched and extracted files. Also capped at 90% of the free disk space.");
 
+    /// <summary>The capacity of the fetcher cache.</summary>
+    public static readonly Flag<long> FetcherCacheSize = Flag.Of("fetcher_cache_size", FlagKinds.Bytes(0, long.MaxValue, 2L << 30), "2GB",
+        "Capacity of the cache for URIs that set cache. 0B switches the cache off.");
+
+    /// <summary>The parent directory of the fetcher cache; null for the work directory.</summary>
+    public static readonly Flag<string?> FetcherCacheDir = Flag.Optional("fetcher_cache_dir", FlagKinds.Path,
+        "Parent directory of the fetcher cache, which is emptied at each start. Defaults to --work_dir.");
+
     /// <summary>How long what nobody uses stays.</summary>
     public static readonly Flag<TimeSpan> GcDelay = Flag.Duration("gc_delay", "1weeks",
         "Maximum time to keep unused sandboxes. They are deleted sooner as the disk fills.");
@@ -38,5 +46,8 @@ public static class SandboxFlags
 
     /// <summary>All of them.</summary>
     public static ImmutableArray<Flag> All { get; } =
-        [FrameworksHome, HadoopHome, FetcherStallTimeout, FetcherSizeLimit, GcDelay, GcDiskHeadroom, DiskWatchInterval];
+    [
+        FrameworksHome, HadoopHome, FetcherStallTimeout, FetcherSizeLimit, FetcherCacheSize, FetcherCacheDir,
+        GcDelay, GcDiskHeadroom, DiskWatchInterval,
+    ];
 }

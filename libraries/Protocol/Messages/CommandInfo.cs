@@ -64,6 +64,14 @@ public sealed record CommandUri
     /// <summary>False to leave an archive as it is.</summary>
     [Id(3)]
     public bool Extract { get; init; } = true;
+
+    /// <summary>True to download the file once for each agent and user, and to take it from the agent's cache after that.</summary>
+    [Id(4)]
+    public bool? Cache { get; init; }
+
+    /// <summary>The file's path relative to the sandbox; null for the last part of <see cref="Value"/>.</summary>
+    [Id(5)]
+    public string? OutputFile { get; init; }
 }
 
 /// <summary>The image of a container in the form of Mesos 0.19 (mesos.CommandInfo.ContainerInfo).</summary>

@@ -19,8 +19,9 @@ public sealed class TaskGroupLifeTests
         var file = Path.Combine(cluster.Folder, "fetched");
         await File.WriteAllTextAsync(file, "exit 7", TestContext.Current.CancellationToken);
 
-        var fetches = InGroup("files", "fetches", "sh ./fetched");
-        await framework.Launch(fetches with { Command = fetches.Command! with { Uris = [new CommandUri { Value = file }] } }, InGroup("files", "lacks", "test ! -e fetched && exec sleep 1000"));
+        var fetches = InGroup("files", "fetches", "sh bin/run");
+        var uri = new CommandUri { Value = file, OutputFile = "bin/run", Cache = true };
+        await framework.Launch(fetches with { Command = fetches.Command! with { Uris = [uri] } }, InGroup("files", "lacks", "test ! -e bin && exec sleep 1000"));
         Assert.Equal("Command exited with status 7", (await framework.Reaches("fetches", TaskState.Failed)).Message);
         Assert.Equal(TaskState.Killed, (await framework.Reaches("lacks", TaskState.Killed)).State);
 

@@ -45,7 +45,7 @@ public sealed class ProgramSetsTests
             + "containerizer_timeout=1mins "
             + "default_role=* disk_watch_interval=1mins enforce_container_disk_quota=false "
             + "executor_registration_timeout=1mins executor_reregistration_timeout=2secs executor_shutdown_grace_period=5secs "
-            + "fetcher_size_limit=1TB fetcher_stall_timeout=1mins "
+            + "fetcher_cache_size=2GB fetcher_size_limit=1TB fetcher_stall_timeout=1mins "
             + "frameworks_home= gc_delay=1weeks gc_disk_headroom=0.1 hadoop_home= "
             + "help=false insecure=false ip=127.0.0.1 isolation=posix/cpu,posix/mem logging_level=INFO "
             + "master=localhost:5050 max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "

@@ -44,6 +44,16 @@ public sealed class ExecutorCompatibilityTests
         Assert.StartsWith(difference, ExecutorCompatibility.Difference(running, asked), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_executor_that_started_without_the_later_uri_fields_takes_tasks_that_have_them()
+    {
+        var earlier = Full();
+        var later = earlier with { Command = earlier.Command with { Uris = [new() { Value = "a", Cache = false, OutputFile = "b" }] } };
+
+        Assert.Null(ExecutorCompatibility.Difference(earlier, later));
+        Assert.NotNull(ExecutorCompatibility.Difference(later, earlier));
+    }
+
     private static ExecutorInfo Full() => ASlave.Executor() with
     {
         Command = new CommandInfo

@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.Text;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Fetcher.Archives;
+using MesosOrleans.AgentHost.Sandboxes;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Fetcher;
@@ -19,32 +20,33 @@ public sealed class ArchiveStoreTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Theory]
-    [InlineData("a.tar", nameof(ArchiveKind.Tar), "tar -cf")]
-    [InlineData("a.tgz", nameof(ArchiveKind.TarGzip), "tar -czf")]
-    [InlineData("a.tbz2", nameof(ArchiveKind.TarBzip2), "tar -cjf")]
-    [InlineData("a.txz", nameof(ArchiveKind.TarXz), "tar -cJf")]
-    [InlineData("a.zip", nameof(ArchiveKind.Zip), "zip -qry")]
-    public void What_the_usual_programs_pack_is_unpacked_with_its_permissions_and_links(string name, string kind, string packer)
+    [Fact]
+    public void Absolute_names_and_links_to_the_outside_write_only_inside()
     {
-        var tree = Directory.CreateDirectory(Path.Combine(_folder, "tree")).FullName;
-        Directory.CreateDirectory($"{tree}/bin");
-        File.WriteAllText($"{tree}/bin/run", "#!/bin/sh\necho hello\n");
-        File.SetUnixFileMode($"{tree}/bin/run", Executable);
-        File.WriteAllBytes($"{tree}/data", new byte[300_000]);
-        File.SetUnixFileMode($"{tree}/data", UnixFileMode.UserRead);
-        File.SetLastWriteTimeUtc($"{tree}/data", new DateTime(2020, 2, 2, 2, 2, 2, DateTimeKind.Utc));
-        File.CreateSymbolicLink($"{tree}/run", "bin/run");
-        Shell($"cd {tree} && {packer} ../{name} .");
+        var outside = Path.Combine(_folder, "outside");
+        File.WriteAllText(outside, "untouched");
+        var before = FileStatusStore.Of(outside);
+        Tar([.. $"link a -> {outside}; hard b -> a; file a; file {outside}; link c -> {outside}; fifo c".Split("; ").Select(Parsed)]);
 
-        Extract(name, kind);
+        Extract();
 
-        Assert.Equal("#!/bin/sh\necho hello\n", File.ReadAllText($"{_sandbox}/run"));
-        Assert.Equal("bin/run", new FileInfo($"{_sandbox}/run").LinkTarget);
-        Assert.Equal(Executable, File.GetUnixFileMode($"{_sandbox}/bin/run"));
-        Assert.Equal(UnixFileMode.UserRead, File.GetUnixFileMode($"{_sandbox}/data"));
-        Assert.Equal(300_000, new FileInfo($"{_sandbox}/data").Length);
-        Assert.Equal(2020, File.GetLastWriteTimeUtc($"{_sandbox}/data").Year);
+        Assert.Equal(outside, new FileInfo($"{_sandbox}/b").LinkTarget);
+        Assert.Equal(("x", "x"), (File.ReadAllText($"{_sandbox}/a"), File.ReadAllText(_sandbox + outside)));
+        Assert.Equal(before, FileStatusStore.Of(outside));
+    }
+
+    [Fact]
+    public void A_zip_entry_in_Deflate64_is_unpacked()
+    {
+        // Deflate data without long matches is also Deflate64, which zip cannot write.
+        Shell($"cd {_folder} && seq 5000 > numbers && zip -q a.zip numbers");
+        var zip = File.ReadAllBytes($"{_folder}/a.zip");
+        zip[8] = zip[zip.AsSpan().LastIndexOf("PK\x01\x02"u8) + 10] = 9;
+        File.WriteAllBytes($"{_folder}/a.zip", zip);
+
+        Extract("a.zip");
+
+        Assert.Equal(File.ReadAllText($"{_folder}/numbers"), File.ReadAllText($"{_sandbox}/numbers"));
     }
 
     [Fact]
@@ -73,21 +75,18 @@ public sealed class ArchiveStoreTests : IDisposable
 
     public static TheoryData<string, string> Hostile => new()
     {
-        { "file /a", "absolute" },
         { "file ../a", "upwards" },
         { "file a/../../b", "upwards" },
-        { "link a -> /etc", "outside" },
-        { "link a -> ..", "outside" },
-        { "link d/a -> ../../b", "outside" },
+        { "link a -> ..; file a/outside", "leads through 'a'" },
+        { "link a -> ..; hard b -> a/outside", "leads through 'a'" },
         { "link a -> b; file a/c", "leads through 'a'" },
         { "link a -> .; link a/b -> x", "leads through 'a'" },
-        { "hard a -> /etc/passwd", "absolute" },
         { "hard a -> ../outside", "upwards" },
-        { "link l -> x; hard a -> l", "no file of the archive" },
+        { "hard a -> a", "no file of the archive" },
         { "hard a -> nothing", "no file of the archive" },
         { "char a", "neither file" },
         { "block a", "neither file" },
-        { "fifo a", "neither file" },
+        { "link stderr -> ../outside", "output" },
         { "file stdout", "output" },
         { "file ./stderr", "output" },
         { "link . -> x", "the sandbox" },
@@ -109,9 +108,8 @@ public sealed class ArchiveStoreTests : IDisposable
 
     [Theory]
     [InlineData("../a", 0x81A4, "x", "upwards")]
-    [InlineData("/a", 0x81A4, "x", "absolute")]
-    [InlineData("a", 0xA1FF, "/etc/passwd", "outside")]
-    [InlineData("a", 0x21FF, "x", "neither file")]
+    [InlineData(".\u0001./a", 0x81A4, "x", "upwards")]
+    [InlineData("stdout", 0xA1FF, "../outside", "output")]
     public void A_hostile_zip_is_refused_too(string name, int mode, string content, string why)
     {
         using (var zip = ZipFile.Open(Path.Combine(_folder, "a.zip"), ZipArchiveMode.Create))
@@ -122,19 +120,20 @@ public sealed class ArchiveStoreTests : IDisposable
             stream.Write(Encoding.UTF8.GetBytes(content));
         }
 
-        Assert.Contains(why, Assert.Throws<FetchException>(() => Extract("a.zip", nameof(ArchiveKind.Zip))).Message, StringComparison.Ordinal);
+        Assert.Contains(why, Assert.Throws<FetchException>(() => Extract("a.zip")).Message, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("a.tgz", nameof(ArchiveKind.TarGzip), "tar -czf")]
-    [InlineData("a.txz", nameof(ArchiveKind.TarXz), "tar -cJf")]
-    [InlineData("a.tbz2", nameof(ArchiveKind.TarBzip2), "tar -cjf")]
-    [InlineData("a.zip", nameof(ArchiveKind.Zip), "zip -q")]
-    public void A_bomb_is_stopped_at_the_limit(string name, string kind, string packer)
+    [InlineData("a.tgz", "tar -czf")]
+    [InlineData("a.txz", "tar -cJf")]
+    [InlineData("a.tbz2", "tar -cjf")]
+    [InlineData("a.zip", "zip -q")]
+    [InlineData("zeros.gz", "gzip -c >")]
+    public void A_bomb_is_stopped_at_the_limit(string name, string packer)
     {
         Shell($"cd {_folder} && head -c 20000000 /dev/zero > zeros && {packer} {name} zeros");
 
-        var refusal = Assert.Throws<FetchException>(() => Extract(name, kind, limit: 1 << 20));
+        var refusal = Assert.Throws<FetchException>(() => Extract(name, limit: 1 << 20));
 
         Assert.Contains("1MB, which --fetcher_size_limit allows", refusal.Message, StringComparison.Ordinal);
         Assert.InRange(new FileInfo($"{_sandbox}/zeros").Length, 0, 1 << 20);
@@ -154,35 +153,33 @@ public sealed class ArchiveStoreTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a.tgz", nameof(ArchiveKind.TarGzip), "tar -czf")]
-    [InlineData("a.txz", nameof(ArchiveKind.TarXz), "tar -cJf")]
-    [InlineData("a.tbz2", nameof(ArchiveKind.TarBzip2), "tar -cjf")]
-    [InlineData("a.zip", nameof(ArchiveKind.Zip), "zip -q")]
-    public void A_broken_archive_is_a_failure_not_half_a_success(string name, string kind, string packer)
+    [InlineData("a.tgz", "tar -czf")]
+    [InlineData("a.txz", "tar -cJf")]
+    [InlineData("a.tbz2", "tar -cjf")]
+    [InlineData("a.zip", "zip -q")]
+    public void A_broken_archive_is_a_failure_not_half_a_success(string name, string packer)
     {
         Shell($"cd {_folder} && head -c 200000 /dev/urandom > noise && {packer} {name} noise && truncate -s 150000 {name}");
 
-        Assert.Contains("cannot be extracted", Assert.Throws<FetchException>(() => Extract(name, kind)).Message, StringComparison.Ordinal);
+        Assert.Contains("cannot be extracted", Assert.Throws<FetchException>(() => Extract(name)).Message, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("", nameof(ArchiveKind.Tar))]
-    [InlineData("<html>not found</html>", nameof(ArchiveKind.Tar))]
-    [InlineData("<html>not found</html>", nameof(ArchiveKind.TarGzip))]
-    [InlineData("<html>not found</html>", nameof(ArchiveKind.TarBzip2))]
-    [InlineData("<html>not found</html>", nameof(ArchiveKind.TarXz))]
-    [InlineData("<html>not found</html>", nameof(ArchiveKind.Zip))]
-    public void What_is_no_archive_at_all_is_refused(string content, string kind)
+    [InlineData("", "a.tar")]
+    [InlineData("<html>not found</html>", "a.tgz")]
+    [InlineData("<html>not found</html>", "a.gz")]
+    [InlineData("<html>not found</html>", "a.zip")]
+    public void What_is_no_archive_at_all_is_refused(string content, string name)
     {
-        File.WriteAllText(Path.Combine(_folder, "page"), content);
-        Assert.Contains("cannot be extracted", Assert.Throws<FetchException>(() => Extract("page", kind)).Message, StringComparison.Ordinal);
+        File.WriteAllText(Path.Combine(_folder, name), content);
+        Assert.Contains("cannot be extracted", Assert.Throws<FetchException>(() => Extract(name)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void An_archive_of_two_streams_is_unpacked_whole()
     {
         Shell($"cd {_folder} && echo one > one && tar -cf t.tar one && head -c 1000 t.tar | bzip2 > a.tbz2 && tail -c +1001 t.tar | bzip2 >> a.tbz2");
-        Extract("a.tbz2", nameof(ArchiveKind.TarBzip2));
+        Extract("a.tbz2");
         Assert.Equal("one\n", File.ReadAllText($"{_sandbox}/one"));
     }
 
@@ -227,8 +224,11 @@ public sealed class ArchiveStoreTests : IDisposable
         }
     }
 
-    private void Extract(string name = "archive.tar", string kind = nameof(ArchiveKind.Tar), long limit = 1 << 30) => ArchiveStore.Extract(
-        Path.Combine(_folder, name), Enum.Parse<ArchiveKind>(kind), _sandbox, FetchBudget.Of(limit, long.MaxValue), CancellationToken.None);
+    private void Extract(string name = "archive.tar", long limit = 1 << 30)
+    {
+        using var file = File.OpenRead(Path.Combine(_folder, name));
+        ArchiveStore.Extract(file, name, _sandbox, FetchBudget.Of(limit, long.MaxValue), CancellationToken.None);
+    }
 
     private static void Shell(string script)
     {

@@ -16,6 +16,7 @@ public sealed class FetchPlanTests
     [InlineData("tools/run.sh", "LocalFile { Path = /home/frameworks/tools/run.sh, IsPublished = True }", "run.sh")]
     [InlineData("run.sh", "LocalFile { Path = /home/frameworks/run.sh, IsPublished = True }", "run.sh")]
     [InlineData("http://h:81/d/app.zip?token=1#x", "Http { Uri = http://h:81/d/app.zip?token=1#x }", "app.zip")]
+    [InlineData(" \thttps://h/app\n", "Http { Uri = https://h/app }", "app")]
     [InlineData("https://h/app", "Http { Uri = https://h/app }", "app")]
     [InlineData("ftp://h/d/app", "Ftp { Uri = ftp://h/d/app, IsEncrypted = False }", "app")]
     [InlineData("ftps://h/d/app", "Ftp { Uri = ftp://h/d/app, IsEncrypted = True }", "app")]
@@ -31,15 +32,15 @@ public sealed class FetchPlanTests
 
     [Theory]
     [InlineData("a.tar", nameof(ArchiveKind.Tar))]
-    [InlineData("a.tgz", nameof(ArchiveKind.TarGzip))]
-    [InlineData("a.tar.gz", nameof(ArchiveKind.TarGzip))]
-    [InlineData("a.tbz2", nameof(ArchiveKind.TarBzip2))]
-    [InlineData("a.tar.bz2", nameof(ArchiveKind.TarBzip2))]
-    [InlineData("a.txz", nameof(ArchiveKind.TarXz))]
-    [InlineData("a.tar.xz", nameof(ArchiveKind.TarXz))]
+    [InlineData("a.tgz", nameof(ArchiveKind.Tar))]
+    [InlineData("a.tar.gz", nameof(ArchiveKind.Tar))]
+    [InlineData("a.tbz2", nameof(ArchiveKind.Tar))]
+    [InlineData("a.tar.bz2", nameof(ArchiveKind.Tar))]
+    [InlineData("a.txz", nameof(ArchiveKind.Tar))]
+    [InlineData("a.tar.xz", nameof(ArchiveKind.Tar))]
     [InlineData("a.zip", nameof(ArchiveKind.Zip))]
     [InlineData("a.jar", nameof(ArchiveKind.None))]
-    [InlineData("a.gz", nameof(ArchiveKind.None))]
+    [InlineData("a.gz", nameof(ArchiveKind.Gzip))]
     public void The_ending_of_the_name_tells_how_it_is_unpacked(string name, string kind) =>
         Assert.Equal(kind, Step($"http://h/{name}").Archive.ToString());
 
@@ -71,6 +72,12 @@ public sealed class FetchPlanTests
     [InlineData("/opt/stdout", "where the task's output goes")]
     public void What_cannot_be_fetched_is_refused_before_anything_is(string uri, string why) =>
         Assert.Contains(why, Assert.Throws<FetchException>(() => Step(uri)).Message, StringComparison.Ordinal);
+
+    [Theory, InlineData("/a"), InlineData("../a"), InlineData("a/../../b"), InlineData("a/"), InlineData("."), InlineData("a\0")]
+    public void An_output_file_that_names_no_file_in_the_sandbox_is_refused(string path) => Assert.Contains(
+        "output_file '",
+        Assert.Throws<FetchException>(() => Step(new CommandUri { Value = "/a", OutputFile = path })).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_relative_path_needs_a_frameworks_home() =>

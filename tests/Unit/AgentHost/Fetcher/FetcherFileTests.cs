@@ -36,6 +36,32 @@ public sealed class FetcherFileTests : FetchScene
     }
 
     [Fact]
+    public async Task Output_file_places_a_download_and_never_leads_through_a_link()
+    {
+        Shell($"cd {Folder} && ln -s .. up && tar -cf artifact up");
+        var uri = new CommandUri { Value = $"{Folder}/artifact", OutputFile = "./lib/deep/a.tar" };
+
+        var failure = await Assert.ThrowsAsync<FetchException>(() => FetchAll(null, null, [uri, uri with { OutputFile = "up/out" }]));
+
+        Assert.Contains("leads through 'up'", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["lib", "stderr", "stdout", "up"], Names());
+        Assert.True(File.Exists($"{Sandbox}/lib/deep/a.tar"));
+        Assert.False(File.Exists($"{Folder}/out"));
+        Assert.Equal("Fetching"u8.ToArray(), File.ReadAllBytes($"{Sandbox}/stderr")[..8]);
+    }
+
+    [Fact]
+    public async Task A_file_whose_name_is_not_UTF8_is_given_to_the_user()
+    {
+        const string Name = @"$(printf 'caf\351')";
+        Shell($"cd {Folder} && mkdir {Name} && touch {Name}/{Name} && tar --remove-files -cf a.tar {Name}");
+
+        await Fetch(null, Nobody, $"{Folder}/a.tar");
+
+        Shell($"cd {Sandbox}; owner=$(stat -c %U {Name}/{Name}); rm -r {Name}; [ $owner = nobody ]");
+    }
+
+    [Fact]
     public async Task An_executable_gets_its_mode_and_stays_an_archive()
     {
         Shell($"echo x > {Folder}/x && tar -C {Folder} -cf {Folder}/tool.tar x");

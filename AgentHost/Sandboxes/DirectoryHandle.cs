@@ -1,0 +1,170 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using MesosOrleans.AgentHost.Containerizers;
+using Microsoft.Win32.SafeHandles;
+
+namespace MesosOrleans.AgentHost.Sandboxes;
+
+/// <summary>A file's modification time, laid out as Linux's <c>timespec</c>.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct FileTime(long Seconds, long Nanoseconds = 0);
+
+/// <summary>A file name as Linux stores it. System.IO cannot name a file whose name is not valid UTF-8.</summary>
+/// <param name="Bytes">One character for each byte.</param>
+internal readonly record struct RawName(string Bytes)
+{
+    public static RawName Of(ReadOnlySpan<byte> bytes) => new(Encoding.Latin1.GetString(bytes));
+
+    public static RawName Of(string text) => Of(Encoding.UTF8.GetBytes(text));
+
+    public byte[] ToCString() => Encoding.Latin1.GetBytes(Bytes + '\0');
+
+    /// <summary>The name for messages, without control characters.</summary>
+    public override string ToString() =>
+        string.Concat(Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(Bytes)).Select(c => char.IsControl(c) ? '?' : c));
+}
+
+/// <summary>
+/// An open directory. Each method acts on one name in it and never follows a symbolic link, so a caller stays inside a tree even if
+/// somebody else changes that tree. A failed system call throws <see cref="IOException"/>.
+/// </summary>
+internal sealed unsafe partial class DirectoryHandle : IDisposable
+{
+    private const int CurrentDirectory = -100, AtNoFollow = 0x100, Exclusive = 0x80, PathOnly = 0x200000;
+    private const int NotFound = 2, Exists = 17, NotDirectory = 20, IsDirectory = 21, IsLink = 40;
+    private const int OwnerReadWrite = 0x180, AllPermissions = 0x1FF;
+    private const int DirentNameOffset = 19;
+
+    private readonly SafeFileHandle _handle;
+
+    private DirectoryHandle(SafeFileHandle handle) => _handle = handle;
+
+    private int Descriptor => (int)_handle.DangerousGetHandle();
+
+    /// <summary>Opens a path that the caller trusts, which may lead through links.</summary>
+    public static DirectoryHandle Open(string path, int flags = 0)
+    {
+        var name = RawName.Of(path);
+        return new(Own(openat(CurrentDirectory, name.ToCString(), flags | FileNative.Directory | FileNative.CloseOnExec, 0), name));
+    }
+
+    /// <summary>Returns null if the name is missing or is not a directory.</summary>
+    public DirectoryHandle? OpenDirectory(RawName name)
+    {
+        var opened = OpenAt(name, FileNative.Directory);
+        return opened < 0 && Marshal.GetLastPInvokeError() is NotFound or NotDirectory or IsLink ? null : new(Own(opened, name));
+    }
+
+    public bool Contains(RawName name)
+    {
+        var opened = OpenAt(name, PathOnly);
+        if (opened >= 0) Own(opened, name).Dispose();
+        return opened >= 0;
+    }
+
+    public SafeFileHandle OpenFile(RawName name) => Own(OpenAt(name, FileNative.ReadOnly | FileNative.NonBlocking), name);
+
+    public SafeFileHandle CreateFile(RawName name) => Own(OpenAt(name, FileNative.WriteOnly | FileNative.Create | Exclusive), name);
+
+    /// <summary>Returns false if the name is taken.</summary>
+    public bool TryCreateDirectory(RawName name) => Check(mkdirat(Descriptor, name.ToCString(), AllPermissions), name, Exists);
+
+    public void CreatePipe(RawName name) => Check(mkfifoat(Descriptor, name.ToCString(), OwnerReadWrite), name);
+
+    public void CreateLink(RawName name, RawName target) => Check(symlinkat(target.ToCString(), Descriptor, name.ToCString()), name);
+
+    /// <summary>Returns false if the existing file is missing.</summary>
+    public bool TryCreateHardLink(RawName name, DirectoryHandle from, RawName existing) =>
+        Check(linkat(from.Descriptor, existing.ToCString(), Descriptor, name.ToCString(), 0), name, NotFound);
+
+    public void MoveHere(string path, RawName name) =>
+        Check(renameat(CurrentDirectory, RawName.Of(path).ToCString(), Descriptor, name.ToCString()), name);
+
+    /// <summary>Frees the name. Returns false if it is a directory, which stays.</summary>
+    public bool TryUnlink(RawName name)
+    {
+        var result = unlinkat(Descriptor, name.ToCString(), 0);
+        return Marshal.GetLastPInvokeError() == NotFound || Check(result, name, IsDirectory);
+    }
+
+    public void SetMode(UnixFileMode mode) => File.SetUnixFileMode(_handle, mode);
+
+    public void SetTime(RawName name, FileTime time)
+    {
+        var accessedAndModified = stackalloc FileTime[] { time, time };
+        Check(utimensat(Descriptor, name.ToCString(), accessedAndModified, AtNoFollow), name);
+    }
+
+    public void SetOwner(RawName name, UserAccount owner) =>
+        Check(fchownat(Descriptor, name.ToCString(), owner.UserId, owner.GroupId, AtNoFollow), name);
+
+    public List<RawName> List()
+    {
+        var path = RawName.Of(FileNative.PathOf(_handle));
+        var stream = opendir(path.ToCString());
+        Check(stream == 0 ? -1 : 0, path);
+        var names = new List<RawName>();
+        for (byte* entry; (entry = readdir(stream)) != null;)
+        {
+            var name = RawName.Of(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(entry + DirentNameOffset));
+            if (name.Bytes is not ("." or "..")) names.Add(name);
+        }
+
+        _ = closedir(stream);
+        return names;
+    }
+
+    public void Dispose() => _handle.Dispose();
+
+    private int OpenAt(RawName name, int flags) =>
+        openat(Descriptor, name.ToCString(), flags | FileNative.NoFollow | FileNative.CloseOnExec, OwnerReadWrite);
+
+    private static SafeFileHandle Own(int descriptor, RawName name)
+    {
+        Check(descriptor, name);
+        return new SafeFileHandle(descriptor, ownsHandle: true);
+    }
+
+    private static bool Check(int result, RawName name, int expectedError = 0)
+    {
+        var error = Marshal.GetLastPInvokeError();
+        if (result < 0 && error != expectedError) throw new IOException($"'{name}': {Marshal.GetPInvokeErrorMessage(error)}", error);
+        return result >= 0;
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int openat(int directory, ReadOnlySpan<byte> name, int flags, int mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int mkdirat(int directory, ReadOnlySpan<byte> name, int mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int mkfifoat(int directory, ReadOnlySpan<byte> name, int mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int symlinkat(ReadOnlySpan<byte> target, int directory, ReadOnlySpan<byte> name);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int linkat(int from, ReadOnlySpan<byte> existing, int directory, ReadOnlySpan<byte> name, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int renameat(int from, ReadOnlySpan<byte> existing, int directory, ReadOnlySpan<byte> name);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int unlinkat(int directory, ReadOnlySpan<byte> name, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int utimensat(int directory, ReadOnlySpan<byte> name, FileTime* times, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fchownat(int directory, ReadOnlySpan<byte> name, uint user, uint group, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint opendir(ReadOnlySpan<byte> path);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial byte* readdir(nint stream);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int closedir(nint stream);
+}
