@@ -110,19 +110,24 @@ internal static class AgentHosting
         app.UseHttpDoor();
         app.UseRequestsPerPrincipal(flags.Get(ProcessFlags.MaxOpenPerClient));
         app.MapHealth();
-        var files = new AttachedFiles("/slave/log", ProcessLog.FileOf(flags, "agent"), workDirectory, () => SandboxStore.All(workDirectory));
+        var (agent, executors) = (app.Services.GetRequiredService<AgentService>(), app.Services.GetRequiredService<ExecutorService>());
+        var later = app.Services.GetRequiredService<LaterAgentMetrics>();
+        var files = new AttachedFiles("/slave/log", ProcessLog.FileOf(flags, "agent"), workDirectory, () => SandboxStore.All(workDirectory))
+        {
+            CurrentSlave = () => agent.Identity.Info.Id?.Value,
+        };
         app.MapFiles(files);
         app.MapBrowse(files);
         app.Services.GetRequiredService<ExecutorEndpoint>().Map(app);
-        app.MapState(app.Services.GetRequiredService<AgentService>(), app.Services.GetRequiredService<ExecutorService>());
-        app.MapMetrics(app.Services.GetRequiredService<AgentService>(), app.Services.GetRequiredService<ExecutorService>());
-        app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>());
+        app.MapState(agent, executors);
+        app.MapMetrics(agent, executors, later);
+        app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
         app.MapPrometheusScrapingEndpoint("/metrics").WithHelp("/metrics", "The instruments of this agent in the text format of Prometheus.");
         var about = new AboutProcess(identity.Flags, identity.BuiltAt);
         app.MapAbout(MesosPath.Slave, about);
-        var (agent, executors) = (app.Services.GetRequiredService<AgentService>(), app.Services.GetRequiredService<ExecutorService>());
         app.MapOperators(new ProcessCalls(
-            about, app.Services.GetRequiredService<Verbosity>(), files, _ => Task.FromResult(MetricsEndpoint.Read(agent, executors))));
+            about, app.Services.GetRequiredService<Verbosity>(), files,
+            _ => Task.FromResult(MetricsEndpoint.Read(agent, executors, later))));
         app.MapProcess(MesosPath.Slave);
         return app;
     }

@@ -41,6 +41,9 @@ internal sealed partial class AgentService(
     /// <summary>How long it runs, and whether it has found masters.</summary>
     public AgentStanding Standing => new(time.GetUtcNow() - identity.StartedAt, _session is not null, recovery.Errors);
 
+    /// <summary>From the start of the process to the end of recovery; null until then.</summary>
+    public TimeSpan? RecoveryTime { get; private set; }
+
     private SlaveInfo Info => _session?.Info ?? _info;
 
     protected override async Task ExecuteAsync(CancellationToken stop)
@@ -99,6 +102,7 @@ internal sealed partial class AgentService(
         effects.Slave = () => Info;
         await Listening(stop);
         var plan = await recovery.Recover(identity.Info, slave => _info = slave, stop);
+        RecoveryTime = time.GetUtcNow() - identity.StartedAt;
         switch (plan)
         {
             case RecoveryPlan.Refuse refused:

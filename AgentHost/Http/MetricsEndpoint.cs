@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Hosting;
 using MesosOrleans.Web;
 
@@ -9,7 +10,7 @@ namespace MesosOrleans.AgentHost.Http;
 internal static class MetricsEndpoint
 {
     /// <summary>The agent's numbers and its machine's, by Mesos's names.</summary>
-    public static SortedDictionary<string, double> Read(AgentService agent, ExecutorService executors)
+    public static SortedDictionary<string, double> Read(AgentService agent, ExecutorService executors, LaterAgentMetrics later)
     {
         // Files are read for the machine's, so not while the agent's machine is held.
         var snapshot = MachineReadings.Metrics();
@@ -18,12 +19,13 @@ internal static class MetricsEndpoint
             snapshot[key] = value;
         }
 
+        later.AddTo(snapshot);
         return snapshot;
     }
 
-    public static void MapMetrics(this IEndpointRouteBuilder app, AgentService agent, ExecutorService executors)
+    public static void MapMetrics(this IEndpointRouteBuilder app, AgentService agent, ExecutorService executors, LaterAgentMetrics later)
     {
-        app.Map("/metrics/snapshot", Snapshot).WithHelp("/metrics/snapshot", "The metrics of Mesos 0.19 of this agent and its machine as one JSON object of numbers.", SnapshotQuery.Help);
+        app.Map("/metrics/snapshot", Snapshot).WithHelp("/metrics/snapshot", "The metrics of this agent and its machine as one JSON object of numbers.", SnapshotQuery.Help);
         app.Map("/slave(1)/stats.json", Stats).WithHelp(
             "/slave(1)/stats.json", "The older statistics of this agent, and the metrics.", "jsonp=NAME: the answer as the script NAME(document);");
 
@@ -34,7 +36,7 @@ internal static class MetricsEndpoint
                 return problem;
             }
 
-            return JsonResult.Of(Read(agent, executors), NumbersJson.Default.SortedDictionaryStringDouble, jsonp);
+            return JsonResult.Of(Read(agent, executors, later), NumbersJson.Default.SortedDictionaryStringDouble, jsonp);
         }
 
         IResult Stats(string? jsonp)
@@ -44,12 +46,8 @@ internal static class MetricsEndpoint
                 return problem;
             }
 
-            var stats = executors.Read(machine => MetricsView.Stats(machine, MetricsView.Snapshot(machine, agent.Standing)));
-            foreach (var (key, value) in MachineReadings.Metrics())
-            {
-                stats[key] = value;
-            }
-
+            var snapshot = Read(agent, executors, later);
+            var stats = executors.Read(machine => MetricsView.Stats(machine, snapshot));
             return JsonResult.Of(stats, StatsJson.Default.SortedDictionaryStringObject, jsonp);
         }
     }

@@ -1,6 +1,9 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.Http;
+using MesosOrleans.Protocol;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.AgentHost.Http;
 
@@ -17,14 +20,14 @@ internal sealed record MonitorDocument(
     public string? ContainerId { get; init; }
 
     [JsonPropertyName("status")]
-    public ContainerStatusDocument? Status { get; init; }
+    public JsonNode? Status { get; init; }
 
     /// <summary>As <c>/containers</c> has it.</summary>
-    public static MonitorDocument WithContainer(ContainerUsage usage)
+    public static MonitorDocument WithContainer(ContainerUsage usage, ContainerStatus? status) => Of(usage) with
     {
-        var id = usage.Spec.Id.Value;
-        return Of(usage) with { ContainerId = id, Status = new ContainerStatusDocument(new ContainerIdDocument(id)) };
-    }
+        ContainerId = usage.Spec.Id.Value,
+        Status = JsonNode.Parse(ContainerStatusCodec.Instance.ToJson(status ?? new() { ContainerId = usage.Spec.Id }, Dialect.V1)),
+    };
 
     public static MonitorDocument Of(ContainerUsage usage)
     {
@@ -48,12 +51,6 @@ internal sealed record MonitorDocument(
         });
     }
 }
-
-/// <summary>How a container stands: here, that it is there.</summary>
-internal sealed record ContainerStatusDocument([property: JsonPropertyName("container_id")] ContainerIdDocument ContainerId);
-
-/// <summary>An ID as protobuf has it.</summary>
-internal sealed record ContainerIdDocument([property: JsonPropertyName("value")] string Value);
 
 /// <summary>The statistics of one container; what nobody measures is not there.</summary>
 internal sealed record StatisticsDocument

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -6,15 +7,20 @@ namespace MesosOrleans.AgentHost.Http;
 /// <summary>What every container uses, no older than <c>--resource_monitoring_interval</c>: <c>/monitor/statistics.json</c>, the same without the ending, and <c>/slave(1)/containers</c>, which names the containers too (both of Mesos 1.x).</summary>
 internal static class MonitorEndpoint
 {
-    public static void MapMonitor(this IEndpointRouteBuilder app, ContainerMonitorService monitor)
+    public static void MapMonitor(this IEndpointRouteBuilder app, ContainerMonitorService monitor, ExecutorService executors)
     {
         Map("/monitor/statistics.json", MonitorDocument.Of);
         Map("/monitor/statistics", MonitorDocument.Of);
-        Map("/slave(1)/containers", MonitorDocument.WithContainer);
+        Map("/slave(1)/containers", usage =>
+            MonitorDocument.WithContainer(usage, executors.Read(machine => machine.Find(usage.Spec.Id)?.ContainerStatus)));
 
         void Map(string path, Func<ContainerUsage, MonitorDocument> document) =>
-            app.Map(path, async Task<IResult> (string? jsonp) => JsonResult.ProblemOf(jsonp)
-                ?? JsonResult.Of([.. (await monitor.Sample()).Select(document)], MonitorJson.Readable.MonitorDocumentArray, jsonp)).WithHelp(
-                path, "What every container uses and may use, measured no longer ago than --resource_monitoring_interval.", "jsonp=NAME: the answer as the script NAME(document);");
+            app.Map(path, async Task<IResult> (HttpRequest request, string? jsonp) => JsonResult.ProblemOf(jsonp)
+                ?? JsonResult.Of([.. (await Sample(request)).Select(document)], MonitorJson.Readable.MonitorDocumentArray, jsonp)).WithHelp(
+                path, "What every container uses and may use, measured no longer ago than --resource_monitoring_interval.",
+                "container_id=ID: only this container. jsonp=NAME: the answer as the script NAME(document);");
+
+        async Task<IEnumerable<ContainerUsage>> Sample(HttpRequest request) =>
+            (await monitor.Sample()).Where(usage => request.Query["container_id"] is not [.., var id] || usage.Spec.Id.Value == id);
     }
 }

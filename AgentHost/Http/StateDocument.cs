@@ -30,18 +30,7 @@ internal sealed record StateDocument(
     [property: JsonPropertyName("staged_tasks")] long StagedTasks,
     [property: JsonPropertyName("start_time")] double StartTime,
     [property: JsonPropertyName("started_tasks")] long StartedTasks,
-    [property: JsonPropertyName("version")] string Version)
-{
-    /// <summary>Null, and then left out, where the document is that of 0.19; so are the others here.</summary>
-    [JsonPropertyName("capabilities"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string[]? Capabilities { get; init; }
-
-    [JsonPropertyName("reserved_resources"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public SortedDictionary<string, ResourcesDocument>? ReservedResources { get; init; }
-
-    [JsonPropertyName("unreserved_resources"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ResourcesDocument? UnreservedResources { get; init; }
-}
+    [property: JsonPropertyName("version")] string Version);
 
 /// <summary>One framework on this agent.</summary>
 internal sealed record FrameworkDocument(

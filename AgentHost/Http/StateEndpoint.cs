@@ -8,12 +8,23 @@ internal static class StateEndpoint
 {
     public static void MapState(this IEndpointRouteBuilder app, AgentService agent, ExecutorService executors)
     {
-        Map("/slave(1)/state.json", static document => document);
-        Map("/slave(1)/state", document => StateView.Later(document, agent.Identity.Info.Resources));
+        const string Summary = "The slave with its flags, and its frameworks, executors and tasks, as one JSON document.";
+        const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
+        app.Map("/slave(1)/state.json", IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
+            ?? JsonResult.Of(executors.Read(machine => StateView.Of(machine, agent.Identity)), AgentJson.Readable.StateDocument, jsonp))
+            .WithHelp("/slave(1)/state.json", Summary, Jsonp);
+        app.Map("/slave(1)/state", async (HttpContext http, string? jsonp) =>
+        {
+            if (JsonResult.ProblemOf(jsonp) is { } problem)
+            {
+                await problem.ExecuteAsync(http);
+                return;
+            }
 
-        void Map(string path, Func<StateDocument, StateDocument> shown) =>
-            app.Map(path, IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
-                ?? JsonResult.Of(shown(executors.Read(machine => StateView.Of(machine, agent.Identity))), AgentJson.Readable.StateDocument, jsonp)).WithHelp(
-                path, "The slave with its flags, and its frameworks, executors and tasks, as one JSON document.", "jsonp=NAME: the answer as the script NAME(document);");
+            var state = executors.Read(machine => new LaterAgentState(machine, agent.Identity));
+            using var body = JsonBody.Begin(http, jsonp);
+            state.Write(body.Json);
+            await body.End();
+        }).WithHelp("/slave(1)/state", Summary, Jsonp);
     }
 }

@@ -40,20 +40,6 @@ internal static class StateView
         StartedTasks: machine.Count(TaskState.Starting),
         Version: MesosRelease.OfDocuments);
 
-    /// <summary>The same as Mesos 1.x has it, which also says what is reserved for whom.</summary>
-    /// <param name="document">That of 0.19.</param>
-    /// <param name="resources">What the slave has.</param>
-    public static StateDocument Later(StateDocument document, Resources resources) => document with
-    {
-        Version = MesosRelease.OfApis,
-        Capabilities = [],
-        ReservedResources = new(
-            resources.List.Select(entry => entry.Role).Distinct().Where(role => role != Resource.AnyRole)
-                .ToDictionary(role => role, role => ResourcesDocument.Of(resources.ForRole(role))),
-            StringComparer.Ordinal),
-        UnreservedResources = ResourcesDocument.Of(resources.Unreserved),
-    };
-
     private static FrameworkDocument FrameworkOf(AgentFramework framework)
     {
         var info = framework.Info;
@@ -89,7 +75,7 @@ internal static class StateView
         [.. command.Uris.Select(uri => new UriDocument(uri.Executable ?? false, uri.Value))],
         command.Value);
 
-    private static ExecutorInfoDocument ExecutorInfoOf(ExecutorInfo executor) => new(
+    public static ExecutorInfoDocument ExecutorInfoOf(ExecutorInfo executor) => new(
         CommandOf(executor.Command), Encoding.Latin1.GetString(executor.Data.AsSpan()), executor.ExecutorId.Value, executor.FrameworkId?.Value ?? "", executor.Name,
         ResourcesDocument.Of(executor.Resources));
 }

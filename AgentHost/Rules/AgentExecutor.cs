@@ -92,6 +92,14 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     /// <param name="pid">Null: that is not known.</param>
     public void Runs(int? pid) => ContainerStatus = ContainerStatus with { ExecutorPid = (uint?)pid };
 
+    public void MoveToEnded(AgentTask task)
+    {
+        Queued.Remove(task.Id);
+        Launched.Remove(task.Id);
+        Ended.Add(task.Id, task);
+        TaskResources -= task.Info.Resources;
+    }
+
     /// <summary>A task of it that is not history.</summary>
     public AgentTask? Find(TaskId task) => Launched.GetValueOrDefault(task) ?? Queued.GetValueOrDefault(task) ?? Ended.GetValueOrDefault(task);
 }

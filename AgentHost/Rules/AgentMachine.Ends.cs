@@ -61,8 +61,10 @@ internal sealed partial class AgentMachine
         {
             // It was not ended for its lateness.
             executor.EndReason = null;
+            LaunchErrors += executor.IsCommand || end.IsLimitation ? 1 : 0;
         }
 
+        TerminatedExecutors++;
         (executor.State, executor.Deadline) = (ExecutorState.Terminated, null);
         if (executor.Connection is { } connection)
         {
@@ -80,6 +82,7 @@ internal sealed partial class AgentMachine
         else
         {
             EndChecks(executor, effects);
+            RecordKilled(executor, now);
         }
 
         if (!executor.IsCommand)
@@ -174,6 +177,18 @@ internal sealed partial class AgentMachine
         else
         {
             Destroy(executor, reason, effects);
+        }
+    }
+
+    /// <summary>The framework is gone, so these statuses are only shown and counted. They are not sent or checkpointed.</summary>
+    private void RecordKilled(AgentExecutor executor, DateTimeOffset now)
+    {
+        var id = executor.Framework.Id;
+        foreach (var task in executor.Launched.Values.Concat(executor.Queued.Values).ToArray())
+        {
+            task.Keep(Made(id, task.Info, executor, TaskState.Killed, $"Framework {id} removed", TaskStatusReason.FrameworkRemoved, now));
+            Counted(TaskState.Killed);
+            executor.MoveToEnded(task);
         }
     }
 

@@ -291,10 +291,7 @@ internal sealed partial class AgentMachine
         else if (task.HasEnded)
         {
             EndChecks(task, effects);
-            executor.Queued.Remove(task.Id);
-            executor.Launched.Remove(task.Id);
-            executor.Ended.Add(task.Id, task);
-            executor.TaskResources -= task.Info.Resources;
+            executor.MoveToEnded(task);
             Resize(executor, effects);
         }
     }

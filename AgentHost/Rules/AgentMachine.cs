@@ -49,6 +49,11 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
     /// <summary>How many tasks have come into a state since the agent was started.</summary>
     public long Count(TaskState state) => _counts.GetValueOrDefault(state);
 
+    public long TerminatedExecutors { get; private set; }
+
+    /// <summary>Containers that could not be started.</summary>
+    public long LaunchErrors { get; private set; }
+
     /// <summary>What was said since the agent was started.</summary>
     public AgentTraffic Traffic { get; } = new();
 

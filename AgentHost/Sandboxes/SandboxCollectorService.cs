@@ -90,6 +90,13 @@ internal sealed partial class SandboxCollectorService(
         }
     }
 
+    /// <summary>The age at which a sandbox is deleted, by the disk's usage at the last collection.</summary>
+    public TimeSpan AllowedAge { get; private set; }
+
+    public long Removed { get; private set; }
+
+    public long Failures { get; private set; }
+
     protected override async Task ExecuteAsync(CancellationToken stop)
     {
         try
@@ -162,6 +169,7 @@ internal sealed partial class SandboxCollectorService(
         }
         while (taken.Count >= Batch);
 
+        (AllowedAge, Removed) = (_schedule.AllowedAge(used), Removed + moved);
         if (moved > 0)
         {
             LogCollected(log, moved, used);
@@ -202,6 +210,7 @@ internal sealed partial class SandboxCollectorService(
             {
                 // As in Mesos it is forgotten; a survey may find it again.
                 LogCannotDelete(log, path, e.Message);
+                Failures++;
             }
         }
 
@@ -219,6 +228,7 @@ internal sealed partial class SandboxCollectorService(
         if (await programs.Run(["rm", "-rf", "--one-file-system", "--", _trash], settings.WorkDirectory, "/dev/null", said, stop) is { } failure)
         {
             LogCannotDelete(log, _trash, $"{failure}, see {said}");
+            Failures++;
         }
         else
         {

@@ -14,7 +14,8 @@ internal sealed class AgentInstruments
 
     /// <param name="meters">Makes the meter.</param>
     /// <param name="snapshot">All keys <c>slave/*</c> as they are now.</param>
-    public AgentInstruments(IMeterFactory meters, Func<IReadOnlyDictionary<string, double>> snapshot)
+    /// <param name="later">Finds the metrics of Mesos 1.x.</param>
+    public AgentInstruments(IMeterFactory meters, Func<IReadOnlyDictionary<string, double>> snapshot, Func<LaterAgentMetrics> later)
     {
         var meter = meters.Create(MeterName);
         foreach (var (name, isCounter, what) in MetricsView.Metrics)
@@ -26,6 +27,7 @@ internal sealed class AgentInstruments
                 meter.CreateObservableGauge("slave." + name, () => snapshot()[key], null, what);
         }
 
+        LaterAgentMetrics.AddTo(meter, later);
         MachineInstruments.AddTo(meter);
         ContainerStart = meter.CreateHistogram("mesos.container.start.duration", "s", "From an executor's turn until its container runs, with what is fetched for it.", tags: null, Buckets);
     }

@@ -185,4 +185,8 @@ public sealed record FrameworkView
     /// <summary>What has ended since who reads this looked last; null: he does not follow.</summary>
     [Id(8)]
     public EndedTasks? Ended { get; init; }
+
+    /// <summary>True if a scheduler is subscribed but has deactivated the framework.</summary>
+    [Id(9)]
+    public bool IsDeactivated { get; init; }
 }

@@ -188,4 +188,8 @@ public sealed record SlaveView
     /// <summary>An operator wants it to be empty; null if not. Only the allocator knows.</summary>
     [Id(9)]
     public SlaveDrain? Drain { get; init; }
+
+    /// <summary>True if the slave has executors, also in a summary, which leaves <see cref="Executors"/> empty.</summary>
+    [Id(10)]
+    public bool HasExecutors { get; init; }
 }

@@ -17,6 +17,7 @@ public sealed partial class AllocatorGrain
             var seconds = _time.GetElapsedTime(began).TotalSeconds;
             _latency.Allocation.Record(seconds);
             _latency.Offer.Record(seconds);
+            _instruments.RecordRun(TimeSpan.Zero, TimeSpan.FromSeconds(seconds), _time.GetUtcNow());
         }
 
         return grants;
@@ -39,6 +40,7 @@ public sealed partial class AllocatorGrain
         _since = null;
         var proposals = _allocator.Allocate(_time.GetUtcNow(), OfferPacing.WaveSize);
         _latency.Allocation.Record(_time.GetElapsedTime(began).TotalSeconds);
+        _instruments.RecordRun(_time.GetElapsedTime(since, began), _time.GetElapsedTime(began), _time.GetUtcNow());
         var answered = new TaskCompletionSource();
         Send(proposals, since, answered);
         if (_allocator.HasMore)

@@ -21,6 +21,8 @@ namespace MesosOrleans.Allocation;
 [GrainType("allocator"), Reentrant]
 public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
 {
+    private static readonly TimeSpan MetricsInterval = TimeSpan.FromSeconds(1);
+
     private readonly AllocationOrdersStore _orders;
     private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
@@ -33,6 +35,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     private readonly Pump _pump;
     private readonly WatchedFileStore<Whitelist>? _whitelistFile;
     private readonly LatencyInstruments _latency;
+    private readonly AllocatorInstruments _instruments;
     private long? _since;
     private Whitelist _whitelist = Whitelist.Everybody;
     private bool _gathering;
@@ -51,6 +54,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         _orders = new AllocationOrdersStore(new(storage, "orders", GrainContext.GrainId), registry, codec, time);
         _downtime = downtime;
         _latency = instruments.Latency;
+        _instruments = instruments.Allocator;
         _settings = settings;
         _turnstile = turnstile;
         _time = time;
@@ -65,9 +69,22 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
 
     public void Dispose() => _orders.Dispose();
 
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        this.RegisterGrainTimer(PublishMetrics, new GrainTimerCreationOptions(MetricsInterval, MetricsInterval));
+        return Task.CompletedTask;
+
+        Task PublishMetrics()
+        {
+            _instruments.Publish(_allocator.MeasureRoles(), _time.GetUtcNow());
+            return Task.CompletedTask;
+        }
+    }
+
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         _pump.Stop();
+        _instruments.Clear();
         return Task.CompletedTask;
     }
 

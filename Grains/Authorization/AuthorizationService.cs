@@ -64,6 +64,10 @@ public sealed partial class AuthorizationService
     /// <summary>Whose sandboxes a principal (null: one that nobody knows) may read. The agents keep to it, and write down refusals.</summary>
     public SandboxRights SandboxesOf(string? principal) => Authorizer.SandboxesOf(_current(), principal);
 
+    /// <summary>Asks <c>get_endpoints</c> about a path under both of its spellings.</summary>
+    public bool AllowsEndpoint(string? principal, string? path) =>
+        Allows(AclAction.GetEndpoints, principal, EndpointAliases.Resolve(_current(), principal, path));
+
     private Acls Parse(string text)
     {
         var acls = AclsText.Parse(text);

@@ -8,12 +8,16 @@ public sealed class FrameworkGauges(MasterInstruments instruments)
 {
     private bool _exists;
     private bool _active;
+    private bool _connected;
 
-    public void Show(bool exists, bool active)
+    public void Show(bool exists, bool active, bool connected)
     {
         active &= exists;
         Move(exists && active, _exists && _active, instruments.FrameworksActive);
         Move(exists && !active, _exists && !_active, instruments.FrameworksInactive);
+        Move(exists && connected, _exists && _connected, instruments.FrameworksConnected);
+        Move(exists && !connected, _exists && !_connected, instruments.FrameworksDisconnected);
+        _connected = connected;
         _exists = exists;
         _active = active;
     }
@@ -21,7 +25,7 @@ public sealed class FrameworkGauges(MasterInstruments instruments)
     /// <summary>The grain is no more, and with it what it knew of these tasks.</summary>
     public void Clear(IEnumerable<TaskSummary> unfinished)
     {
-        Show(false, false);
+        Show(false, false, false);
         foreach (var task in unfinished)
         {
             instruments.Moved(task.State, null);

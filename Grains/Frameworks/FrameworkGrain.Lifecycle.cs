@@ -150,19 +150,14 @@ public sealed partial class FrameworkGrain
         CloseSession();
         if (_completed is null)
         {
-            foreach (var task in _machine.Unfinished())
-            {
-                _instruments.Moved(task.State, null);
-            }
-
             // Those of an activation before are not known here: then every slave is told.
             var met = _lifecycle.KnowsItsSlaves
                 ? _slaves.Receivers
                 : (await GrainFactory.Registrar().Read()).Slaves.Select(slave => slave.Id!.Value);
-            _lifecycle.EndTasks(met, _effects);
+            _lifecycle.EndTasks(met, Now, _effects);
             CarryOut();
             _completed = View(_state.State.Info!) with { Active = false, UnregisteredAt = _time.GetUtcNow() };
-            _gauges.Show(false, false);
+            _gauges.Show(false, false, false);
         }
 
         // What does not arrive in this time is waited for from tick to tick.

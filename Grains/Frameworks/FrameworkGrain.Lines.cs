@@ -1,3 +1,4 @@
+using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -37,10 +38,12 @@ public sealed partial class FrameworkGrain
             if (happening is not SchedulerEvent.MessageReceived || _scheduler?.Events.Count < MessagesWaitingMax)
             {
                 _scheduler?.Events.Add(happening);
+                _instruments.ValidExecutorMessages.AddAny(happening is SchedulerEvent.MessageReceived ? 1 : 0);
             }
             else
             {
                 _instruments.Dropped.Add(1);
+                _instruments.InvalidExecutorMessages.Add(1);
             }
         }
 
@@ -60,6 +63,11 @@ public sealed partial class FrameworkGrain
                 _instruments.Dropped.Add(1);
                 _instruments.InvalidMessages.Add(1);
             }
+        }
+
+        foreach (var end in _effects.Ends)
+        {
+            _instruments.TaskEnds.Count(end, _state.State.Info?.Has(FrameworkCapabilityType.PartitionAware) == true);
         }
 
         foreach (var task in _effects.Forgotten)
@@ -82,7 +90,7 @@ public sealed partial class FrameworkGrain
         }
 
         _effects.Clear();
-        _gauges.Show(_state.State.Info is not null, _machine.Active);
+        _gauges.Show(_state.State.Info is not null && _completed is null, _machine.Active, _scheduler is not null);
         Pace();
     }
 

@@ -251,6 +251,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     {
         RegisteredAt = _state.State.RegisteredAt,
         ReregisteredAt = _state.State.ReregisteredAt,
+        IsDeactivated = _scheduler is not null && !_machine.Active,
     };
 
     private SchedulerLine? Heard(Epoch epoch) => _lifecycle.RecordHeartbeat(epoch) ? _scheduler : null;

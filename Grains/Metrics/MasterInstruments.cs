@@ -15,6 +15,11 @@ public sealed class MasterInstruments
     private readonly UpDownCounter<long>[] _tasksNow;
     private readonly Counter<long>[] _tasksEnded;
     private readonly Counter<long>[] _updates;
+    private readonly UpDownCounter<long> _killing;
+    private readonly Counter<long> _declineOffers;
+    private readonly Counter<long> _suppressOffers;
+    private readonly Counter<long> _reconcileOperations;
+    private readonly Counter<long> _executorToFramework;
 
     public MasterInstruments(IMeterFactory meters)
     {
@@ -77,6 +82,23 @@ public sealed class MasterInstruments
         SlaveReregistrations = Count("slave_reregistrations", "Slaves that came back to masters that did not know them.");
         SlaveRemovals = Count("slave_removals", "Slaves that were removed for ever.");
         RecoverySlaveRemovals = Count("recovery_slave_removals", "Slaves that did not come back in time after a loss of the masters.");
+        FrameworksConnected = Hold("frameworks_connected", "Frameworks whose scheduler is subscribed.");
+        FrameworksDisconnected = Hold("frameworks_disconnected", "Frameworks that wait for their scheduler.");
+        OperatorStreams = Hold("operator_event_stream_subscribers", "Subscribers of the operator API's events.");
+        CpusOffered = HoldAmount("cpus_offered", "Processors in outstanding offers.");
+        MemOffered = HoldAmount("mem_offered", "Memory in outstanding offers.", "By");
+        DiskOffered = HoldAmount("disk_offered", "Disk in outstanding offers.", "By");
+        ValidExecutorMessages = Count("valid_executor_to_framework_messages", "Messages of executors that went on to their scheduler.");
+        InvalidExecutorMessages = Count("invalid_executor_to_framework_messages", "Messages of executors that were dropped.");
+        UnhealthyRemovals = Count("slave_removals/reason_unhealthy", "Slaves that were removed because their agent did not answer.");
+        UnregisteredRemovals = Count("slave_removals/reason_unregistered", "Slaves that were removed at their agent's request.");
+        Allocator = new AllocatorInstruments(meter);
+        TaskEnds = new TaskEndInstruments(meter);
+        _killing = Hold("tasks_killing", "Running tasks that are being killed.");
+        _declineOffers = CountCalls("decline_offers", "offers are declined");
+        _suppressOffers = CountCalls("suppress_offers", "a scheduler suppresses offers");
+        _reconcileOperations = CountCalls("reconcile_operations", "a scheduler asks for states of operations");
+        _executorToFramework = CountCalls("executor_to_framework", "an executor speaks to its scheduler");
         StagedTasks = Count("staged_tasks", "Launches.");
         _updates =
         [
@@ -176,6 +198,30 @@ public sealed class MasterInstruments
     /// <summary>Launches that were accepted (<c>staged_tasks</c> of stats.json).</summary>
     public Counter<long> StagedTasks { get; }
 
+    internal UpDownCounter<long> FrameworksConnected { get; }
+
+    internal UpDownCounter<long> FrameworksDisconnected { get; }
+
+    internal UpDownCounter<long> OperatorStreams { get; }
+
+    internal UpDownCounter<double> CpusOffered { get; }
+
+    internal UpDownCounter<double> MemOffered { get; }
+
+    internal UpDownCounter<double> DiskOffered { get; }
+
+    internal Counter<long> ValidExecutorMessages { get; }
+
+    internal Counter<long> InvalidExecutorMessages { get; }
+
+    internal Counter<long> UnhealthyRemovals { get; }
+
+    internal Counter<long> UnregisteredRemovals { get; }
+
+    internal AllocatorInstruments Allocator { get; }
+
+    internal TaskEndInstruments TaskEnds { get; }
+
     /// <summary>A scheduler's call has come.</summary>
     public void Count(SchedulerCall call)
     {
@@ -184,6 +230,13 @@ public sealed class MasterInstruments
             case SchedulerCall.Accept accept:
                 LaunchTasks.Add(1);
                 StagedTasks.Add(accept.Tasks.Length);
+                _declineOffers.AddAny(accept.Tasks.IsEmpty ? 1 : 0);
+                break;
+            case SchedulerCall.Suppress:
+                _suppressOffers.Add(1);
+                break;
+            case SchedulerCall.ReconcileOperations:
+                _reconcileOperations.Add(1);
                 break;
             case SchedulerCall.Kill:
                 KillTask.Add(1);
@@ -214,9 +267,10 @@ public sealed class MasterInstruments
     /// <param name="slave">That has not heard them yet; null: they are of a session that is over.</param>
     public void Count(ReadOnlySpan<AgentFact> facts, SlaveMachine? slave)
     {
-        var (updates, known, exits) = (0, 0, 0);
+        var (updates, known, exits, messages) = (0, 0, 0, 0);
         foreach (var fact in facts)
         {
+            messages += fact is AgentFact.Message ? 1 : 0;
             exits += fact is AgentFact.ExecutorExited ? 1 : 0;
             if (fact is AgentFact.Updated { Update: var update })
             {
@@ -234,11 +288,18 @@ public sealed class MasterInstruments
         ValidUpdates.AddAny(known);
         InvalidUpdates.AddAny(updates - known);
         ExitedExecutor.AddAny(exits);
+        _executorToFramework.AddAny(messages);
+        InvalidExecutorMessages.AddAny(slave is null ? messages : 0);
     }
 
     /// <summary>A framework grain's task went from one state to another; null: it was not there, or is no more.</summary>
     public void Moved(TaskState? from, TaskState? to)
     {
+        if ((from == TaskState.Killing) != (to == TaskState.Killing))
+        {
+            _killing.Add(to == TaskState.Killing ? 1 : -1);
+        }
+
         if (Now(from) is { } left)
         {
             left.Add(-1);

@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace MesosOrleans.Metrics;
 
 /// <summary>
-/// How instruments are called in <c>/metrics/snapshot</c>: <c>master.tasks_running</c> is <c>master/tasks_running</c>. Only keys that Mesos 0.19 has are shown there
+/// How instruments are called in <c>/metrics/snapshot</c>: <c>master.tasks_running</c> is <c>master/tasks_running</c>. Only keys that Mesos has are shown there
 /// (facts: metrics, section 10), so that other instruments may come and go; those without an instrument are left out.
 /// </summary>
 public static class MetricNames
@@ -11,7 +11,7 @@ public static class MetricNames
     /// <summary>The scalar resources that have metrics of their own.</summary>
     public static readonly System.Collections.Immutable.ImmutableArray<string> Scalars = ["cpus", "mem", "disk"];
 
-    /// <summary>Every key of a master's snapshot.</summary>
+    /// <summary>Every key of a master's snapshot in Mesos 0.19. <see cref="LaterMetricNames"/> has the others.</summary>
     public static readonly FrozenSet<string> Keys = new[]
     {
         Each("master/", "uptime_secs elected event_queue_size dropped_messages slaves_active slaves_inactive frameworks_active frameworks_inactive "
@@ -39,6 +39,11 @@ public static class MetricNames
         ["registrar.state_fetch"] = "registrar/state_fetch_ms",
         ["registrar.state_store"] = "registrar/state_store_ms",
         ["registrar.state_store/appends"] = "registrar/state_store_ms/count",
+        ["allocator.runs"] = "allocator/mesos/allocation_runs",
+        ["allocator.run"] = "allocator/mesos/allocation_run_ms",
+        ["allocator.run/samples"] = "allocator/mesos/allocation_run_ms/count",
+        ["allocator.run_latency"] = "allocator/mesos/allocation_run_latency_ms",
+        ["allocator.run_latency/samples"] = "allocator/mesos/allocation_run_latency_ms/count",
     }.ToFrozenDictionary();
 
     /// <summary>The key of an instrument: its first dot becomes a slash, but for the few that are named otherwise.</summary>
@@ -60,8 +65,13 @@ public static class MetricNames
     {
         ArgumentNullException.ThrowIfNull(values);
         var shown = new SortedDictionary<string, double>(StringComparer.Ordinal);
-        foreach (var (key, value) in values.Where(pair => Keys.Contains(pair.Key) && double.IsFinite(pair.Value)))
-            shown[key] = value;
+        foreach (var (key, value) in values)
+        {
+            if (double.IsFinite(value) && (Keys.Contains(key) || LaterMetricNames.IsShown(key)))
+                shown[key] = value;
+        }
+
+        LaterMetricNames.Derive(values, shown);
         foreach (var scalar in Scalars)
         {
             if (values.TryGetValue($"master/{scalar}_total", out var total) && values.TryGetValue($"master/{scalar}_used", out var used))
@@ -71,5 +81,5 @@ public static class MetricNames
         return shown;
     }
 
-    private static IEnumerable<string> Each(string prefix, string names) => names.Split(' ').Select(name => prefix + name);
+    internal static IEnumerable<string> Each(string prefix, string names) => names.Split(' ').Select(name => prefix + name);
 }

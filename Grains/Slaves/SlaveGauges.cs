@@ -14,8 +14,9 @@ public sealed class SlaveGauges(MasterInstruments instruments)
     private int _offers;
     private Resources _total;
     private Resources _used;
+    private Resources _offered;
 
-    public void Show(bool registered, bool connected, int offers, Resources total, Resources used)
+    public void Show(bool registered, bool connected, int offers, Resources total, Resources used, Resources offered)
     {
         Move(instruments.SlavesActive, ref _active, registered && connected ? 1 : 0);
         Move(instruments.SlavesInactive, ref _inactive, registered && !connected ? 1 : 0);
@@ -25,6 +26,14 @@ public sealed class SlaveGauges(MasterInstruments instruments)
             Move(instruments.CpusTotal, instruments.MemTotal, instruments.DiskTotal, instruments.OthersTotal, ref _total, total);
         }
 
+        if (offered != _offered)
+        {
+            instruments.CpusOffered.Add(offered.Cpus - _offered.Cpus);
+            instruments.MemOffered.Add((offered.Mem - _offered.Mem) * BytesOfMegabyte);
+            instruments.DiskOffered.Add((offered.Disk - _offered.Disk) * BytesOfMegabyte);
+            _offered = offered;
+        }
+
         if (used != _used)
         {
             Move(instruments.CpusUsed, instruments.MemUsed, instruments.DiskUsed, instruments.OthersUsed, ref _used, used);
@@ -32,7 +41,7 @@ public sealed class SlaveGauges(MasterInstruments instruments)
     }
 
     /// <summary>The grain is no more.</summary>
-    public void Clear() => Show(false, false, 0, Resources.Empty, default);
+    public void Clear() => Show(false, false, 0, Resources.Empty, default, default);
 
     private static void Move(UpDownCounter<long> gauge, ref int before, int now)
     {

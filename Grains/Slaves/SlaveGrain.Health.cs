@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -7,6 +8,9 @@ namespace MesosOrleans.Slaves;
 /// <summary>How a slave is found silent, and removed (rules 4.2.7, 4.2.10; design, invariant 3).</summary>
 public sealed partial class SlaveGrain
 {
+    /// <summary>Counts the removal by its reason, once the registry has stored it.</summary>
+    private Counter<long>? _removalReason;
+
     public Task<bool> Wake(SlaveInfo info)
     {
         var isSettled = _lifecycle.Wake(info);
@@ -22,6 +26,7 @@ public sealed partial class SlaveGrain
         if (_lifecycle.Expire(info) is { } removal)
         {
             _instruments.RecoverySlaveRemovals.Add(1);
+            _removalReason = _instruments.UnhealthyRemovals;
             BeginRemoval(removal.Reason);
         }
 
@@ -80,6 +85,7 @@ public sealed partial class SlaveGrain
                 _awaiting = Await();
                 break;
             case ProbeAction.Remove:
+                _removalReason = _instruments.UnhealthyRemovals;
                 BeginRemoval("health check timed out");
                 break;
             case ProbeAction.Deactivate:
@@ -166,6 +172,7 @@ public sealed partial class SlaveGrain
         }
 
         _instruments.SlaveRemovals.Add(1);
+        _removalReason?.Add(1);
         _lifecycle.CompleteRemoval(answer.Frameworks, _effects);
         Forget();
         // A report that came after the removal would bring the slave back to the allocator.

@@ -34,6 +34,7 @@ public sealed partial class SlaveGrain
             if (fact is SlaveFact.Message && outbox.Count >= MessagesWaitingMax)
             {
                 _instruments.Dropped.Add(1);
+                _instruments.InvalidExecutorMessages.Add(1);
             }
             else if (untilOffered)
             {
@@ -60,7 +61,7 @@ public sealed partial class SlaveGrain
 
         _gauges.Show(
             _registeredAt is not null && _lifecycle.RemovalMessage is null,
-            Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used);
+            Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used, Machine.Offered);
         if (!Machine.IsLedgerTold)
         {
             _allocatorPump.Raise();

@@ -19,4 +19,7 @@ internal sealed class AllocationRole
 
     /// <summary>Its accounts, active or not.</summary>
     public int AccountCount { get; set; }
+
+    /// <summary>Active offer filters of the role's frameworks.</summary>
+    public int FilterCount { get; set; }
 }

@@ -65,6 +65,9 @@ public sealed partial class HierarchicalAllocator
     /// <summary>Roles that have a place in the order.</summary>
     internal int RoleCount => _roles.Count;
 
+    internal Dictionary<string, RoleFigures> MeasureRoles() =>
+        _order.Order.ToArray().ToDictionary(role => role.Name, role => new RoleFigures(role.Share, role.Item.FilterCount));
+
     /// <summary>Whether frameworks may have the role.</summary>
     public bool Knows(string role) => _settings.ImplicitRoles || _settings.Roles.ContainsKey(role);
 

@@ -60,6 +60,7 @@ internal sealed class OfferFilters
 
         var filter = new OfferFilter(framework, slave, refused, until, _number++);
         filters.Add(filter);
+        framework.Role.FilterCount++;
         _expiries.Enqueue(filter, filter.Due);
         Compact();
     }
@@ -123,6 +124,7 @@ internal sealed class OfferFilters
 
         var filter = _expiries.Dequeue();
         filter.Ended = true;
+        filter.Framework.Role.FilterCount--;
         slave = filter.Slave;
         var filters = slave.Filters[filter.Framework];
         filters.Remove(filter);
@@ -146,6 +148,7 @@ internal sealed class OfferFilters
     private void End(OfferFilter filter)
     {
         filter.Ended = true;
+        filter.Framework.Role.FilterCount--;
         _ended++;
     }
 

@@ -23,8 +23,12 @@ public sealed class FrameworkEffects
     /// <summary>Unfinished tasks that are not known any more; whether they run has still to be told.</summary>
     public List<TaskSummary> Forgotten { get; } = [];
 
+    /// <summary>New terminal statuses, also those of refused tasks, which have no entry in <see cref="Moves"/>.</summary>
+    public List<TaskStatus> Ends { get; } = [];
+
     public void Clear()
     {
+        Ends.Clear();
         Forgotten.Clear();
         Events.Clear();
         Calls.Clear();

@@ -134,9 +134,9 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         FrameworkTenure.Tick(state, _session is null ? null : _missedPings += mastersWereDown ? 0 : 1, now);
 
     /// <summary>Tells the slaves that the framework has ended. Pass all admitted slaves unless <see cref="KnowsItsSlaves"/>.</summary>
-    public void EndTasks(IEnumerable<SlaveId> slaves, FrameworkEffects effects)
+    public void EndTasks(IEnumerable<SlaveId> slaves, double now, FrameworkEffects effects)
     {
-        machine.End(slaves, effects);
+        machine.End(slaves, now, effects);
         HasEndedTasks = true;
     }
 

@@ -155,6 +155,7 @@ public sealed partial class FrameworkMachine
         var update = Lost(task.TaskId, task.SlaveId, refusal, reason, now);
         if (_tasks.ContainsKey(task.TaskId))
         {
+            effects.Ends.Add(update.Status);
             effects.Events.Add(new SchedulerEvent.TaskUpdated(update with { Status = update.Status with { IsReconciliation = true } }));
         }
         else

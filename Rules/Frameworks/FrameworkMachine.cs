@@ -128,10 +128,11 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
         }
     }
 
-    /// <summary>The framework ends: its tasks end wherever they are, without updates (rule 5.7).</summary>
+    /// <summary>The framework ends: its tasks are recorded as killed, and its scheduler gets no updates (rule 5.7).</summary>
     /// <param name="met">Slaves that it had to do with, which need not remember it; those that it has tasks or offers of are told anyhow.</param>
+    /// <param name="now">Seconds since 1970.</param>
     /// <param name="effects">Filled.</param>
-    public void End(IEnumerable<SlaveId> met, FrameworkEffects effects)
+    public void End(IEnumerable<SlaveId> met, double now, FrameworkEffects effects)
     {
         SlaveId[] told = [.. met.Union(_tasks.Slaves).Union(_offers.Slaves)];
         Deactivate(effects);
@@ -142,7 +143,10 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
 
         foreach (var entry in _tasks.Values)
         {
-            Complete(entry.Task, Guid.Empty);
+            var killed = KilledWithFramework(entry.Task, now);
+            effects.Moves.Add((entry.Task.State, killed));
+            effects.Ends.Add(killed.Statuses[^1]);
+            Complete(killed, Guid.Empty);
         }
 
         _tasks.Clear();
@@ -165,6 +169,19 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
         Offers = [.. _offers.Values],
     };
 
+    private TaskSummary KilledWithFramework(TaskSummary task, double now) => task.After(new TaskStatus
+    {
+        TaskId = task.TaskId,
+        State = TaskState.Killed,
+        Message = $"Framework {id} removed",
+        SlaveId = task.SlaveId,
+        ExecutorId = task.ExecutorId,
+        Source = TaskStatusSource.Master,
+        Reason = TaskStatusReason.FrameworkRemoved,
+        // The agent's clock may be ahead, and readers order statuses by time.
+        Timestamp = task.Statuses is [.., var last] ? Math.Max(now, last.Timestamp) : now,
+    });
+
     private Entry Add(TaskSummary task, Epoch slaveEpoch, FrameworkEffects effects)
     {
         var entry = new Entry(task, slaveEpoch);
@@ -180,6 +197,11 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
         if (!_unacknowledged.TryAdd(update.Uuid, waiting))
         {
             return;
+        }
+
+        if (update.Status.State.IsTerminal())
+        {
+            effects.Ends.Add(update.Status);
         }
 
         _unacknowledgedOrder.Add(update.Uuid);

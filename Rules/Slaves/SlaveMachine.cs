@@ -262,6 +262,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         ReregisteredAt = reregisteredAt,
         Used = _ledger.Used,
         Offered = _ledger.Offered,
+        HasExecutors = !_executors.IsEmpty,
     };
 
     /// <summary>Takes back all offers that were not answered.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
+using MesosOrleans.Http.Later;
 using MesosOrleans.Http.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -41,9 +42,12 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     }
 
     /// <summary>What a document begins with; also while nobody leads.</summary>
-    public async Task<ClusterHead> ReadHead(CancellationToken cancelled)
+    public async Task<ClusterHead> ReadHead(CancellationToken cancelled) => await ReadHead(await ReadRegistry(cancelled), cancelled);
+
+    /// <summary>The same for a registry that the caller has read.</summary>
+    public async Task<ClusterHead> ReadHead(RegistryView? registry, CancellationToken cancelled)
     {
-        if (await ReadRegistry(cancelled) is not { } registry)
+        if (registry is null)
         {
             return new ClusterHead(null, []);
         }
@@ -74,6 +78,17 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
 
     /// <summary>The admitted slaves with their executors and tasks.</summary>
     public Task<ImmutableArray<SlaveView>> ReadSlaves(RegistryView registry, CancellationToken cancelled) => Slaves(registry, static slave => slave.Describe(), cancelled);
+
+    /// <summary>The executors of each framework. Only slaves that have some are asked.</summary>
+    public async Task<ILookup<FrameworkId?, PlacedExecutor>> ReadExecutors(ClusterHead head, CancellationToken cancelled)
+    {
+        ImmutableArray<SlaveInfo> asked = [.. head.Slaves.Where(slave => slave.HasExecutors).Select(slave => slave.Info)];
+        var slaves = asked.IsEmpty ? [] : await Slaves(head.Registry! with { Slaves = asked }, WithoutTasks, cancelled);
+        return slaves.SelectMany(slave => slave.Executors, (slave, executor) => new PlacedExecutor(slave.Info.Id!.Value, executor))
+            .ToLookup(executor => executor.Info.FrameworkId);
+
+        static async Task<SlaveView> WithoutTasks(ISlaveGrain slave) => (await slave.Describe()) with { Tasks = [] };
+    }
 
     /// <summary>A framework in pages. One that does not answer has none; one that stops answering breaks the document off.</summary>
     public async IAsyncEnumerable<FrameworkPage> Pages(FrameworkId framework, EndsMark? follow = null)

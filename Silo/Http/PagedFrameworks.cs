@@ -1,5 +1,7 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
+using MesosOrleans.Http.Later;
+using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Web;
 
@@ -12,6 +14,8 @@ namespace MesosOrleans.Silo.Http;
 internal sealed class PagedFrameworks(ClusterReader cluster, TimeProvider time, JsonBody body, CancellationToken cancelled)
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
+
+    public Task<ILookup<FrameworkId?, PlacedExecutor>> Executors(ClusterHead head) => cluster.ReadExecutors(head, cancelled);
 
     /// <summary>Those that have ended.</summary>
     public async Task Completed(RegistryView? registry, IFrameworkWriter writer)

@@ -11,9 +11,15 @@ namespace MesosOrleans.Silo.Http;
 /// </summary>
 internal static class ShutdownEndpoint
 {
-    public static void MapShutdown(this WebApplication app) =>
-        app.MapPost("/master/shutdown", Answer).WithHelp(
-            "/master/shutdown",
+    public static void MapShutdown(this WebApplication app)
+    {
+        Map(app, "/master/shutdown");
+        Map(app, "/master/teardown");
+    }
+
+    private static void Map(WebApplication app, string path) =>
+        app.MapPost(path, Answer).WithHelp(
+            path,
             "Ends a framework and its tasks, by POST. Wants a principal of --credentials, by Basic authentication for example, and asks --acls for shutdown_frameworks.",
             "A form in the body: frameworkId=ID.");
 

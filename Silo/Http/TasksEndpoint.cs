@@ -3,6 +3,7 @@ using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Protocol;
+using MesosOrleans.Silo.Http.Later;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -23,7 +24,8 @@ internal static class TasksEndpoint
             Answer(http, cluster, new TaskSelection(Number(limit, DefaultLimit), Number(offset, 0), order == "asc"), write, jsonp)).WithHelp(
             path,
             "Tasks by the time of their first status, the newest first.",
-            "limit=NUMBER (100). offset=NUMBER (0): how many are passed over. order=asc: the oldest first. jsonp=NAME: the answer as the script NAME(document);");
+            "limit=NUMBER (100). offset=NUMBER (0): how many are passed over. order=asc: the oldest first. "
+            + RegistryFilter.Framework.Help + "task_id=ID: only tasks with this ID. jsonp=NAME: the answer as the script NAME(document);");
 
     private static async Task Answer(HttpContext http, ClusterReader cluster, TaskSelection tasks, Action<Utf8JsonWriter, TaskSummary> write, string? jsonp)
     {
@@ -34,19 +36,20 @@ internal static class TasksEndpoint
         }
 
         var cancelled = http.RequestAborted;
-        var registry = await cluster.ReadRegistry(cancelled);
+        var registry = RegistryFilter.Framework.Apply(await cluster.ReadRegistry(cancelled), http.Request);
+        var taskId = http.Request.Query["task_id"] is [.., var last] ? last : null;
         foreach (var ended in registry?.Completed ?? [])
         {
-            Add(tasks, ended.Tasks.AsSpan());
-            Add(tasks, ended.CompletedTasks.AsSpan());
+            Add(tasks, ended.Tasks.AsSpan(), taskId);
+            Add(tasks, ended.CompletedTasks.AsSpan(), taskId);
         }
 
         foreach (var id in registry?.Frameworks ?? [])
         {
             await foreach (var page in cluster.Pages(id).WithCancellation(cancelled))
             {
-                Add(tasks, page.Tasks.AsSpan());
-                Add(tasks, page.CompletedTasks.AsSpan());
+                Add(tasks, page.Tasks.AsSpan(), taskId);
+                Add(tasks, page.CompletedTasks.AsSpan(), taskId);
             }
         }
 
@@ -64,11 +67,14 @@ internal static class TasksEndpoint
         await body.End();
     }
 
-    private static void Add(TaskSelection tasks, ReadOnlySpan<TaskSummary> more)
+    private static void Add(TaskSelection tasks, ReadOnlySpan<TaskSummary> more, string? taskId)
     {
         foreach (var task in more)
         {
-            tasks.Add(task);
+            if (taskId is null || task.TaskId.Value == taskId)
+            {
+                tasks.Add(task);
+            }
         }
     }
 

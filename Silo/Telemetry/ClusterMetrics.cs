@@ -49,6 +49,7 @@ internal sealed partial class ClusterMetrics(
 
     private static bool IsOfCluster(string key) =>
         (key.StartsWith("master/", StringComparison.Ordinal) && key is not ("master/elected" or "master/uptime_secs"))
+        || key.StartsWith("allocator/", StringComparison.Ordinal)
         || key.StartsWith("registrar/", StringComparison.Ordinal);
 
     [LoggerMessage(4101, LogLevel.Debug, "The metrics of the other silos are not known now: {Reason}")]

@@ -55,13 +55,15 @@ internal sealed class SnapshotReader() : BaseExportingMetricReader(new LastValue
         private static string KeyOf(string instrument, in MetricPoint point)
         {
             var key = MetricNames.KeyOf(instrument);
+            Dictionary<string, object?>? tags = null;
             foreach (var tag in point.Tags)
             {
                 if (tag is { Key: "resource", Value: string resource })
                     return $"{key}/{resource}";
+                (tags ??= [])[tag.Key] = tag.Value;
             }
 
-            return key;
+            return tags is null ? key : LaterMetricNames.KeyOf(instrument, tags) ?? key;
         }
 
         private static double? ValueOf(MetricType type, in MetricPoint point) => type switch

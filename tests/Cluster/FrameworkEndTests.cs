@@ -55,7 +55,7 @@ public sealed class FrameworkEndTests
         await Eventually.Holds("no process of the executors is left", () => TaskProcesses.With(mark).Count == 0);
         await Eventually.Holds("the framework is a completed one", async () => await Framework(cluster, "completed_frameworks", id) is not null);
         var tasks = (await Framework(cluster, "completed_frameworks", id))!["completed_tasks"]!.AsArray();
-        Assert.Equal(["ended TASK_FINISHED", "runs TASK_RUNNING"], tasks.Select(task => $"{task!["id"]} {task["state"]}").Order());
+        Assert.Equal(["ended TASK_FINISHED", "runs TASK_KILLED"], tasks.Select(task => $"{task!["id"]} {task["state"]}").Order());
     }
 
     [Fact]

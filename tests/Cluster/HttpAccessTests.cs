@@ -81,6 +81,9 @@ public sealed partial class HttpAccessTests(GuardedCluster guarded) : IClassFixt
             {
                 var path = $"/slaves/{slave}/frameworks/{id}/executors/writer/runs/latest{(question.StartsWith('b') ? "" : "/stdout")}";
                 Assert.Equal(may ? HttpStatusCode.OK : HttpStatusCode.Forbidden, (await Ask(new Uri(agent, $"/files/{question}{path}"), "GET", pass)).StatusCode);
+                var later = question.Replace(".json", "", StringComparison.Ordinal) + path[$"/slaves/{slave}".Length..];
+                using var answer = await Ask(new Uri(agent, "/files/" + later), "GET", pass);
+                Assert.Equal(may ? HttpStatusCode.OK : HttpStatusCode.Forbidden, answer.StatusCode);
             }
 
             var expected = may ? "written" : "Principal bob may not read the sandboxes of user ";

@@ -15,9 +15,12 @@ public sealed class ShutdownEndpointTests(GuardedCluster guarded) : IClassFixtur
 {
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromMinutes(1) };
 
-    [Fact]
-    public async Task A_framework_is_ended_by_whom_the_rules_allow_it_and_by_nobody_else()
+    private string _path = "";
+
+    [Theory, InlineData("/master/shutdown"), InlineData("/teardown")]
+    public async Task A_framework_is_ended_by_whom_the_rules_allow_it_and_by_nobody_else(string path)
     {
+        _path = path;
         await using var framework = await TestFramework.Subscribe(
             guarded.Cluster.Master, new FrameworkInfo { Name = "ada's", FailoverTimeout = 600 }, new SchedulerOptions { Credential = GuardedCluster.Ada });
         await framework.Sees<SchedulerEvent.Subscribed>();
@@ -42,7 +45,7 @@ public sealed class ShutdownEndpointTests(GuardedCluster guarded) : IClassFixtur
 
     private async Task<HttpStatusCode> Post(Credential? credential, string? framework, string? origin = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"http://{guarded.Cluster.Master}/master/shutdown");
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"http://{guarded.Cluster.Master}{_path}");
         request.Content = framework is null ? new StringContent("") : new FormUrlEncodedContent([new("frameworkId", framework)]);
         if (credential is not null)
         {

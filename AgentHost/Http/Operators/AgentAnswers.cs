@@ -18,7 +18,12 @@ internal static class AgentAnswers
             QueuedTasks = [.. live.SelectMany(executor => executor.Queued.Values).Select(task => task.Summary)],
             LaunchedTasks = [.. live.SelectMany(executor => executor.Launched.Values).Select(task => task.Summary)],
             TerminatedTasks = [.. live.SelectMany(executor => executor.Ended.Values).Select(task => task.Summary)],
-            CompletedTasks = [.. live.Concat(Completed(machine)).SelectMany(executor => executor.Completed).Select(task => task.Summary)],
+            CompletedTasks =
+            [
+                .. live.Concat(Completed(machine)).SelectMany(executor => executor.Completed).Select(task => task.Summary),
+                // A removed framework never acknowledges the ends of its tasks.
+                .. Completed(machine).SelectMany(executor => executor.Ended.Values).Select(task => task.Summary),
+            ],
         };
     }
 

@@ -39,7 +39,7 @@ internal sealed class SiloCallers(
     public bool May(HttpContext http, HttpAccess access)
     {
         var (principal, path) = (http.User.Identity!.Name, http.Request.Path.Value);
-        return authorization.Allows(AclAction.GetEndpoints, principal, path)
+        return authorization.AllowsEndpoint(principal, path)
             && (access is HttpAccess.Read || authorization.Allows(AclAction.ChangeEndpoints, principal, path));
     }
 

@@ -61,6 +61,7 @@ internal static class SiloRoutes
         ["/master/api/v1/scheduler"] = HttpAccess.Framework,
 
         ["/master/shutdown"] = HttpAccess.Known,
+        ["/master/teardown"] = HttpAccess.Known,
         ["/master/session"] = HttpAccess.Known,
         ["/registrar(1)/replicas"] = HttpAccess.Known,
     });

@@ -18,11 +18,11 @@ internal static class LaterEndpoints
     {
         Map(app, "state", "The masters, slaves, frameworks, tasks and offers as Mesos 1.x shows them.", State);
         Map(app, "state-summary", "Slaves and frameworks with how many tasks of each state they have.", Summary);
-        Map(app, "frameworks", "The frameworks with their tasks and offers as Mesos 1.x shows them.", Frameworks);
-        Map(app, "slaves", "The slaves as Mesos 1.x shows them.", Slaves);
+        Map(app, "frameworks", "The frameworks with their tasks and offers as Mesos 1.x shows them.", Frameworks, RegistryFilter.Framework);
+        Map(app, "slaves", "The slaves as Mesos 1.x shows them.", Slaves, RegistryFilter.Slave);
     }
 
-    private static void Map(WebApplication app, string route, string summary, Func<Document, Task> write)
+    private static void Map(WebApplication app, string route, string summary, Func<Document, Task> write, RegistryFilter? filter = null)
     {
         var path = "/master/" + route;
         app.Map(path, async (HttpContext http, ClusterReader cluster, SiloFacts silo, ClusterMetrics metrics, TimeProvider time, string? jsonp) =>
@@ -33,18 +33,19 @@ internal static class LaterEndpoints
                 return;
             }
 
-            var head = await cluster.ReadHead(http.RequestAborted);
+            var registry = await cluster.ReadRegistry(http.RequestAborted);
+            var head = await cluster.ReadHead(filter?.Apply(registry, http.Request) ?? registry, http.RequestAborted);
             using var body = JsonBody.Begin(http, jsonp);
             await write(new Document(silo, metrics, head, new PagedFrameworks(cluster, time, body, http.RequestAborted), body.Json));
             body.Json.WriteEndObject();
             await body.End();
-        }).WithHelp(path, summary, Jsonp);
+        }).WithHelp(path, summary, filter?.Help + Jsonp);
     }
 
     private static async Task State(Document document)
     {
         LaterState.Begin(document.Json, document.Silo, document.Head, await document.Metrics.Read(ClusterMetrics.Patience));
-        await WriteSlaves(document);
+        await WriteSlaves(document, isFull: false);
         await WriteFrameworks(document);
         document.WriteNone("orphan_tasks");
     }
@@ -58,13 +59,13 @@ internal static class LaterEndpoints
     private static Task Slaves(Document document)
     {
         document.Json.WriteStartObject();
-        return WriteSlaves(document);
+        return WriteSlaves(document, isFull: true);
     }
 
     private static async Task Summary(Document document)
     {
         var (silo, _, head, frameworks, json) = document;
-        var summary = new SummaryWriter(json);
+        var summary = new SummaryWriter(json, await frameworks.Executors(head));
         json.WriteStartObject();
         json.WriteString("hostname", silo.Hostname);
         if (silo.Cluster is not null)
@@ -80,11 +81,11 @@ internal static class LaterEndpoints
         json.WriteEndArray();
     }
 
-    private static async Task WriteSlaves(Document document)
+    private static async Task WriteSlaves(Document document, bool isFull)
     {
         var (_, _, head, frameworks, json) = document;
         json.WriteStartArray("slaves");
-        await frameworks.Each(head.Slaves, slave => LaterState.WriteSlave(json, slave));
+        await frameworks.Each(head.Slaves, slave => LaterState.WriteSlave(json, slave, isFull));
         json.WriteEndArray();
         json.WriteStartArray("recovered_slaves");
         await frameworks.Each(LaterState.Recovered(head), slave => LaterState.WriteSlave(json, slave));
@@ -94,7 +95,7 @@ internal static class LaterEndpoints
     private static async Task WriteFrameworks(Document document)
     {
         var (_, _, head, frameworks, json) = document;
-        var writer = new LaterFrameworkWriter(json);
+        var writer = new LaterFrameworkWriter(json, await frameworks.Executors(head));
         json.WriteStartArray("frameworks");
         await frameworks.Live(head.Registry, writer);
         json.WriteEndArray();

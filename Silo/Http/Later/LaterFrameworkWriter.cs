@@ -1,11 +1,12 @@
 using System.Text.Json;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Http.Later;
 
-/// <summary>Writes the frameworks of <c>/state</c> and <c>/frameworks</c> from their pages, as Mesos 1.x shows them, but for their executors: those are the slaves' to tell.</summary>
-public sealed class LaterFrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
+/// <summary>Writes the frameworks of <c>/state</c> and <c>/frameworks</c> from their pages, as Mesos 1.x shows them.</summary>
+public sealed class LaterFrameworkWriter(Utf8JsonWriter json, ILookup<FrameworkId?, PlacedExecutor> executors) : IFrameworkWriter
 {
     // In the order of the pages.
     private static readonly string[] Lists = ["completed_tasks", "offers", "tasks"];
@@ -38,6 +39,9 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
             json.WriteString("framework_id", offer.FrameworkId.Value);
             json.WriteString("slave_id", offer.SlaveId.Value);
             json.WriteResources("resources", offer.Resources);
+            json.WriteStartObject("allocation_info");
+            json.WriteString("role", offer.Role);
+            json.WriteEndObject();
             json.WriteEndObject();
         }
 
@@ -61,11 +65,26 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
         json.WriteEndArray();
         json.WriteStartArray("unreachable_tasks");
         json.WriteEndArray();
+        json.WriteArray("executors", _framework.UnregisteredAt is null ? executors[_framework.Info.Id] : [], WriteExecutor);
         json.WriteResources("used_resources", _used);
         json.WriteResources("offered_resources", _offered);
         json.WriteResources("resources", _used + _offered);
         json.WriteEndObject();
         _framework = null;
+    }
+
+    private void WriteExecutor(PlacedExecutor executor)
+    {
+        var info = executor.Info;
+        _used += info.Resources;
+        json.WriteStartObject();
+        json.WriteString("executor_id", info.ExecutorId.Value);
+        json.WriteString("framework_id", info.FrameworkId?.Value);
+        json.WriteString("slave_id", executor.Slave.Value);
+        json.WriteExecutorFields(info);
+        json.WriteCommand(info.Command);
+        json.WriteResources("resources", info.Resources);
+        json.WriteEndObject();
     }
 
     private void Begin(FrameworkView framework)
@@ -74,7 +93,11 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
         json.BeginFramework(framework);
         var info = framework.Info;
         json.WriteString("user", info.User);
-        json.WriteRoles(info);
+        if (info.Has(FrameworkCapabilityType.MultiRole))
+            json.WriteStrings("roles", info.AllRoles());
+        else
+            json.WriteString("role", info.Role);
+        json.WriteLabels(info.Labels);
         json.WriteNumber("failover_timeout", double.IsFinite(info.FailoverTimeout) ? info.FailoverTimeout : 0);
         json.WriteBoolean("checkpoint", info.Checkpoint);
         if (info.Principal is not null)

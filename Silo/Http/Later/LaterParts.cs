@@ -1,45 +1,16 @@
-using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Http.Operators;
+using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
-using MesosOrleans.Values;
-using MesosOrleans.Wire;
 
 namespace MesosOrleans.Http.Later;
 
 /// <summary>What several documents show alike that tools ask of Mesos 1.x (its <c>src/common/http.cpp</c>). Unlike those of 0.19 the keys are in no order, and amounts are not cut.</summary>
 internal static class LaterParts
 {
-    /// <summary>Every resource by its name, summed over roles; the common ones also where there are none.</summary>
-    public static void WriteResources(this Utf8JsonWriter json, string name, Resources resources)
-    {
-        var all = resources.Flatten();
-        json.WriteStartObject(name);
-        json.WriteNumber("cpus", all.Cpus);
-        json.WriteNumber("disk", all.Disk);
-        json.WriteNumber("gpus", all.Milli("gpus") / 1000.0);
-        json.WriteNumber("mem", all.Mem);
-        foreach (var entry in all.Entries)
-        {
-            if (entry.Name is "cpus" or "disk" or "gpus" or "mem")
-            {
-                continue;
-            }
-
-            if (entry.Type == Values.ValueType.Scalar)
-            {
-                json.WriteNumber(entry.Name, entry.Milli / 1000.0);
-            }
-            else
-            {
-                json.WriteString(entry.Name, entry.ValueText);
-            }
-        }
-
-        json.WriteEndObject();
-    }
-
     /// <summary>What <c>/slaves</c> says of a slave; the object stays open.</summary>
     public static void BeginSlave(this Utf8JsonWriter json, SlaveView slave)
     {
@@ -52,16 +23,8 @@ internal static class LaterParts
         json.WriteBoolean("active", slave.Connected);
         json.WriteBoolean("deactivated", slave.IsDeactivated);
         json.WriteString("version", MesosRelease.OfApis);
-        json.WriteStartArray("capabilities");
-        json.WriteEndArray();
-        json.WriteStartObject("attributes");
-        foreach (var (name, value) in AttributesDocument.Of(info.Attributes))
-        {
-            json.WritePropertyName(name);
-            value.WriteTo(json);
-        }
-
-        json.WriteEndObject();
+        json.WriteStrings("capabilities", LaterJson.AgentCapabilities);
+        json.WriteAttributes(info.Attributes);
         json.WriteNumber("registered_time", StateDocuments.Seconds(slave.RegisteredAt));
         if (slave.ReregisteredAt is not null)
         {
@@ -71,14 +34,12 @@ internal static class LaterParts
         json.WriteResources("resources", info.Resources);
         json.WriteResources("used_resources", slave.Used);
         json.WriteResources("offered_resources", slave.Offered);
-        json.WriteResources("unreserved_resources", info.Resources.Unreserved);
-        json.WriteStartObject("reserved_resources");
-        foreach (var role in info.Resources.List.Select(entry => entry.Role).Distinct().Where(role => role != Resource.AnyRole))
+        json.WriteByReservation("", info.Resources, json.WriteResources);
+        if (slave.Drain is { } drain)
         {
-            json.WriteResources(role, info.Resources.ForRole(role));
+            json.WriteMessage("drain_info", DrainPartCodec.Instance, MasterAnswers.Agent(slave).DrainInfo);
+            json.WriteNumber("estimated_drain_start_time_seconds", StateDocuments.Seconds(drain.Since));
         }
-
-        json.WriteEndObject();
     }
 
     /// <summary>What all documents say of a framework; the object stays open.</summary>
@@ -90,96 +51,13 @@ internal static class LaterParts
         json.WriteString("name", info.Name);
         json.WriteString("hostname", info.Hostname);
         json.WriteBoolean("active", framework.Active);
-        json.WriteBoolean("connected", framework.Active);
+        json.WriteBoolean("connected", framework.Active || framework.IsDeactivated);
         json.WriteBoolean("recovered", false);
-        json.WriteStartArray("capabilities");
-        json.WriteEndArray();
-    }
+        json.WriteString("webui_url", info.WebuiUrl ?? "");
+        json.WriteStrings("capabilities", info.Capabilities.Select(capability =>
+            Encoding.UTF8.GetString(FrameworkCapabilityTypeNames.Of(Known(capability.Type), v1: false))));
 
-    /// <summary>A framework that knows of several roles has a list, and the others the one that they know.</summary>
-    public static void WriteRoles(this Utf8JsonWriter json, FrameworkInfo info)
-    {
-        if (!info.Has(FrameworkCapabilityType.MultiRole))
-        {
-            json.WriteString("role", info.Role);
-            return;
-        }
-
-        json.WriteStartArray("roles");
-        foreach (var role in info.AllRoles())
-        {
-            json.WriteStringValue(role);
-        }
-
-        json.WriteEndArray();
-    }
-
-    /// <summary>Nothing if there are none.</summary>
-    private static void WriteLabels(this Utf8JsonWriter json, ImmutableArray<Label> labels)
-    {
-        if (labels.IsEmpty)
-        {
-            return;
-        }
-
-        json.WriteStartArray("labels");
-        foreach (var label in labels)
-        {
-            json.WriteStartObject();
-            json.WriteString("key", label.Key);
-            if (label.Value is { } value)
-            {
-                json.WriteString("value", value);
-            }
-
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    /// <summary>A task.</summary>
-    /// <param name="json">Where to.</param>
-    /// <param name="task">Which.</param>
-    public static void WriteTask(this Utf8JsonWriter json, TaskSummary task)
-    {
-        json.WriteStartObject();
-        json.WriteString("id", task.TaskId.Value);
-        json.WriteString("name", task.Name);
-        json.WriteString("framework_id", task.FrameworkId.Value);
-        json.WriteString("executor_id", task.ExecutorId?.Value ?? "");
-        json.WriteString("slave_id", task.SlaveId.Value);
-        json.WriteString("state", task.State.WireName());
-        json.WriteString("role", task.Role ?? Resource.AnyRole);
-        json.WriteResources("resources", task.Resources);
-        json.WriteLabels(task.Labels);
-        if (task.Discovery is { } discovery)
-        {
-            json.WritePropertyName("discovery");
-            json.WriteRawValue(DiscoveryInfoCodec.Instance.ToJson(discovery, Dialect.V1), skipInputValidation: true);
-        }
-
-        json.WriteStartArray("statuses");
-        foreach (var status in task.Statuses)
-        {
-            json.WriteStartObject();
-            json.WriteString("state", status.State.WireName());
-            json.WriteNumber("timestamp", status.Timestamp);
-            if (status.Healthy is { } healthy)
-            {
-                json.WriteBoolean("healthy", healthy);
-            }
-
-            if (status.ContainerStatus is { } container)
-            {
-                json.WritePropertyName("container_status");
-                json.WriteRawValue(ContainerStatusCodec.Instance.ToJson(container, Dialect.V1), skipInputValidation: true);
-            }
-
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
+        static FrameworkCapabilityType Known(FrameworkCapabilityType? type) =>
+            type is { } given && Enum.IsDefined(given) ? given : FrameworkCapabilityType.Unknown;
     }
 }

@@ -32,8 +32,7 @@ public static class LaterState
         json.WriteString("pid", silo.Pid);
         json.WriteString("hostname", silo.Hostname);
         json.WriteNumber("start_time", StateDocuments.Seconds(silo.StartedAt));
-        json.WriteStartArray("capabilities");
-        json.WriteEndArray();
+        json.WriteStrings("capabilities", ["AGENT_DRAINING"]);
         WriteLeader(json, silo, head);
         if (silo.Cluster is not null)
         {
@@ -45,7 +44,7 @@ public static class LaterState
             json.WriteString("log_dir", directory);
         }
 
-        json.WriteNumber("activated_slaves", head.Slaves.Length);
+        json.WriteNumber("activated_slaves", head.Slaves.Count(slave => slave.Connected));
         json.WriteNumber("deactivated_slaves", head.Slaves.Count(slave => !slave.Connected));
         json.WriteNumber("unreachable_slaves", 0);
         foreach (var name in Counts)
@@ -62,12 +61,19 @@ public static class LaterState
         json.WriteEndObject();
     }
 
-    /// <summary>A slave of <c>/slaves</c> and <c>/state</c>.</summary>
-    public static void WriteSlave(Utf8JsonWriter json, SlaveView slave)
+    /// <summary>A slave of <c>/state</c>, or in full of <c>/slaves</c>.</summary>
+    public static void WriteSlave(Utf8JsonWriter json, SlaveView slave, bool isFull = false)
     {
         ArgumentNullException.ThrowIfNull(json);
         ArgumentNullException.ThrowIfNull(slave);
         json.BeginSlave(slave);
+        if (isFull)
+        {
+            json.WriteByReservation("_full", slave.Info.Resources, json.WriteFullResources);
+            json.WriteFullResources("used_resources_full", slave.Used);
+            json.WriteFullResources("offered_resources_full", slave.Offered);
+        }
+
         json.WriteEndObject();
     }
 

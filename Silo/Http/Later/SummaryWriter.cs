@@ -9,7 +9,7 @@ namespace MesosOrleans.Http.Later;
 /// <summary>
 /// Writes <c>/state-summary</c> of Mesos 1.x: how many tasks of each state every framework and every slave has, instead of the tasks. First all frameworks, then the slaves, which are counted meanwhile.
 /// </summary>
-public sealed class SummaryWriter(Utf8JsonWriter json) : IFrameworkWriter
+public sealed class SummaryWriter(Utf8JsonWriter json, ILookup<FrameworkId?, PlacedExecutor> executors) : IFrameworkWriter
 {
     /// <summary>The states that are counted, whichever of them there are here.</summary>
     private static readonly string[] States =
@@ -55,6 +55,11 @@ public sealed class SummaryWriter(Utf8JsonWriter json) : IFrameworkWriter
         if (_framework is null)
         {
             return;
+        }
+
+        foreach (var executor in executors[_framework.Info.Id])
+        {
+            _used += executor.Info.Resources;
         }
 
         json.BeginFramework(_framework);

@@ -59,7 +59,7 @@ internal static class MasterAnswers
             offered += offer.Resources;
         }
 
-        return new FrameworkPart(framework.Info, framework.Active, framework.Active, Recovered: false)
+        return new FrameworkPart(framework.Info, framework.Active, framework.Active || framework.IsDeactivated, Recovered: false)
         {
             RegisteredTime = Since1970(framework.RegisteredAt),
             ReregisteredTime = framework.ReregisteredAt == framework.RegisteredAt ? null : Since1970(framework.ReregisteredAt),

@@ -1,5 +1,6 @@
 using MesosOrleans.Http;
 using MesosOrleans.Http.Operators;
+using MesosOrleans.Metrics;
 using MesosOrleans.Operators;
 using MesosOrleans.Silo.Web.Feeds;
 using MesosOrleans.Web;
@@ -10,7 +11,9 @@ namespace MesosOrleans.Silo.Http.Operators;
 /// <summary>
 /// Tells everybody who has subscribed how the cluster is, and then what changes, by the readings that the web UI lives of: one for all who look, about once a second. Who does not read is cut off, and held nobody up.
 /// </summary>
-internal sealed partial class OperatorStreams(ClusterFeed cluster, ClusterReader reader, StreamMemory together, TimeProvider time, ILogger<OperatorStreams> log)
+internal sealed partial class OperatorStreams(
+    ClusterFeed cluster, ClusterReader reader, StreamMemory together, MasterInstruments instruments, TimeProvider time,
+    ILogger<OperatorStreams> log)
 {
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(15);
 
@@ -40,6 +43,7 @@ internal sealed partial class OperatorStreams(ClusterFeed cluster, ClusterReader
         // There are no events about executors, so theirs may be another moment than that of the rest.
         var executors = MasterAnswers.Executors(await reader.ReadSlaves(model.View.Registry, http.RequestAborted));
         var stream = new EventStream<MasterEvent>(MasterEventCodec.Instance, format, together, EventsMax);
+        instruments.OperatorStreams.Add(1);
         try
         {
             Join(stream, executors);
@@ -52,6 +56,7 @@ internal sealed partial class OperatorStreams(ClusterFeed cluster, ClusterReader
         finally
         {
             Leave(stream);
+            instruments.OperatorStreams.Add(-1);
         }
     }
 

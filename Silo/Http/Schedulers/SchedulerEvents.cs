@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 using MesosOrleans.Wire;
 
@@ -105,7 +106,7 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
         return new TaskStatusMessage
         {
             TaskId = status.TaskId,
-            State = StateOf(status),
+            State = ToldStates.Of(status, _isPartitionAware),
             Message = status.Message,
             Source = status.Source,
             // What is asked for has this reason there, whatever its state comes from.
@@ -122,18 +123,4 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
             ContainerStatus = status.ContainerStatus,
         };
     }
-
-    /// <summary>What is lost here is told apart there: always what is refused, and the rest to those who say that they understand it.</summary>
-    private ToldState StateOf(TaskStatus status) => (status.State, status.Reason) switch
-    {
-        (not TaskState.Lost, _) => (ToldState)status.State,
-        (_, TaskStatusReason.TaskInvalid or TaskStatusReason.TaskUnauthorized or TaskStatusReason.TaskGroupInvalid or TaskStatusReason.TaskGroupUnauthorized) => ToldState.Error,
-        _ when !_isPartitionAware || status.Source is TaskStatusSource.Executor => ToldState.Lost,
-        (_, TaskStatusReason.InvalidOffers or TaskStatusReason.SlaveRestarted) => ToldState.Dropped,
-        (_, TaskStatusReason.SlaveRemoved) => ToldState.Unreachable,
-        (_, TaskStatusReason.SlaveRemovedByOperator) => ToldState.GoneByOperator,
-        // An update with this reason is of a task that was known, and is no more.
-        (_, TaskStatusReason.TaskUnknown) when status.IsReconciliation => ToldState.Unknown,
-        _ => ToldState.Gone,
-    };
 }

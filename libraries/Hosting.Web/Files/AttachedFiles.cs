@@ -7,12 +7,20 @@ namespace MesosOrleans.AgentHost.Http;
 /// <param name="Sandboxes">The full paths of those that there are now.</param>
 internal sealed record AttachedFiles(string LogName, string? LogFile, string? WorkDirectory = null, Func<IEnumerable<string>>? Sandboxes = null)
 {
+    /// <summary>The agent's current ID, which the short paths of Mesos 1.x leave out; null before it registers.</summary>
+    public Func<string?>? CurrentSlave { get; init; }
+
     /// <summary>What the virtual path names; null if nothing that may be shown.</summary>
     public SandboxAddress? Find(string path)
     {
         if (LogFile is not null && path.TrimEnd('/') == LogName)
         {
             return new SandboxAddress(Path.GetDirectoryName(LogFile)!, LogFile, null);
+        }
+
+        if (path.StartsWith("/frameworks/", StringComparison.Ordinal) && CurrentSlave?.Invoke() is { } slave)
+        {
+            path = $"/slaves/{slave}{path}";
         }
 
         return WorkDirectory is null ? null : SandboxAddress.Parse(WorkDirectory, path);

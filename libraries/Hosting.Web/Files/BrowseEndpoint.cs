@@ -16,10 +16,19 @@ internal static class BrowseEndpoint
 {
     public static void MapBrowse(this IEndpointRouteBuilder app, AttachedFiles files)
     {
-        app.Map("/files/browse.json", (HttpContext http, string? path, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Browse(http, files, path, jsonp)).WithHelp(
-            "/files/browse.json", "What is in a directory that may be shown.", "path=PATH: its virtual path. jsonp=NAME: the answer as the script NAME(document);");
-        app.Map("/files/debug.json", (string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Debug(files, jsonp)).WithHelp(
-            "/files/debug.json", "The virtual paths, and where they really are.", "jsonp=NAME: the answer as the script NAME(document);");
+        const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
+        foreach (var route in FileRoutes.Of("browse"))
+        {
+            app.Map(route, (HttpContext http, string? path, string? jsonp) =>
+                JsonResult.ProblemOf(jsonp) ?? Browse(http, files, path, jsonp))
+                .WithHelp(route, "What is in a directory that may be shown.", "path=PATH: its virtual path. " + Jsonp);
+        }
+
+        foreach (var route in FileRoutes.Of("debug"))
+        {
+            app.Map(route, (string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Debug(files, jsonp))
+                .WithHelp(route, "The virtual paths, and where they really are.", Jsonp);
+        }
     }
 
     /// <summary>What is in a directory; or why it is not shown.</summary>

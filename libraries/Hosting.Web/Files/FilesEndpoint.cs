@@ -22,11 +22,19 @@ internal static class FilesEndpoint
 
     public static void MapFiles(this IEndpointRouteBuilder app, AttachedFiles files)
     {
-        app.Map("/files/read.json", (HttpContext http, string? path, string? offset, string? length, string? jsonp) => Read(http, files, path, offset, length, jsonp)).WithHelp(
-            "/files/read.json", "A page of a file, of at most 64 KiB; its size in bytes as offset where no offset is asked for.",
-            "path=PATH: its virtual path. offset=BYTES. length=BYTES. jsonp=NAME: the answer as the script NAME(document);");
-        app.Map("/files/download.json", (HttpContext http, string? path) => Download(http, files, path)).WithHelp(
-            "/files/download.json", "A whole file, as an attachment.", "path=PATH: its virtual path.");
+        foreach (var route in FileRoutes.Of("read"))
+        {
+            app.Map(route, (HttpContext http, string? path, string? offset, string? length, string? jsonp) =>
+                Read(http, files, path, offset, length, jsonp)).WithHelp(
+                route, "A page of a file, of at most 64 KiB; its size in bytes as offset where no offset is asked for.",
+                "path=PATH: its virtual path. offset=BYTES. length=BYTES. jsonp=NAME: the answer as the script NAME(document);");
+        }
+
+        foreach (var route in FileRoutes.Of("download"))
+        {
+            app.Map(route, (HttpContext http, string? path) => Download(http, files, path))
+                .WithHelp(route, "A whole file, as an attachment.", "path=PATH: its virtual path.");
+        }
     }
 
     private static IResult Read(HttpContext http, AttachedFiles files, string? path, string? offsetText, string? lengthText, string? jsonp)

@@ -144,6 +144,26 @@ public sealed record TaskSummary
     [Id(12)]
     public DiscoveryInfo? Discovery { get; init; }
 
+    /// <summary>The task's own container; null if it has none.</summary>
+    [Id(13)]
+    public ContainerInfo? Container { get; init; }
+
+    /// <summary>The user that the task's or the executor's command names; null for the framework's user.</summary>
+    [Id(14)]
+    public string? User { get; init; }
+
+    /// <summary>The task's health check, without the values of secrets.</summary>
+    [Id(15)]
+    public HealthCheck? HealthCheck { get; init; }
+
+    /// <summary>The kill policy that the task was launched with.</summary>
+    [Id(16)]
+    public KillPolicy? KillPolicy { get; init; }
+
+    /// <summary>The task's resource limits.</summary>
+    [Id(17), Wire(IsMap = true)]
+    public ImmutableArray<TaskLimit> Limits { get; init; } = [];
+
     /// <summary>As which of its framework's roles it runs: the masters know it by the offer. Null: as <c>*</c>. Ours, not of Mesos.</summary>
     [Id(100)]
     public string? Role { get; init; }
@@ -171,6 +191,11 @@ public sealed record TaskSummary
         Resources = task.Resources,
         Labels = task.Labels,
         Discovery = task.Discovery,
+        Container = task.Container,
+        User = task.Command?.User ?? task.Executor?.Command.User,
+        HealthCheck = task.HealthCheck is { Command: { } command } check ? check with { Command = command.Concealed() } : task.HealthCheck,
+        KillPolicy = task.KillPolicy,
+        Limits = task.Limits,
         Role = task.Role,
     };
 }

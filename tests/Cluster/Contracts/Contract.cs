@@ -25,7 +25,7 @@ internal sealed record Contract(string Program, string Path, IReadOnlyList<Contr
         {
             if (!listed.TryGetValue(path, out var field))
             {
-                yield return $"{path} is not listed";
+                yield return $"{path} {types.First()} is not listed";
             }
             else if (!types.SetEquals([field.Type]))
             {

@@ -22,7 +22,8 @@ public sealed class ContractTests(OneOfEverything shared) : IClassFixture<OneOfE
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal("application/json", answer.Content.Headers.ContentType!.MediaType);
-        Assert.Equal([], contract.Offences(JsonNode.Parse(text)!));
+        var offences = string.Join('\n', contract.Offences(JsonNode.Parse(text)!));
+        Assert.True(offences.Length == 0, offences);
     }
 
     [Theory, MemberData(nameof(Endpoints))]
@@ -146,6 +147,27 @@ public sealed class ContractTests(OneOfEverything shared) : IClassFixture<OneOfE
 
         async Task<string[]> Ids(string query) =>
             [.. JsonNode.Parse((await Get("master", "/master/tasks.json" + query)).Text)!["tasks"]!.AsArray().Select(task => (string)task!["id"]!)];
+    }
+
+    [Theory]
+    [InlineData("master", "/frameworks", "frameworks", "framework_id", "id")]
+    [InlineData("master", "/frameworks", "completed_frameworks", "framework_id", "id")]
+    [InlineData("master", "/slaves", "slaves", "slave_id", "id")]
+    [InlineData("master", "/tasks", "tasks", "framework_id", "framework_id")]
+    [InlineData("master", "/tasks", "tasks", "task_id", "id")]
+    [InlineData("slave", "/containers", null, "container_id", "container_id")]
+    public async Task A_filter_keeps_the_entries_with_its_ID(string program, string path, string? list, string parameter, string field)
+    {
+        var all = await Ids("");
+
+        Assert.Equal(all.Where(id => id == all[0]), await Ids($"?{parameter}={all[0]}"));
+        Assert.Empty(await Ids($"?{parameter}=unknown"));
+
+        async Task<string[]> Ids(string query)
+        {
+            var document = JsonNode.Parse((await Get(program, path + query)).Text)!;
+            return [.. (list is null ? document : document[list]!).AsArray().Select(entry => (string)entry![field]!)];
+        }
     }
 
     private async Task<(HttpResponseMessage Answer, string Text)> Get(string program, string path)

@@ -29,6 +29,8 @@ public sealed class OperatorStreamTests(SharedCluster shared)
             id = framework.Scheduler.FrameworkId.Value;
             await framework.Launch(TestFramework.Command("es-short", "true"));
             await framework.Reaches("es-short", TaskState.Finished);
+            await framework.Launch(TestFramework.Command("es-long", "sleep 600"));
+            await framework.Reaches("es-long", TaskState.Running);
         }
 
         var heard = new List<string>();
@@ -42,7 +44,12 @@ public sealed class OperatorStreamTests(SharedCluster shared)
         }
 
         heard.RemoveAll(one => one == "FRAMEWORK_UPDATED");
-        Assert.Equal(["FRAMEWORK_ADDED", "TASK_ADDED", "TASK_UPDATED TASK_RUNNING", "TASK_UPDATED TASK_FINISHED", "FRAMEWORK_REMOVED"], heard);
+        Assert.Equal(
+            [
+                "FRAMEWORK_ADDED", "TASK_ADDED", "TASK_UPDATED TASK_RUNNING", "TASK_UPDATED TASK_FINISHED",
+                "TASK_ADDED", "TASK_UPDATED TASK_RUNNING", "TASK_UPDATED TASK_KILLED", "FRAMEWORK_REMOVED",
+            ],
+            heard);
     }
 
     [Fact]

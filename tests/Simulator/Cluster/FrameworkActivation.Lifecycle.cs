@@ -104,7 +104,7 @@ internal sealed partial class FrameworkActivation
     /// <summary>The slaves must have heard it before it is forgotten that it is to be told.</summary>
     private void EndOn(IEnumerable<SlaveId> met)
     {
-        _lifecycle.EndTasks(met, _effects);
+        _lifecycle.EndTasks(met, Cluster.Now, _effects);
         CarryOut();
         Turn(Leave);
     }

@@ -48,7 +48,7 @@ public sealed class FrameworkLifecycleTests
         var absent = new StoredFramework(new FrameworkState());
         Assert.Equal(ReportReadiness.ReloadState, _framework.PrepareReport(absent));
         Assert.Equal(ReportReadiness.AwaitScheduler, _framework.PrepareReport(absent with { MayBeMissing = true }));
-        _framework.EndTasks([], _effects);
+        _framework.EndTasks([], 0, _effects);
         Assert.Equal(ReportReadiness.Ready, _framework.PrepareReport(absent));
     }
 

@@ -234,11 +234,13 @@ public sealed class FrameworkMachineSubscriptionTests
     [Fact]
     public void The_end_shuts_the_framework_down_on_every_slave_that_it_met_and_keeps_its_tasks_for_people()
     {
-        _framework.Launch("t").Step(effects => _framework.Machine.End([AFramework.Other], effects));
+        _framework.Launch("t").Step(effects => _framework.Machine.End([AFramework.Other], 7, effects));
 
         Assert.Equal([AFramework.Slave, AFramework.Other], Shutdowns());
         Assert.Empty(_framework.Unfinished());
-        Assert.Equal(TaskState.Staging, _framework.StateOf("t"));
+        Assert.Equal(TaskState.Killed, _framework.StateOf("t"));
+        var end = Assert.Single(_framework.Effects.Moves).Task.Statuses[^1];
+        Assert.True(end is { Source: TaskStatusSource.Master, Reason: TaskStatusReason.FrameworkRemoved, Timestamp: 7 });
         Assert.Empty(_framework.Updates);
         Assert.False(_framework.Machine.Active);
     }
@@ -246,7 +248,7 @@ public sealed class FrameworkMachineSubscriptionTests
     [Fact]
     public void The_end_is_told_to_a_slave_that_has_only_made_an_offer_after_the_offer_went_back()
     {
-        _framework.Report(new SlaveFact.Offered(AFramework.Offer("O-1"))).Step(effects => _framework.Machine.End([], effects));
+        _framework.Report(new SlaveFact.Offered(AFramework.Offer("O-1"))).Step(effects => _framework.Machine.End([], 7, effects));
 
         Assert.Equal(
             [(AFramework.Slave, typeof(FrameworkCall.Accept)), (AFramework.Slave, typeof(FrameworkCall.Shutdown))],

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -37,6 +38,31 @@ public sealed class LaterStateTests
         """.Trim(),
         Written(AClusterView.Task("F", "t", TaskState.Running)),
         StringComparison.Ordinal);
+
+    [Fact]
+    public void A_task_shows_its_container_user_limits_and_health_check_but_no_secret()
+    {
+        var secret = new Secret { Type = SecretType.Value, Value = new SecretValue([.. "hidden"u8]) };
+        var variable = new EnvironmentVariable("TOKEN", "") { Type = EnvironmentVariableType.Secret, Secret = secret };
+        var text = Written(new TaskInfo
+        {
+            Name = "t",
+            TaskId = new TaskId("t"),
+            SlaveId = new SlaveId("S"),
+            Resources = Resources.Empty,
+            Command = new CommandInfo { Value = "serve", User = "web" },
+            Container = new ContainerInfo { Type = ContainerType.Docker, Docker = new DockerInfo { Image = "debian" } },
+            HealthCheck = new HealthCheck { Command = new CommandInfo { Value = "probe", Environment = [variable] } },
+            Limits = [new("cpus", new(double.PositiveInfinity)), new("mem", new(64))],
+        });
+
+        var task = JsonNode.Parse(text)!;
+        Assert.Equal("web", (string?)task["user"]);
+        Assert.Equal("debian", (string?)task["container"]!["docker"]!["image"]);
+        Assert.Equal("probe", (string?)task["health_check"]!["command"]!["value"]);
+        Assert.Equal("""{"cpus":"Infinity","mem":64}""", task["limits"]!.ToJsonString());
+        Assert.DoesNotContain(Convert.ToBase64String("hidden"u8), text, StringComparison.Ordinal);
+    }
 
     private static string Written(TaskInfo task) => Written(TaskSummary.Of(new FrameworkId("F"), task));
 

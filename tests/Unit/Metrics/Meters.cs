@@ -10,5 +10,8 @@ internal static class Meters
 {
     public static IMeterFactory Factory() => new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
 
-    public static AgentInstruments Agent() => new(Factory(), () => MetricsView.Metrics.ToDictionary(metric => "slave/" + metric.Name, _ => 0.0));
+    public static AgentInstruments Agent() => new(
+        Factory(),
+        () => MetricsView.Metrics.ToDictionary(metric => "slave/" + metric.Name, _ => 0.0),
+        () => throw new InvalidOperationException("These instruments are not collected."));
 }

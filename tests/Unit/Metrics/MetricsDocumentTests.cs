@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using System.Text;
+using MesosOrleans.AgentHost.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Web;
 using Xunit;
@@ -34,7 +35,7 @@ public sealed class MetricsDocumentTests
 
         Assert.Equal(
             ["master/cpus_percent", "master/disk_percent", "master/mem_percent"],
-            MetricNames.Keys.Where(key => !keys.Contains(key)).Order(StringComparer.Ordinal));
+            MetricNames.Keys.Concat(LaterMetricNames.Keys).Where(key => !keys.Contains(key)).Order(StringComparer.Ordinal));
         Assert.Equal(71, MetricNames.Keys.Count);
         Assert.All(MetricRemarks.ByKey.Keys, key => Assert.True(MetricNames.Keys.Contains(key) || key.StartsWith("scheduler/", StringComparison.Ordinal), key));
     }
@@ -50,8 +51,8 @@ public sealed class MetricsDocumentTests
         Table(text, "Instruments of a silo", Silo());
         Table(text, "Instruments of an agent", Agent());
         text.Append("## Keys of Mesos 0.19\n\n| Key | Here |\n| --- | --- |\n");
-        var agent = Agent().Select(instrument => MetricNames.KeyOf(instrument.Name));
-        foreach (var key in MetricNames.Keys.Concat(agent.Where(key => key.StartsWith("slave/", StringComparison.Ordinal))).Append("scheduler/event_queue_size").Order(StringComparer.Ordinal))
+        var agent = MetricsView.Metrics.Select(metric => "slave/" + metric.Name);
+        foreach (var key in MetricNames.Keys.Concat(agent).Append("scheduler/event_queue_size").Order(StringComparer.Ordinal))
         {
             text.Append($"| `{key}` | {MetricRemarks.ByKey.GetValueOrDefault(key, "same")} |\n");
         }

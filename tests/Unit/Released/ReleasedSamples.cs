@@ -140,7 +140,11 @@ internal static class ReleasedSamples
     public static readonly AgentRegistration Registration = new()
     {
         Info = Slave,
-        Tasks = [TaskSummary.Of(Framework.Id!.Value, Task) with { Labels = [] }],
+        Tasks =
+        [
+            TaskSummary.Of(Framework.Id!.Value, Task)
+                with { Labels = [], Container = null, User = null, HealthCheck = null, KillPolicy = null, Limits = [] },
+        ],
         Pending = [Update],
         Frameworks = [Framework],
         Executors = [Executor],

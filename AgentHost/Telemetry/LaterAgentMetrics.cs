@@ -1,0 +1,88 @@
+using System.Diagnostics.Metrics;
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Telemetry;
+
+/// <summary>The agent's metrics that Mesos added after 0.19 (Mesos 1.11 <c>src/slave/metrics.cpp</c> and <c>gc.cpp</c>).</summary>
+internal sealed class LaterAgentMetrics(AgentService agent, ExecutorService executors, SandboxCollectorService collector)
+{
+    private const double BytesPerMegabyte = 1 << 20;
+
+    private static readonly string[] Scalars = ["cpus", "gpus", "mem", "disk"];
+
+    private static readonly Metric[] All =
+    [
+        new("slave/tasks_killing", "Running tasks that are being killed.", source => source.OfMachine(machine =>
+            machine.LiveExecutors.Sum(executor => executor.Launched.Values.Count(task => task.State == TaskState.Killing)))),
+        new("slave/executors_registering", "Executors that are starting.", source => source.Count(ExecutorState.Registering)),
+        new("slave/executors_running", "Executors that run.", source => source.Count(ExecutorState.Running)),
+        new("slave/executors_terminating", "Executors that were told to end.", source => source.Count(ExecutorState.Terminating)),
+        new("slave/executors_terminated", "Executors that have ended.",
+            source => source.OfMachine(machine => machine.TerminatedExecutors), IsCounter: true),
+        new("slave/container_launch_errors", "Containers that could not be started.",
+            source => source.OfMachine(machine => machine.LaunchErrors), IsCounter: true),
+        new("slave/recovery_time_secs", "Time from the agent's start to the end of its recovery.", source => source.RecoverySeconds),
+        new("slave/executor_directory_max_allowed_age_secs", "The age at which sandboxes are deleted, given the disk's usage.",
+            source => source.Collector.AllowedAge.TotalSeconds),
+        new("gc/path_removals_pending", "Directories that are scheduled for removal.", source => source.Collector.Paths.Scheduled),
+        new("gc/path_removals_succeeded", "Directories that were removed.", source => source.Collector.Removed, IsCounter: true),
+        new("gc/path_removals_failed", "Removals of directories that failed.", source => source.Collector.Failures, IsCounter: true),
+    ];
+
+    private SandboxCollectorService Collector => collector;
+
+    private double RecoverySeconds => agent.RecoveryTime?.TotalSeconds ?? double.NaN;
+
+    /// <summary>Creates the instruments. The source is found late, because the services that it reads need the meter.</summary>
+    public static void AddTo(Meter meter, Func<LaterAgentMetrics> source)
+    {
+        foreach (var (key, description, read, isCounter) in All)
+        {
+            if (isCounter)
+                meter.CreateObservableCounter(key.Replace('/', '.'), () => read(source()), null, description);
+            else
+                meter.CreateObservableGauge(key.Replace('/', '.'), () => read(source()), null, description);
+        }
+
+        foreach (var name in Scalars)
+        {
+            var unit = name is "mem" or "disk" ? "By" : null;
+            var scale = unit is null ? 1 : BytesPerMegabyte;
+            meter.CreateObservableGauge($"slave.{name}", () => source().Total(name) * scale, unit, $"The agent's {name}.");
+            meter.CreateObservableGauge(
+                $"slave.{name}_used", () => source().Used(name) * scale, unit, $"The {name} of the agent's tasks and executors.");
+        }
+    }
+
+    public void AddTo(IDictionary<string, double> snapshot)
+    {
+        foreach (var metric in All)
+        {
+            if (metric.Read(this) is var value && double.IsFinite(value))
+            {
+                snapshot[metric.Key] = value;
+            }
+        }
+
+        foreach (var name in Scalars)
+        {
+            var (total, used) = (Total(name), Used(name));
+            snapshot[$"slave/{name}_total"] = total;
+            snapshot[$"slave/{name}_used"] = used;
+            snapshot[$"slave/{name}_percent"] = total > 0 ? used / total : 0;
+        }
+    }
+
+    private double Total(string name) => agent.Identity.Info.Resources.Milli(name) / 1000.0;
+
+    private double Used(string name) =>
+        OfMachine(machine => machine.LiveExecutors.Sum(executor => executor.Resources.Milli(name)) / 1000.0);
+
+    private double Count(ExecutorState state) => OfMachine(machine => machine.LiveExecutors.Count(executor => executor.State == state));
+
+    private double OfMachine(Func<AgentMachine, double> read) => executors.Read(read);
+
+    private sealed record Metric(string Key, string Description, Func<LaterAgentMetrics, double> Read, bool IsCounter = false);
+}
