@@ -8,6 +8,9 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="Exit">How the command itself ended.</param>
 internal sealed record ContainerTermination(bool IsLimitation, string? Message, TaskExit Exit)
 {
+    /// <summary>Why <c>mesos-executor</c> sent no terminal update. If set, <see cref="Exit"/> says nothing about the command.</summary>
+    public string? ExecutorFailure { get; init; }
+
     /// <summary>No isolator had a hand in it.</summary>
     public static ContainerTermination Of(TaskExit exit) => new(false, null, exit);
 }

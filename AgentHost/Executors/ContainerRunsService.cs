@@ -175,6 +175,13 @@ internal sealed partial class ContainerRunsService(
     private async Task Watch(Run run, IContainer container)
     {
         var end = await container.Ended;
+        // Only an external container has no process ID, and only there can a command task have an executor process.
+        if (container.Pid is null)
+        {
+            var marker = Path.Combine(run.Sandbox!.Directory, ExecutorMarker.Name);
+            end = end with { ExecutorFailure = OutputFileStore.Tail(marker, 0, ErrorBytesMax) };
+        }
+
         var errors = !end.IsLimitation && run.Sandbox is { } sandbox && TaskOutcome.WantsReason(end.Exit) ? OutputFileStore.Tail(sandbox.Errors, 0, ErrorBytesMax) : null;
         Interlocked.Increment(ref _releasing);
         var written = End(run, end, errors);

@@ -219,10 +219,11 @@ internal sealed partial class AgentMachine
         {
             Change(executor, task, TaskState.Failed, $"{failure.Message} ({end.Exit.Message})", failure.Reason, now, effects);
         }
-        else if (executor.HasSubscribed)
+        else if (executor.HasSubscribed || end.ExecutorFailure is not null)
         {
             // Rule 11.13: an executor that ended well has told the end of its task before.
-            Change(executor, task, task.KillWanted ? TaskState.Killed : TaskState.Failed, $"Abnormal executor termination ({end.Exit.Message})",
+            var message = $"Abnormal executor termination ({end.Exit.Message}){(end.ExecutorFailure is { } why ? $": {why}" : "")}";
+            Change(executor, task, task.KillWanted ? TaskState.Killed : TaskState.Failed, message,
                 TaskStatusReason.ExecutorTerminated, now, effects);
         }
         else

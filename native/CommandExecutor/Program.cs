@@ -9,7 +9,9 @@ namespace MesosOrleans.CommandExecutor;
 /// </summary>
 internal static class Program
 {
-    private const int BadUsage = 2, NotStarted = 1;
+    private const int BadUsage = 2, Failed = 1;
+
+    private const string Unreported = "The task's end was not reported";
 
     // Rule 15.3.
     private const string SecondTask = "Attempted to run multiple tasks using a \"command\" executor";
@@ -22,26 +24,44 @@ internal static class Program
             return error is null ? 0 : BadUsage;
         }
 
+        // A containerizer may pass the host's path of a sandbox that it has mounted elsewhere, as the working directory.
+        string?[] places = [Environment.GetEnvironmentVariable("MESOS_SANDBOX"), Environment.GetEnvironmentVariable("MESOS_DIRECTORY")];
+        var sandbox = Array.Find(places, Directory.Exists) ?? ".";
+        var isMarked = !arguments.IsGroup && Array.Exists(places, place => place is not null);
+        if (isMarked) ExecutorMarker.Set(sandbox, Unreported);
+        var failure = await Serve(arguments, sandbox);
+        if (isMarked) ExecutorMarker.Set(sandbox, failure);
+        if (failure is null) return 0;
+        await Console.Error.WriteLineAsync($"mesos-executor: {failure}");
+        return Failed;
+    }
+
+    /// <returns>What went wrong; null if nothing did.</returns>
+    private static async Task<string?> Serve(ExecutorArguments arguments, string sandbox)
+    {
         try
         {
-            await using var executor = MesosExecutor.Start();
-            await (arguments.IsGroup ? new GroupExecutor(executor).Run() : Run(executor, arguments));
-            return 0;
+            // Mesos 0.19 has no variable for the socket, which is the only way to an agent that uses TLS or is on another network.
+            var environment = ExecutorEnvironment.Read();
+            environment = environment with { Directory = sandbox, AgentSocket = environment.AgentSocket ?? "executor.sock" };
+            await using var executor = MesosExecutor.Start(new ExecutorOptions { Environment = environment });
+            if (!arguments.IsGroup) return await Run(executor, arguments) ? null : executor.Failure ?? Unreported;
+            await new GroupExecutor(executor).Run();
+            return executor.Failure;
         }
         catch (NotAnExecutorException e)
         {
-            await Console.Error.WriteLineAsync($"mesos-executor: {e.Message}");
-            return NotStarted;
+            return e.Message;
         }
     }
 
-    /// <summary>Ends when the end of its task is told, or there is nobody to tell.</summary>
-    private static async Task Run(MesosExecutor executor, ExecutorArguments arguments)
+    /// <returns>True if the agent has the task's terminal update.</returns>
+    private static async Task<bool> Run(MesosExecutor executor, ExecutorArguments arguments)
     {
         using var over = new CancellationTokenSource();
         Command? command = null;
         KillPolicy? policyOfTask = null;
-        var told = Task.CompletedTask;
+        var told = Task.FromResult(false);
         try
         {
             await foreach (var happening in executor.Events(over.Token))
@@ -68,10 +88,10 @@ internal static class Program
         }
 
         if (command is not null) await command.Kill(TaskCommand.Grace(null, policyOfTask));
-        await told;
+        return await told;
     }
 
-    private static async Task Tell(MesosExecutor executor, TaskId task, Command? command, string? reason, CancellationTokenSource over)
+    private static async Task<bool> Tell(MesosExecutor executor, TaskId task, Command? command, string? reason, CancellationTokenSource over)
     {
         try
         {
@@ -86,10 +106,13 @@ internal static class Program
                 await running;
                 await executor.Update(task, outcome.State, outcome.Message, cancel: CancellationToken.None);
             }
+
+            return true;
         }
         catch (OperationCanceledException)
         {
             // No agent is left that could be told.
+            return false;
         }
         finally
         {

@@ -59,6 +59,20 @@ public sealed class ExternalContainerizerTests
         await Eventually.Holds("nothing of it is left", () => tasks.All.Count == 0);
     }
 
+    [Fact]
+    public async Task The_executor_works_with_the_variables_of_0_19_and_one_that_cannot_report_fails_its_task()
+    {
+        await using var cluster = await TestCluster.Start(0);
+        await cluster.StartAgent(Flags(cluster, "--run=old"));
+        await using var framework = await TestFramework.Subscribe(cluster.Master);
+        await framework.Launch(TestFramework.Command("refused", "true"), TestFramework.Command("fails", "exit 3"));
+
+        var refused = await framework.Reaches("refused", TaskState.Failed);
+        Assert.Equal((TaskState.Failed, TaskStatusReason.ExecutorTerminated), (refused.State, refused.Reason));
+        Assert.Contains("The agent answers 4", refused.Message, StringComparison.Ordinal);
+        Assert.Equal("Command exited with status 3", (await framework.Reaches("fails", TaskState.Failed)).Message);
+    }
+
     /// <summary>Rule 15.5.</summary>
     [Fact]
     public async Task The_executor_of_Mesos_runs_other_words_in_place_of_the_command()

@@ -51,6 +51,9 @@ internal sealed partial class ExecutorSession : IAsyncDisposable
 
     public ChannelReader<ExecutorEvent> Events => _events.Reader;
 
+    /// <summary>Why the session gave up subscribing; null if it has not.</summary>
+    public string? Failure { get; private set; }
+
     /// <summary>Completes when the agent holds the update.</summary>
     public async Task Update(TaskStatus status, CancellationToken cancel)
     {
@@ -102,6 +105,7 @@ internal sealed partial class ExecutorSession : IAsyncDisposable
             else if (_time.GetUtcNow() - since > patience)
             {
                 LogGivesUp(_environment.AgentEndpoint, patience);
+                Failure = $"No agent answers at {_environment.AgentEndpoint}";
                 _events.Writer.TryWrite(new ExecutorEvent.Shutdown());
                 break;
             }
@@ -134,6 +138,7 @@ internal sealed partial class ExecutorSession : IAsyncDisposable
         {
             // It does not know this executor, and never will.
             LogRefused(e.Message);
+            Failure = e.Message.TrimEnd();
             _events.Writer.TryWrite(new ExecutorEvent.Shutdown());
             end = StreamEnd.Final;
         }

@@ -36,6 +36,9 @@ public sealed class MesosExecutor : IAsyncDisposable
     /// <summary>How long it has to end its tasks after <see cref="ExecutorEvent.Shutdown"/>; then the agent does it by force.</summary>
     public TimeSpan ShutdownGracePeriod => _environment.ShutdownGracePeriod;
 
+    /// <summary>Why the executor gave up subscribing; null if it has not.</summary>
+    internal string? Failure => _session.Failure;
+
     /// <summary>Begins to subscribe; the subscription itself follows as the first event.</summary>
     /// <param name="options">Defaults if null: the agent is the one that started this process.</param>
     /// <exception cref="NotAnExecutorException">No agent started this process.</exception>

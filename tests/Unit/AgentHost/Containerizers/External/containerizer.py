@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A containerizer program as somebody might have written it for Mesos 0.19: it knows the protocol from its description and shares nothing with the agent.
 
-containerizer.py --state=FOLDER [--run=executor|override] [--fault=COMMAND:KIND[:LEFT]] [--keeps=yes] [--stays=yes] COMMAND
+containerizer.py --state=FOLDER [--run=executor|override|old] [--fault=COMMAND:KIND[:LEFT]] [--keeps=yes] [--stays=yes] COMMAND
 
 A container is a process. Its state lies in the folder: ID.pid, ID.status (as waitpid gives it), ID.lock (held while it runs). Each call is noted in the file 'calls' there, one JSON
 object a line. It runs the task's command itself, or starts the executor that it is told of, as it is or with other words to run. A fault is a way to misbehave; with LEFT, only that many times.
@@ -176,7 +176,13 @@ def launch(message):
     asked = launched[2][0] if 2 in launched and not run else launched[3][0]
     to_run = fields(fields(asked)[7][0])[3][0].decode()
     if run:
-        to_run = "exec '%s'%s" % (to_run, {"executor": "", "override": " --override sh -c 'echo instead; exit 7'"}[run])
+        to_run = {
+            "executor": "exec '%s'",
+            "override": "exec '%s' --override sh -c 'echo instead; exit 7'",
+            # As programs for Mesos 0.19: no later variables, and status 0 whatever happens. The task 'refused' gets a wrong ID.
+            "old": "unset MESOS_AGENT_ENDPOINT MESOS_EXECUTOR_SOCKET MESOS_EXECUTOR_AUTHENTICATION_TOKEN MESOS_SANDBOX; "
+                   "[ $MESOS_EXECUTOR_ID = refused ] && MESOS_EXECUTOR_ID=unknown; '%s'; exit 0",
+        }[run] % to_run
     ready, told = os.pipe()
     if os.fork() == 0:
         # Whoever watches the container holds its lock, and goes on when the call is over.
