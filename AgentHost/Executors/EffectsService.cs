@@ -67,7 +67,7 @@ internal sealed partial class EffectsService(
                 close.Connection.Close();
                 break;
             case AgentAction.Check check:
-                checks.Start(check.Task, check.IsJudged, settings.TargetOf(check.Executor, check.Task, check.IsJudged));
+                Start(check);
                 break;
             case AgentAction.EndCheck end:
                 checks.End(end.Task);
@@ -98,6 +98,17 @@ internal sealed partial class EffectsService(
         }
     }
 
+    private void Start(AgentAction.Check check)
+    {
+        var target = settings.TargetOf(check.Executor, check.Task, check.IsJudged);
+        if (target.Check.Command is { User.Length: > 0 } or { Uris.IsEmpty: false })
+        {
+            LogCheckFieldsIgnored(log, check.Task.Id.Value);
+        }
+
+        checks.Start(check.Task, check.IsJudged, target);
+    }
+
     private void Start(AgentAction.Start start)
     {
         var executor = start.Executor;
@@ -105,6 +116,9 @@ internal sealed partial class EffectsService(
         var run = new RunKey(executor.Framework.Id, executor.Id, executor.Container);
         containers.Start(executor.Sandbox, settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run)));
     }
+
+    [LoggerMessage(210, LogLevel.Warning, "Task {TaskId}: 'user' and 'uris' of a check's command have no effect; set them on the task")]
+    private static partial void LogCheckFieldsIgnored(ILogger log, string taskId);
 
     [LoggerMessage(200, LogLevel.Debug, "Task {TaskId} of framework {FrameworkId} is {State} {Reason}")]
     private static partial void LogChanged(ILogger log, string frameworkId, string taskId, string state, string reason);

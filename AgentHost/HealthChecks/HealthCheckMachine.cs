@@ -46,7 +46,7 @@ internal sealed class HealthCheckMachine(HealthCheck check, DateTimeOffset start
             return isNews ? new HealthVerdict(IsHealthy: true, IsKill: false, "Health check passed") : null;
         }
 
-        if (!_wasWell && now - started <= Seconds(check.GracePeriodSeconds))
+        if (!_wasWell && check.GracePeriodSeconds > 0 && now - started <= Seconds(check.GracePeriodSeconds))
         {
             return null;
         }

@@ -8,17 +8,22 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.HealthChecks;
 
 /// <summary>
-/// Carries the checks out, over loopback, where tasks of this machine listen. A redirect is an answer and not followed, and a certificate is not
-/// judged: whether the task answers is asked, not who it is.
+/// Carries the checks out, over loopback, where tasks of this machine listen. An HTTP check does what <c>curl -L -k</c> does for
+/// Mesos 1.11: it follows redirects, accepts any certificate, and reads the whole answer.
 /// </summary>
 internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvider time) : IHealthChecker, IDisposable
 {
     private const int GoodFrom = 200;
     private const int GoodTo = 399;
+    private const int RedirectFrom = 300;
+
+    // The default of curl.
+    private const int RedirectsMax = 50;
     private const string Nowhere = "/dev/null";
 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
+        // The handler would not follow a redirect from HTTPS to HTTP, or stop at a status that the check names.
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
@@ -30,6 +35,8 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
     })
     {
         Timeout = Timeout.InfiniteTimeSpan,
+        // Some servers refuse a request without these headers, which curl sends.
+        DefaultRequestHeaders = { { "User-Agent", "mesos-health-check" }, { "Accept", "*/*" } },
     };
 
     public IAsyncDisposable Start(HealthTarget target, Action<CheckFinding> report) => new Checking(this, target, report, time);
@@ -45,7 +52,7 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
             return HealthCheckKind.TypeOf(target.Check) switch
             {
                 HealthCheckType.Http => await Ask(target.Check.Http!, both.Token),
-                HealthCheckType.Tcp => await Connect((int)target.Check.Tcp!.Port, both.Token),
+                HealthCheckType.Tcp => await Connect(target.Check.Tcp!, both.Token),
                 _ => await Execute(target, both.Token),
             };
         }
@@ -62,19 +69,35 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
 
     private async Task<CheckFinding> Ask(HttpCheck check, CancellationToken cancel)
     {
-        using var answer = await _http.GetAsync(
-            $"{check.Scheme ?? "http"}://127.0.0.1:{check.Port}{check.Path ?? "/"}", HttpCompletionOption.ResponseHeadersRead, cancel);
-        var status = (uint)answer.StatusCode;
-        var isGood = check.Statuses.IsEmpty ? status is >= GoodFrom and <= GoodTo : check.Statuses.Contains(status);
-        return new CheckFinding(isGood ? null : $"the answer was {status} {answer.ReasonPhrase}", (int)status);
+        var url = new Uri($"{check.Scheme ?? "http"}://{Loopback(check.Protocol, check.Port)}{check.Path}");
+        for (var redirects = 0; redirects <= RedirectsMax; redirects++)
+        {
+            using var answer = await _http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancel);
+            var status = (uint)answer.StatusCode;
+            if (status is >= RedirectFrom and <= GoodTo && !check.Statuses.Contains(status) && answer.Headers.Location is { } next)
+            {
+                url = new Uri(url, next);
+                continue;
+            }
+
+            await answer.Content.CopyToAsync(Stream.Null, cancel);
+            var isGood = check.Statuses.IsEmpty ? status is >= GoodFrom and <= GoodTo : check.Statuses.Contains(status);
+            return new CheckFinding(isGood ? null : $"the answer was {status} {answer.ReasonPhrase}", (int)status);
+        }
+
+        return new CheckFinding($"more than {RedirectsMax} redirects");
     }
 
-    private static async Task<CheckFinding> Connect(int port, CancellationToken cancel)
+    private static async Task<CheckFinding> Connect(TcpCheck check, CancellationToken cancel)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(IPAddress.Loopback, port, cancel);
+        var address = Loopback(check.Protocol, check.Port);
+        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(address, cancel);
         return default;
     }
+
+    private static IPEndPoint Loopback(NetworkProtocol? protocol, uint port) =>
+        new(protocol is NetworkProtocol.Version6 ? IPAddress.IPv6Loopback : IPAddress.Loopback, (int)port);
 
     private async Task<CheckFinding> Execute(HealthTarget target, CancellationToken cancel)
     {

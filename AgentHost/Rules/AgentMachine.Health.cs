@@ -92,6 +92,20 @@ internal sealed partial class AgentMachine
         }
     }
 
+    /// <summary>Frameworks recognize a kill for bad health by <c>healthy=false</c> in the terminal status.</summary>
+    private static StatusUpdate WithHealth(AgentExecutor executor, AgentTask task, StatusUpdate update)
+    {
+        if (task.Health?.EndReason is not { } failure || !update.Status.State.IsTerminal())
+        {
+            return update;
+        }
+
+        var status = update.Status with { Healthy = false, Reason = update.Status.Reason ?? TaskStatusReason.TaskHealthCheckStatusUpdated };
+        // A command that exits with 0 on SIGTERM has not finished its work.
+        var isInterrupted = executor.IsOwn && status.State == TaskState.Finished;
+        return update with { Status = isInterrupted ? status with { State = TaskState.Failed, Message = failure } : status };
+    }
+
     /// <summary>An executor that was told to kill its task by the agent alone says that it did.</summary>
     private static StatusUpdate Judged(AgentTask task, StatusUpdate update) =>
         task.Failure is { } failure && update.Status.State == TaskState.Killed

@@ -270,7 +270,7 @@ internal sealed partial class AgentMachine
 
     private void Enter(AgentExecutor executor, AgentTask task, StatusUpdate update, DateTimeOffset now, AgentEffects effects)
     {
-        update = WithDrain(task, WithCheck(executor, task, update));
+        update = WithDrain(task, WithCheck(executor, task, WithHealth(executor, task, update)));
         if (!task.Keep(update))
         {
             return;

@@ -42,7 +42,7 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
 
     /// <summary>Why the agent ended it though nobody had asked for it, so that it fails; null if it did not.</summary>
     public (string Message, TaskStatusReason? Reason)? Failure =>
-        Health?.EndReason is { } health ? (health, null)
+        Health?.EndReason is { } health ? (health, TaskStatusReason.TaskHealthCheckStatusUpdated)
         : IsLate ? ($"Task exceeded its max_completion_time of {DurationText.Format(Info.MaxCompletionTime!.Value)}", TaskStatusReason.MaxCompletionTimeReached)
         : null;
 

@@ -13,7 +13,7 @@ public sealed class HealthCheckTests
     private static readonly HealthCheck Quick = new() { DelaySeconds = 0, IntervalSeconds = 0.1, TimeoutSeconds = 60, GracePeriodSeconds = 0, Failures = 2 };
 
     private static readonly (TaskState, bool?)[] WellThenNot =
-        [(TaskState.Running, null), (TaskState.Running, true), (TaskState.Running, false), (TaskState.Running, false), (TaskState.Failed, null)];
+        [(TaskState.Running, null), (TaskState.Running, true), (TaskState.Running, false), (TaskState.Running, false), (TaskState.Failed, false)];
 
     [Fact]
     public async Task A_command_check_goes_on_after_a_restart_of_the_agent_and_at_its_limit_the_task_fails_with_the_reason()

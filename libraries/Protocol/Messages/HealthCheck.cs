@@ -83,6 +83,10 @@ public sealed record HttpCheck
     /// <summary>The statuses that mean that all is well; empty for 200 to 399.</summary>
     [Id(4)]
     public ImmutableArray<uint> Statuses { get; init; } = [];
+
+    /// <summary>Which loopback address is checked; null means IPv4.</summary>
+    [Id(5)]
+    public NetworkProtocol? Protocol { get; init; }
 }
 
 /// <summary>Where a connection must be possible (mesos.HealthCheck.TCPCheckInfo).</summary>
@@ -92,4 +96,8 @@ public sealed record TcpCheck
     /// <summary>The port.</summary>
     [Id(1)]
     public required uint Port { get; init; }
+
+    /// <summary>Which loopback address is checked; null means IPv4.</summary>
+    [Id(2)]
+    public NetworkProtocol? Protocol { get; init; }
 }

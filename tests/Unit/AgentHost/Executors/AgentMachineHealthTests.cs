@@ -56,7 +56,8 @@ public sealed class AgentMachineHealthTests
         Assert.Empty(Found(task, "late").Actions);
         _agent.Exited(1, 0);
         Assert.Equal(
-            [(TaskState.Running, null), (TaskState.Running, true), (TaskState.Running, false), (TaskState.Running, false), (TaskState.Failed, null)], Told);
+            [(TaskState.Running, null), (TaskState.Running, true), (TaskState.Running, false), (TaskState.Running, false), (TaskState.Failed, false)], Told);
+        Assert.Equal(TaskStatusReason.TaskHealthCheckStatusUpdated, _agent.Reports[^1].Status.Reason);
         Assert.Equal("t1 TASK_FAILED: Health check failed 2 times in a row: not at all (Command exited with status 0)", _agent.Told.Last());
     }
 
@@ -95,6 +96,21 @@ public sealed class AgentMachineHealthTests
 
         Assert.Equal("t1 TASK_FAILED: Health check failed 2 times in a row: no", _agent.Told.Last());
         Assert.Equal(AnAgent.Uuid(1002), _agent.Reports[^1].Uuid);
+    }
+
+    [Theory, InlineData(TaskState.Finished), InlineData(TaskState.Killed), InlineData(TaskState.Failed)]
+    public void An_unhealthy_task_fails_as_unhealthy_whatever_the_command_executor_reports(TaskState reported)
+    {
+        var agent = new AnAgent(hasExternal: true);
+        agent.Launch(ATask.With("e1") with { HealthCheck = Check with { Failures = 1 } });
+        var task = Assert.Single(agent.Started(1).Actions.OfType<AgentAction.Check>()).Task;
+        agent.Subscribe(new AConnection());
+        agent.Step((machine, now, effects) => machine.Checked(task, "no", now, effects));
+
+        agent.Update("e1", reported, 1);
+
+        var end = agent.Reports[^1].Status;
+        Assert.Equal((TaskState.Failed, false, TaskStatusReason.TaskHealthCheckStatusUpdated), (end.State, end.Healthy, end.Reason));
     }
 
     [Fact]

@@ -56,6 +56,52 @@ public sealed class HealthCheckServiceTests : IDisposable
         Assert.Equal(Well, await Next());
     }
 
+    [Theory]
+    [InlineData("Location: /good", 0, Well)]
+    [InlineData("Location: missing", 0, "the answer was 404 Not Found")]
+    [InlineData("Location: /missing", 302, Well)]
+    [InlineData("Location: /", 0, "more than 50 redirects")]
+    [InlineData("Content-Length: 0", 0, Well)]
+    public async Task A_redirect_is_followed_unless_its_status_is_named(string header, int named, string expected)
+    {
+        using var http = new HttpFileServer();
+        http.Put("/", "302 Found", header, []);
+        http.Put("/good", []);
+        var port = (uint)IPEndPoint.Parse(http.Address).Port;
+        await using var check = Start(new HealthCheck { Http = new HttpCheck { Port = port, Statuses = named == 0 ? [] : [(uint)named] } });
+
+        Assert.Equal(expected, await Next());
+    }
+
+    [Fact]
+    public async Task An_answer_that_breaks_off_is_unhealthy()
+    {
+        using var http = new HttpFileServer();
+        http.Put("/", "200 OK", "Content-Length: 10", [1]);
+        await using var check = Start(new HealthCheck { Http = new HttpCheck { Port = (uint)IPEndPoint.Parse(http.Address).Port } });
+
+        Assert.NotEqual(Well, await Next());
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_check_with_protocol_IPv6_goes_to_that_loopback_address(bool isHttp)
+    {
+        using var listener = new TcpListener(IPAddress.IPv6Loopback, 0);
+        listener.Start();
+        var port = (uint)((IPEndPoint)listener.LocalEndpoint).Port;
+        await using var check = Start(isHttp
+            ? new HealthCheck { Http = new HttpCheck { Port = port, Protocol = NetworkProtocol.Version6 } }
+            : new HealthCheck { Tcp = new TcpCheck { Port = port, Protocol = NetworkProtocol.Version6 } });
+
+        using var client = await listener.AcceptSocketAsync(TestContext.Current.CancellationToken);
+        if (await client.ReceiveAsync(new byte[1024].AsMemory(), TestContext.Current.CancellationToken) > 0)
+        {
+            await client.SendAsync("HTTP/1.1 204 No Content\r\n\r\n"u8.ToArray().AsMemory(), TestContext.Current.CancellationToken);
+        }
+
+        Assert.Equal(Well, await Next());
+    }
+
     [Fact]
     public async Task A_port_that_takes_connections_is_well_until_nobody_listens()
     {
