@@ -1,7 +1,3 @@
-using System.Buffers;
-using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
@@ -19,13 +15,6 @@ internal sealed record SandboxPath(string Runs, ContainerId Container)
 
     /// <summary>The file in the sandbox that the task's standard error goes to.</summary>
     public const string ErrorsName = "stderr";
-
-    // A name may have 255 bytes; some tools add a suffix.
-    private const int NameMax = 200;
-    private const int KeptOfLong = 120;
-    private const int HashLength = 32;
-
-    private static readonly SearchValues<char> Harmless = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.,=@+");
 
     /// <summary>The directory that a task starts in.</summary>
     public string Directory => Path.Combine(Runs, Container.Value);
@@ -48,39 +37,6 @@ internal sealed record SandboxPath(string Runs, ContainerId Container)
     /// <summary>The directory of all that is a slave's.</summary>
     public static string OfSlave(string workDirectory, SlaveId slave) => Path.Combine(workDirectory, "slaves", NameOf(slave.Value));
 
-    /// <summary>
-    /// One path name for an ID, different IDs have different names. Letters, digits and <c>-_.,=@+</c> stand for themselves, each other
-    /// byte of UTF-8 is <c>%XX</c>,
-    /// and so are the dots of <c>.</c> and <c>..</c>. What gets too long keeps its beginning, followed by <c>~</c>, which no other name
-    /// has, and a hash.
-    /// </summary>
-    public static string NameOf(string id)
-    {
-        if (id is "" or "." or "..")
-        {
-            return id.Length == 0 ? "%" : id.Replace(".", "%2E", StringComparison.Ordinal);
-        }
-
-        if (id.Length <= NameMax && !id.AsSpan().ContainsAnyExcept(Harmless))
-        {
-            return id;
-        }
-
-        var name = new StringBuilder(id.Length);
-        foreach (var b in Encoding.UTF8.GetBytes(id))
-        {
-            if (Harmless.Contains((char)b))
-            {
-                name.Append((char)b);
-            }
-            else
-            {
-                name.Append(CultureInfo.InvariantCulture, $"%{b:X2}");
-            }
-        }
-
-        return name.Length <= NameMax ? name.ToString() : $"{name.ToString(0, KeptOfLong)}~{Hash(id)}";
-    }
-
-    private static string Hash(string id) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..HashLength];
+    /// <inheritdoc cref="SandboxName.Of"/>
+    public static string NameOf(string id) => SandboxName.Of(id);
 }

@@ -28,7 +28,7 @@ internal sealed class Sandboxes : IDisposable
 
     /// <summary>The virtual path of a file of a command task's sandbox, whose executor has the task's ID.</summary>
     public static string PathOf(SlaveId slave, FrameworkId framework, TaskId task, string file) =>
-        $"/slaves/{slave}/frameworks/{framework}/executors/{task}/runs/latest/{file}";
+        $"{SandboxName.LatestRun(slave, framework, task.Value)}/{file}";
 
     /// <summary>Copies a file of a command task's sandbox.</summary>
     /// <exception cref="IOException">It cannot be had; the message says why.</exception>

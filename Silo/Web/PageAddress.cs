@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Silo.Web;
@@ -7,7 +9,12 @@ internal static class PageAddress
 {
     public static string Task(TaskSummary task) => Task(task.FrameworkId.Value, task.TaskId.Value);
 
-    public static string Task(string framework, string task) => $"ui/tasks/{Uri.EscapeDataString(framework)}/{Uri.EscapeDataString(task)}";
+    public static string Task(string framework, string task) => $"ui/tasks/{Uri.EscapeDataString(framework)}/{Segment(task)}";
+
+    /// <summary>The task ID that the last part of a task's address stands for.</summary>
+    public static string TaskIdOf(string segment) => segment is ['~', '~', .. var encoded] && Base64Url.IsValid(encoded)
+        ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded))
+        : segment;
 
     public static string Framework(string id) => $"ui/frameworks/{Uri.EscapeDataString(id)}";
 
@@ -20,4 +27,9 @@ internal static class PageAddress
 
     /// <summary>A file of a task's sandbox, followed.</summary>
     public static string File(TaskSummary task, string within) => $"{Task(task)}?view=file&path={Uri.EscapeDataString(within)}";
+
+    // Escaping is not enough for some IDs: browsers resolve dots, and routing decodes a percent sign twice.
+    private static string Segment(string task) => task is "" or ['.' or '~', ..] || task.Contains('%', StringComparison.Ordinal)
+        ? "~~" + Base64Url.EncodeToString(Encoding.UTF8.GetBytes(task))
+        : Uri.EscapeDataString(task);
 }

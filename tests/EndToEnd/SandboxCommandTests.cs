@@ -30,6 +30,17 @@ public sealed class SandboxCommandTests(LocalCluster cluster)
     }
 
     [Fact]
+    public async Task Tasks_whose_IDs_differ_only_by_escaping_each_have_their_own_output()
+    {
+        await using var framework = await TestFramework.Subscribe(cluster.Master);
+        await framework.Launch(TestFramework.Command("ct:15", "echo colon"), TestFramework.Command("ct%3A15", "echo percent"));
+        await framework.End(["ct:15", "ct%3A15"]);
+
+        Assert.Equal("colon", (await Mesos.Run("cat", Master, "ct:15")).Printed);
+        Assert.Equal("percent", (await Mesos.Run("tail", Master, "ct%3A15")).Printed);
+    }
+
+    [Fact]
     public async Task What_cannot_be_found_is_said_in_words_with_code_1()
     {
         await using var framework = await TestFramework.Subscribe(cluster.Master);

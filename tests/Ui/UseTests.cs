@@ -95,6 +95,20 @@ public sealed class UseTests(WatchedCluster watched)
         Assert.Empty(window.Problems);
     }
 
+    [Theory, InlineData("ct:15:ü #?"), InlineData(".."), InlineData("a%2Fb")]
+    public async Task The_output_of_a_task_is_shown_whatever_its_ID(string id)
+    {
+        await watched.Framework.Launch(TestFramework.Command(id, "echo \"output of $MESOS_TASK_ID\""));
+        await watched.Framework.End([id]);
+        var window = await watched.Tour(watched.Full);
+        await window.Turn($"/ui/tasks?q={Uri.EscapeDataString(id)}", "Tasks");
+
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = id, Exact = true }).ClickAsync();
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "stdout" }).ClickAsync();
+
+        await window.Reads($"output of {id}");
+    }
+
     [Theory]
     [InlineData("..%2F..%2F..%2F..%2Fpasswd", "A path within the sandbox is expected")]
     [InlineData("no-such-file", "There is no such file or folder")]

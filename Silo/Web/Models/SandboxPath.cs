@@ -9,7 +9,7 @@ public static class SandboxPath
     public static string Of(TaskSummary task)
     {
         ArgumentNullException.ThrowIfNull(task);
-        return $"/slaves/{task.SlaveId}/frameworks/{task.FrameworkId}/executors/{(task.ExecutorId is { } executor ? executor.Value : task.TaskId.Value)}/runs/latest";
+        return SandboxName.LatestRun(task.SlaveId, task.FrameworkId, task.ExecutorId?.Value ?? task.TaskId.Value);
     }
 
     /// <summary>A file or folder in it.</summary>

@@ -1,3 +1,5 @@
+using MesosOrleans.Protocol;
+
 namespace MesosOrleans.AgentHost.Http;
 
 /// <summary>
@@ -24,9 +26,15 @@ internal sealed record SandboxAddress(string Runs, string File, string? Sandbox)
             : path.StartsWith(own, StringComparison.Ordinal) ? path[own.Length..]
             : "";
         var parts = rest.TrimEnd('/').Split('/');
-        return parts.Length >= RunDepth && parts is ["slaves", _, "frameworks", _, "executors", _, "runs", ..] && parts.All(IsPlain)
-            ? new SandboxAddress(own + string.Join('/', parts[..(RunDepth - 1)]), own + string.Join('/', parts), own + string.Join('/', parts[..RunDepth]))
-            : null;
+        if (parts is not ["slaves", var slave, "frameworks", var framework, "executors", var executor, "runs", _, ..]
+            || !parts.All(IsPlain))
+        {
+            return null;
+        }
+
+        (parts[1], parts[3], parts[5]) = (SandboxName.Resolve(slave), SandboxName.Resolve(framework), SandboxName.Resolve(executor));
+        return new SandboxAddress(
+            own + string.Join('/', parts[..(RunDepth - 1)]), own + string.Join('/', parts), own + string.Join('/', parts[..RunDepth]));
     }
 
     private static bool IsPlain(string part) => part is not ("" or "." or "..") && !part.Contains('\0', StringComparison.Ordinal);
