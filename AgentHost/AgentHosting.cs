@@ -57,6 +57,11 @@ internal static class AgentHosting
             await Console.Error.WriteLineAsync($"{flags.Set.Name}: {e.Message}");
             return CannotStart;
         }
+        catch (IOException e) when (DiskSpace.IsFullError(e))
+        {
+            await Console.Error.WriteLineAsync($"{flags.Set.Name}: {e.Message}; free some space, or give another --work_dir");
+            return CannotStart;
+        }
     }
 
     private static WebApplication Build(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, AgentMaster master)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.AgentHost.Sandboxes;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
@@ -77,8 +78,8 @@ internal static partial class CheckpointFileStore
                 Directory.Delete(gone, recursive: true);
             }
 
-            Rename(directory, gone);
-            Directory.Delete(gone, recursive: true);
+            // A full disk may have no room for the longer name.
+            Directory.Delete(DiskSpace.TryWrite(() => Rename(directory, gone)) ? gone : directory, recursive: true);
         }
     }
 
@@ -107,12 +108,16 @@ internal static partial class CheckpointFileStore
     /// <summary>Where the file stands, or at its end if it was opened so: .NET would ask for both first.</summary>
     private static void Write(SafeFileHandle file, ReadOnlySpan<byte> content, string path)
     {
+        var length = content.Length;
         while (!content.IsEmpty)
         {
             var written = (int)WriteFile(file, content, content.Length);
             if (written < 0 && Marshal.GetLastPInvokeError() != Interrupted)
             {
-                throw Failure(path, "written");
+                var failure = Failure(path, "written");
+                // Take back the part that was written, so that a retry does not follow half a record.
+                RandomAccess.SetLength(file, RandomAccess.GetLength(file) - (length - content.Length));
+                throw failure;
             }
 
             content = content[Math.Max(written, 0)..];
@@ -131,8 +136,8 @@ internal static partial class CheckpointFileStore
     private static IOException Failure(string path, string done)
     {
         // First: whatever else calls the system sets it anew.
-        var reason = Marshal.GetLastPInvokeErrorMessage();
-        return new IOException($"{path} cannot be {done}: {reason}");
+        var errno = Marshal.GetLastPInvokeError();
+        return new IOException($"{path} cannot be {done}: {Marshal.GetPInvokeErrorMessage(errno)}", errno);
     }
 
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]

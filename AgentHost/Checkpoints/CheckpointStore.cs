@@ -6,9 +6,11 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 
 /// <summary>
 /// Keeps what the next process of this agent needs. Changes come in groups; a group is in its files when <see cref="Write"/> returns, and a run that ends in the group that it began in is never written. One group at a time.
+/// What a full disk has no room for stays in memory, and is written with the next group.
 /// </summary>
 internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
 {
+    private readonly List<string> _directories = [];
     private readonly List<(string Path, byte[] Content)> _files = [];
     private readonly TaskJournalStore _journals = new();
     private readonly List<(string Path, string Target)> _links = [];
@@ -83,42 +85,43 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
     /// <summary>Writes a group.</summary>
     /// <param name="info">The slave, with its ID: this directory belongs to it from now on.</param>
     /// <param name="changes">In order; perhaps none.</param>
-    public void Write(SlaveInfo info, List<CheckpointChange> changes)
+    /// <returns>False if the disk is full and some changes wait for the next call.</returns>
+    public bool Write(SlaveInfo info, List<CheckpointChange> changes)
     {
         lock (_gate)
         {
-            if (_forgotten is null || info.Id != _forgotten)
-            {
-                WriteAll(info, changes);
-            }
+            return (_forgotten is not null && info.Id == _forgotten) || WriteAll(info, changes);
         }
     }
 
-    private void WriteAll(SlaveInfo info, List<CheckpointChange> changes)
+    private bool WriteAll(SlaveInfo info, List<CheckpointChange> changes)
     {
-        if (_kept != info)
-        {
-            KeepSlave(info);
-        }
-
         var slave = info.Id!.Value;
         foreach (var change in changes)
         {
             Sort(slave, change);
         }
 
-        foreach (var (path, content) in _files)
+        var hasFiles = DiskSpace.TryWrite(() => WriteFiles(info));
+        return _journals.Write(mayCreate: hasFiles) && hasFiles && DiskSpace.TryWrite(WriteLinks);
+    }
+
+    private void WriteFiles(SlaveInfo info)
+    {
+        if (_kept != info)
         {
-            CheckpointFileStore.Replace(path, content);
+            KeepSlave(info);
         }
 
-        _journals.Write();
-        foreach (var (path, target) in _links)
-        {
-            CheckpointFileStore.Link(path, target);
-        }
-
+        _directories.ForEach(directory => Directory.CreateDirectory(directory));
+        _directories.Clear();
+        _files.ForEach(file => CheckpointFileStore.Replace(file.Path, file.Content));
         _files.Clear();
+    }
+
+    private void WriteLinks()
+    {
+        _links.ForEach(link => CheckpointFileStore.Link(link.Path, link.Target));
         _links.Clear();
     }
 
@@ -140,7 +143,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
                 _files.Add((layout.FrameworkInfo(slave, framework.Info.Id!.Value), CheckpointCodecStore.Frame(CheckpointKind.Framework, framework.Info)));
                 break;
             case CheckpointChange.Executor executor:
-                Directory.CreateDirectory(layout.Run(slave, executor.Run));
+                _directories.Add(layout.Run(slave, executor.Run));
                 var kind = executor.IsCommand ? CheckpointKind.CommandExecutor : CheckpointKind.Executor;
                 _files.Add((layout.ExecutorInfo(slave, executor.Run), CheckpointCodecStore.Frame(kind, executor.Info)));
                 _links.Add((Path.Combine(layout.Runs(slave, executor.Run), CheckpointLayout.LatestName), executor.Run.Container.Value));
@@ -181,6 +184,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
     private void Remove(string directory)
     {
         var below = directory + "/";
+        _directories.RemoveAll(path => path.StartsWith(below, StringComparison.Ordinal));
         _files.RemoveAll(file => file.Path.StartsWith(below, StringComparison.Ordinal));
         _links.RemoveAll(link => link.Path.StartsWith(below, StringComparison.Ordinal));
         _journals.Forget(below);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
@@ -26,18 +27,27 @@ internal sealed class TaskJournalStore
         TaskJournal.Add(entries, task, record);
     }
 
-    /// <exception cref="IOException">A journal cannot be written, or is not as it was written.</exception>
-    public void Write()
+    /// <summary>Returns false if the disk is full and some entries wait for the next call.</summary>
+    /// <param name="mayCreate">False: only journals that exist are written, because the other runs may have no directory yet.</param>
+    /// <exception cref="IOException">A journal cannot be written for another reason, or is not as it was written.</exception>
+    public bool Write(bool mayCreate)
     {
         foreach (var (path, entries) in _unwritten)
         {
-            if (CheckpointFileStore.Append(path, entries.WrittenSpan) > _limits.GetValueOrDefault(path, CompactedFrom))
+            var length = 0L;
+            if ((mayCreate || File.Exists(path))
+                && DiskSpace.TryWrite(() => length = CheckpointFileStore.Append(path, entries.WrittenSpan)))
             {
-                Compact(path);
+                _unwritten.Remove(path);
+            }
+
+            if (length > _limits.GetValueOrDefault(path, CompactedFrom) && !DiskSpace.TryWrite(() => Compact(path)))
+            {
+                _limits[path] = length + CompactedFrom;
             }
         }
 
-        _unwritten.Clear();
+        return _unwritten.Count == 0;
     }
 
     /// <summary>Whatever lies below a directory is gone.</summary>

@@ -70,6 +70,10 @@ internal sealed partial class ContainerRunsService(
         _starts.Writer.TryWrite(run);
     }
 
+    /// <summary>Reports a failed launch for a container that is never started.</summary>
+    public void Refuse(ContainerId id, string message) =>
+        _ = _events.Ended(id, new ContainerTermination(IsLimitation: true, message, TaskExit.Lost(message)), null);
+
     /// <summary>Watches one that a former process of the agent has started.</summary>
     public void Attach(IContainer container, SandboxPath sandbox)
     {

@@ -7,6 +7,8 @@ namespace MesosOrleans.AgentHost.Executors;
 
 /// <summary>
 /// Does what the machine decided: what is to be kept first, on the disk, then the rest in its order. What the masters are to be told waits until there is a session. Used by one loop.
+/// A full disk is the exception: status updates go out before their checkpoints, because the space of a sandbox is freed only after its
+/// task's end is acknowledged. No container starts until the checkpoints have caught up.
 /// </summary>
 internal sealed partial class EffectsService(
     CheckpointStore checkpoints, ContainerRunsService containers, TaskChecksService checks, ContainerSettings settings, IGarbageCollector collector, TimeProvider time,
@@ -15,6 +17,7 @@ internal sealed partial class EffectsService(
     private readonly List<AgentAction> _unsent = [];
     private Func<SlaveInfo> _slave = () => throw new InvalidOperationException("nothing comes before there is a slave");
     private volatile IMasterReports? _reports;
+    private volatile bool _hasBacklog;
 
     /// <summary>Whose work this is; with its ID from the first launch on.</summary>
     public Func<SlaveInfo> Slave { set => _slave = value; }
@@ -22,13 +25,28 @@ internal sealed partial class EffectsService(
     /// <summary>From now on the masters can be told.</summary>
     public IMasterReports Reports { set => _reports = value; }
 
-    /// <exception cref="IOException">Something cannot be kept. Nothing else of the group was done.</exception>
+    /// <summary>True while checkpoints wait for disk space. Each group retries them, also an empty one.</summary>
+    public bool HasBacklog => _hasBacklog;
+
+    /// <summary>If the disk is full, starts to free space and returns why tasks are refused; else null. Safe for any thread.</summary>
+    public string? CheckDisk()
+    {
+        if (!_hasBacklog && !DiskSpace.IsFull(settings.WorkDirectory))
+        {
+            return null;
+        }
+
+        collector.Wake();
+        return $"The task could not be started: the disk of the agent's work directory {settings.WorkDirectory} is full";
+    }
+
+    /// <exception cref="IOException">A checkpoint failed, and not for lack of space. Nothing else of the group was done.</exception>
     public async Task CarryOut(AgentEffects effects)
     {
-        if (effects.Checkpoints.Count > 0)
+        if (effects.Checkpoints.Count > 0 || _hasBacklog)
         {
             // The disk may take its time; it is not for the caller's thread.
-            await Task.Run(() => checkpoints.Write(_slave(), effects.Checkpoints));
+            await Task.Run(() => Write(effects.Checkpoints));
         }
 
         foreach (var action in effects.Actions)
@@ -44,6 +62,21 @@ internal sealed partial class EffectsService(
             }
 
             _unsent.Clear();
+        }
+    }
+
+    private void Write(List<CheckpointChange> changes)
+    {
+        var hadBacklog = _hasBacklog;
+        _hasBacklog = !checkpoints.Write(_slave(), changes);
+        if (_hasBacklog && !hadBacklog)
+        {
+            LogBacklog(log, settings.WorkDirectory);
+            collector.Wake();
+        }
+        else if (hadBacklog && !_hasBacklog)
+        {
+            LogCaughtUp(log);
         }
     }
 
@@ -74,6 +107,7 @@ internal sealed partial class EffectsService(
                 break;
             case AgentAction.Discard discard:
                 collector.Schedule(discard.Directory, time.GetUtcNow());
+                _ = CheckDisk();
                 break;
             default:
                 _unsent.Add(action);
@@ -112,6 +146,13 @@ internal sealed partial class EffectsService(
     private void Start(AgentAction.Start start)
     {
         var executor = start.Executor;
+        if (CheckDisk() is { } refusal)
+        {
+            LogRefused(log, start.Task.TaskId.Value, refusal);
+            containers.Refuse(executor.Container, refusal);
+            return;
+        }
+
         collector.Unschedule(executor.Sandbox.Directory);
         var run = new RunKey(executor.Framework.Id, executor.Id, executor.Container);
         containers.Start(executor.Sandbox, settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run)));
@@ -119,6 +160,15 @@ internal sealed partial class EffectsService(
 
     [LoggerMessage(210, LogLevel.Warning, "Task {TaskId}: 'user' and 'uris' of a check's command have no effect; set them on the task")]
     private static partial void LogCheckFieldsIgnored(ILogger log, string taskId);
+
+    [LoggerMessage(211, LogLevel.Warning, "The disk of {Directory} is full: checkpoints wait in memory, and new tasks are refused")]
+    private static partial void LogBacklog(ILogger log, string directory);
+
+    [LoggerMessage(212, LogLevel.Information, "No checkpoints wait for disk space any more")]
+    private static partial void LogCaughtUp(ILogger log);
+
+    [LoggerMessage(213, LogLevel.Warning, "Task {TaskId}: {Reason}")]
+    private static partial void LogRefused(ILogger log, string taskId, string reason);
 
     [LoggerMessage(200, LogLevel.Debug, "Task {TaskId} of framework {FrameworkId} is {State} {Reason}")]
     private static partial void LogChanged(ILogger log, string frameworkId, string taskId, string state, string reason);

@@ -15,6 +15,8 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     /// <summary>A timer takes some weeks at most; what is due later is looked at again.</summary>
     private static readonly TimeSpan LongestRest = TimeSpan.FromDays(1);
 
+    private static readonly TimeSpan BacklogRetryInterval = TimeSpan.FromSeconds(1);
+
     private readonly AgentRules _rules;
     private readonly AgentMachine _machine;
     private readonly ContainerRunsService _containers;
@@ -96,8 +98,18 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     bool IAgentWork.IsBehind => _containers.IsBehind;
 
-    void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others) =>
-        Step((machine, now, effects) => machine.Launch(framework, [task, .. others], now, effects));
+    void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others)
+    {
+        // A task that needs a new container is refused when that is to start, so that the executor's end is reported too.
+        var refusal = task.Executor is null ? null : _effects.CheckDisk();
+        Step((machine, now, effects) =>
+        {
+            if (refusal is null || !machine.RefuseIfExecutorExists(framework.Id!.Value, [task, .. others], refusal, now, effects))
+            {
+                machine.Launch(framework, [task, .. others], now, effects);
+            }
+        });
+    }
 
     void IAgentWork.Kill(FrameworkId framework, TaskId task, KillPolicy? policy) =>
         Step((machine, now, effects) => machine.Kill(framework, task, policy, now, effects));
@@ -197,6 +209,12 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     private async Task Rest(CancellationToken cancel)
     {
         var due = Read(machine => machine.NextDeadline);
+        if (_effects.HasBacklog)
+        {
+            var retry = _time.GetUtcNow() + BacklogRetryInterval;
+            due = due < retry ? due : retry;
+        }
+
         var pause = due is null ? Timeout.InfiniteTimeSpan : due.Value - _time.GetUtcNow();
         if (due is not null && pause <= TimeSpan.Zero)
         {

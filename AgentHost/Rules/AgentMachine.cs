@@ -114,6 +114,23 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         }
     }
 
+    /// <summary>Fails tasks instead of giving them to their executor. Returns false, and does nothing, if it does not exist.</summary>
+    public bool RefuseIfExecutorExists(FrameworkId id, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)
+    {
+        if (tasks[0].Executor is not { } info || Find(id, info.ExecutorId) is not { Framework: { IsTerminating: false } framework })
+        {
+            return false;
+        }
+
+        foreach (var task in tasks)
+        {
+            Counted(TaskState.Staging);
+            Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.ContainerLaunchFailed, now, effects);
+        }
+
+        return true;
+    }
+
     /// <summary>A task is to end (rule 11.10); a policy counts in place of its own.</summary>
     public void Kill(FrameworkId id, TaskId task, KillPolicy? policy, DateTimeOffset now, AgentEffects effects)
     {

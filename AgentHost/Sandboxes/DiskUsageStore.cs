@@ -8,6 +8,6 @@ internal static class DiskUsageStore
     public static decimal Used(string path)
     {
         var disk = new DriveInfo(path);
-        return disk.TotalSize == 0 ? 0 : 1 - ((decimal)disk.TotalFreeSpace / disk.TotalSize);
+        return DiskSpace.IsFull(path) ? 1 : disk.TotalSize == 0 ? 0 : 1 - ((decimal)disk.TotalFreeSpace / disk.TotalSize);
     }
 }

@@ -22,4 +22,7 @@ internal interface IGarbageCollector
     /// so many that the masters would give the slave up before all are found.
     /// </summary>
     void Inherit();
+
+    /// <summary>Checks the disk now instead of at the next <c>--disk_watch_interval</c>. Returns at once.</summary>
+    void Wake();
 }

@@ -27,6 +27,9 @@ internal sealed partial class SandboxCollectorService(
     /// <summary>So many are taken at a time: tasks wait to start and end while they are moved.</summary>
     private const int Batch = 256;
 
+    /// <summary>Marks what was moved straight into the work directory, because a full disk had no room for the trash directory.</summary>
+    private const string LooseTrashSuffix = ".mesos-gc";
+
     private readonly Lock _gate = new();
     private readonly GcSchedule _schedule = new(settings.Delay, settings.Headroom, settings.Held);
     private readonly Channel<bool> _earlier = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -42,6 +45,10 @@ internal sealed partial class SandboxCollectorService(
             {
                 // So that the age is known to a survey, of this process or the next.
                 Directory.SetLastWriteTimeUtc(path, modified.UtcDateTime);
+            }
+            catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+            {
+                // A task that was refused has no sandbox.
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -77,6 +84,8 @@ internal sealed partial class SandboxCollectorService(
 
         _earlier.Writer.TryWrite(true);
     }
+
+    public void Wake() => _earlier.Writer.TryWrite(true);
 
     /// <summary>How many paths are in memory: of directories that wait for their end, and of those in use.</summary>
     public (int Scheduled, int InUse) Paths
@@ -196,10 +205,20 @@ internal sealed partial class SandboxCollectorService(
         {
             try
             {
-                Directory.CreateDirectory(_trash, OwnersOnly);
-                Directory.CreateDirectory(bin, OwnersOnly);
-                Directory.Move(path, Path.Combine(bin, moved.ToString(System.Globalization.CultureInfo.InvariantCulture)));
+                var hasBin = DiskSpace.TryWrite(() =>
+                {
+                    Directory.CreateDirectory(_trash, OwnersOnly);
+                    Directory.CreateDirectory(bin, OwnersOnly);
+                });
+                Directory.Move(path, hasBin
+                    ? Path.Combine(bin, moved.ToString(System.Globalization.CultureInfo.InvariantCulture))
+                    : Path.Combine(settings.WorkDirectory, $"{Guid.NewGuid():N}{LooseTrashSuffix}"));
                 moved++;
+            }
+            catch (IOException e) when (DiskSpace.IsFullError(e))
+            {
+                // Deleting the others makes room, and the next survey finds this one again.
+                _schedule.Inherit();
             }
             catch (DirectoryNotFoundException)
             {
@@ -219,13 +238,18 @@ internal sealed partial class SandboxCollectorService(
 
     private async Task Empty(CancellationToken stop)
     {
-        if (!Directory.Exists(_trash))
+        var work = settings.WorkDirectory;
+        var loose = Directory.Exists(work) ? Directory.GetDirectories(work, "*" + LooseTrashSuffix) : [];
+        if (loose.Length == 0 && !Directory.Exists(_trash))
         {
             return;
         }
 
-        var said = Path.Combine(settings.WorkDirectory, "gc.stderr");
-        if (await programs.Run(["rm", "-rf", "--one-file-system", "--", _trash], settings.WorkDirectory, "/dev/null", said, stop) is { } failure)
+        var said = Path.Combine(work, "gc.stderr");
+        string[] remove = ["rm", "-rf", "--one-file-system", "--", .. loose, _trash];
+        // On a full disk the first attempt may fail to create its error file.
+        if (await programs.Run(remove, work, "/dev/null", said, stop) is { } failure
+            && await programs.Run(remove, work, "/dev/null", "/dev/null", stop) is not null)
         {
             LogCannotDelete(log, _trash, $"{failure}, see {said}");
             Failures++;

@@ -67,7 +67,8 @@ public static class ProcessLog
         try
         {
             Directory.CreateDirectory(directory);
-            return new StreamWriter(new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read), new UTF8Encoding(false)) { AutoFlush = true };
+            var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
+            return new StreamWriter(file, new UTF8Encoding(false)) { AutoFlush = true };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -104,7 +105,14 @@ internal sealed class LogProvider(IReadOnlyList<TextWriter> writers, TimeProvide
         {
             foreach (var writer in writers)
             {
-                writer.WriteLine(line);
+                try
+                {
+                    writer.WriteLine(line);
+                }
+                catch (IOException)
+                {
+                    // A full disk loses the line, but must not fail the work that logs it.
+                }
             }
         }
     }

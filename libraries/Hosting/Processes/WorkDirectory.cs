@@ -34,9 +34,7 @@ public sealed class WorkDirectory : IDisposable
         {
             Directory.CreateDirectory(full);
             var stream = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            stream.SetLength(0);
-            stream.Write(System.Text.Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture)));
-            stream.Flush();
+            WriteOwner(stream);
             return new WorkDirectory(full, stream);
         }
         catch (IOException) when (File.Exists(file))
@@ -52,6 +50,20 @@ public sealed class WorkDirectory : IDisposable
 
     /// <summary>Gives it back.</summary>
     public void Dispose() => _lock.Dispose();
+
+    private static void WriteOwner(FileStream file)
+    {
+        try
+        {
+            var pid = System.Text.Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
+            RandomAccess.Write(file.SafeFileHandle, pid, 0);
+            file.SetLength(pid.Length);
+        }
+        catch (IOException)
+        {
+            // The lock holds without the ID, and an agent has to start on a full disk to free it.
+        }
+    }
 }
 
 /// <summary>A work directory cannot be used; the message is for the operator.</summary>

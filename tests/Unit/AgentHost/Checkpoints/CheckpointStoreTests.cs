@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Unit.AgentHost.Executors;
 using MesosOrleans.Tests.Unit.AgentHost.Tasks;
 using MesosOrleans.Values;
@@ -29,6 +30,30 @@ public sealed partial class CheckpointStoreTests : IDisposable
     private string Journal => Path.Combine(RunDirectory, "tasks.journal");
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void What_a_full_disk_has_no_room_for_is_written_later_whole_and_once(bool inodes)
+    {
+        using var disk = new SmallDisk(_directory);
+        Write();
+        disk.Fill("filler", inodes);
+        var other = Run with { Executor = new ExecutorId("other") };
+        var failed = AnAgent.UpdateOf("a/b", TaskState.Failed, 2);
+
+        Assert.False(_store.Write(Slave,
+        [
+            new CheckpointChange.Update(Run, failed with { Status = failed.Status with { Message = new string('x', 100_000) } }),
+            new CheckpointChange.Executor(other, Executor with { ExecutorId = other.Executor }, true),
+            new CheckpointChange.Task(other, ATask.With("other")),
+        ]));
+        Assert.False(_store.Write(Slave, []));
+        Directory.Delete(Path.Combine(_directory, "filler"), recursive: true);
+        Assert.True(_store.Write(Slave, []));
+
+        var state = Read();
+        Assert.Empty(state.Errors);
+        Assert.Equal([0, 2], Tasks(state).Select(task => task.Updates.Length).Order());
+    }
 
     [Fact]
     public void The_layout_is_that_of_mesos_but_for_one_journal_of_tasks()

@@ -13,6 +13,10 @@ internal sealed class KeptSandboxes : IGarbageCollector
     {
     }
 
+    public void Wake()
+    {
+    }
+
     public void Inherit()
     {
     }

@@ -47,6 +47,22 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_disk_without_room_for_a_new_directory_is_freed()
+    {
+        using var disk = new SmallDisk(_work);
+        var run = Run("a");
+        disk.Fill(run, inodes: true);
+        Assert.Equal(1, DiskUsageStore.Used(_work));
+        _isFull = true;
+
+        _collector.Schedule(run, _time.GetUtcNow());
+        _collector.Wake();
+
+        await Eventually.Holds("the disk has room", () => !DiskSpace.IsFull(_work));
+        Assert.False(Directory.Exists(run));
+    }
+
+    [Fact]
     public async Task A_full_disk_brings_the_end_forward_to_the_next_look()
     {
         var run = Run("a");

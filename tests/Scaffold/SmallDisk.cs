@@ -1,0 +1,45 @@
+using System.Diagnostics;
+
+namespace MesosOrleans.Tests.Support;
+
+/// <summary>A file system of 4 MiB and 500 inodes, mounted until it is disposed. Needs root.</summary>
+public sealed class SmallDisk : IDisposable
+{
+    private readonly string _path;
+
+    public SmallDisk(string path)
+    {
+        _path = Directory.CreateDirectory(path).FullName;
+        Run("mount", "-t", "tmpfs", "-o", "size=4m,nr_inodes=500", "tmpfs", _path);
+    }
+
+    /// <summary>Uses up all blocks, or all inodes, with files in a directory on this disk.</summary>
+    public void Fill(string directory, bool inodes)
+    {
+        const int NoSpace = 28;
+        var full = Directory.CreateDirectory(Path.Combine(_path, directory)).FullName;
+        try
+        {
+            while (true)
+            {
+                File.AppendAllBytes(Path.Combine(full, inodes ? Guid.NewGuid().ToString() : "filler"), new byte[inodes ? 0 : 4096]);
+            }
+        }
+        catch (IOException e) when (e.HResult == NoSpace)
+        {
+            // The disk is full.
+        }
+    }
+
+    public void Dispose() => Run("umount", "--lazy", _path);
+
+    private static void Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(program, arguments);
+        process.WaitForExit();
+        if (process.ExitCode != 0)
+        {
+            throw new IOException($"{program} {string.Join(' ', arguments)} exited with {process.ExitCode}");
+        }
+    }
+}
