@@ -91,7 +91,8 @@ internal static class Program
         return await told;
     }
 
-    private static async Task<bool> Tell(MesosExecutor executor, TaskId task, Command? command, string? reason, CancellationTokenSource over)
+    private static async Task<bool> Tell(
+        MesosExecutor executor, TaskId task, Command? command, string? reason, CancellationTokenSource over)
     {
         try
         {
