@@ -68,7 +68,7 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         { RlimitInfo.IsEmpty: false } => "rlimit_info is not supported: a container without an image has the agent's own limits",
         { NetworkInfos: var networks } when networks.Any(network => network.Name is not null || !network.PortMappings.IsEmpty) =>
             "network_infos is not supported: a container without an image is in the host's network",
-        _ => null,
+        _ => ContainerSupport.Validate(container),
     };
 
     private static bool NeedsImage(CommandContainerInfo? command, ContainerInfo? container) =>

@@ -97,11 +97,13 @@ internal static class LaunchRules
 
     private static ContainerPlan WithContainer(ContainerPlan plan, ContainerInfo container, Values.Resources resources)
     {
+        if (ContainerSupport.Validate(container) is { } refusal) throw new ContainerizerException(refusal);
         plan = plan with
         {
+            ForcePull = container.Mesos?.Image?.Cached == false,
             Hostname = container.Hostname ?? plan.Hostname,
             Volumes = plan.Volumes.AddRange(container.Volumes.Select(volume => new VolumeMount(
-                volume.HostPath is { } path ? Path.Combine(plan.Directory, path) : null,
+                volume.SourcePath is { } path ? Path.Combine(plan.Directory, path) : null,
                 Path.Combine(ContainerPlan.Sandbox, volume.ContainerPath),
                 volume.Mode == VolumeMode.Ro))),
         };
@@ -122,6 +124,7 @@ internal static class LaunchRules
             {
                 DockerNetwork.Bridge => "bridge",
                 DockerNetwork.None => "none",
+                DockerNetwork.User when container.NetworkInfos is [{ Name: { Length: > 0 } name }] => name,
                 DockerNetwork.User => plan.Network is "host" ? null : plan.Network,
                 _ => "host",
             },

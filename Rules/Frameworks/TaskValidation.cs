@@ -25,7 +25,9 @@ public static class TaskValidation
 
         return task.Executor?.FrameworkId is { } other && other != framework
             ? $"ExecutorInfo has invalid framework {other} while framework {framework} is expected"
-            : Objection(task.Command) ?? Objection(task.Executor?.Command) ?? Objection(task.HealthCheck?.Command) ?? Objection(task.Check?.Command?.Command);
+            : Objection(task.Command) ?? Objection(task.Executor?.Command) ?? Objection(task.HealthCheck?.Command)
+                ?? Objection(task.Check?.Command?.Command)
+                ?? ContainerSupport.ValidateSecrets(task.Container) ?? ContainerSupport.ValidateSecrets(task.Executor?.Container);
     }
 
     private static bool IsFileName(string id)
@@ -57,7 +59,8 @@ public static class TaskValidation
     private static string? Objection(EnvironmentVariable variable) => variable switch
     {
         { Type: EnvironmentVariableType.Value } or { Type: EnvironmentVariableType.Secret, Secret: { Type: not SecretType.Reference, Value: not null } } => null,
-        { Type: EnvironmentVariableType.Secret } => $"Environment variable '{variable.Name}' needs a secret of type VALUE: nobody here can look up one that is only named",
+        { Type: EnvironmentVariableType.Secret } =>
+            $"Environment variable '{variable.Name}' needs a secret of type VALUE: secret.reference is not supported",
         _ => $"Environment variable '{variable.Name}' is of an unknown type",
     };
 

@@ -51,6 +51,6 @@ public static class GroupValidation
         { Command: null } => "Task has no command, which a 'DEFAULT' executor could run",
         { Command.User: { Length: > 0 } user } when user != framework.User => $"Tasks of a 'DEFAULT' executor run as the framework's user '{framework.User}', and this one asks for '{user}'",
         { Container: { Volumes.IsEmpty: false } or { Mesos.Image: not null } or { RlimitInfo.IsEmpty: false } } => "Tasks of a 'DEFAULT' executor share its container: no image, volumes or limits of their own",
-        _ => null,
+        _ => ContainerSupport.Validate(task.Container),
     };
 }

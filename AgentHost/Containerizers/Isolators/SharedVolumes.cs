@@ -20,7 +20,7 @@ internal static class SharedVolumes
 
     private static SharedVolume Of(Volume volume, string sandbox)
     {
-        var (target, source) = (volume.ContainerPath, volume.HostPath ?? throw Bad(volume, "needs a host_path"));
+        var (target, source) = (volume.ContainerPath, volume.SourcePath ?? throw Bad(volume, "needs a host_path"));
         if (volume.Mode != VolumeMode.Rw) throw Bad(volume, "can only have the mode RW under filesystem/shared");
         if (!Path.IsPathRooted(target)) throw Bad(volume, "needs a container_path that begins with /");
         if (target.Contains(':', StringComparison.Ordinal) || source.Contains(':', StringComparison.Ordinal)) throw Bad(volume, "has a colon in a path");
@@ -32,7 +32,7 @@ internal static class SharedVolumes
     }
 
     private static IsolatorException Bad(Volume volume, string why) =>
-        new($"the volume with container_path '{volume.ContainerPath}' and host_path '{volume.HostPath}' {why}");
+        new($"the volume with container_path '{volume.ContainerPath}' and host_path '{volume.SourcePath}' {why}");
 }
 
 /// <summary>A directory at another place.</summary>

@@ -28,12 +28,18 @@ public sealed record ContainerInfo
     public MesosInfo? Mesos { get; init; }
 
     /// <summary>Networks that it shall be in; none for the host's (since Mesos 1.0).</summary>
-    [Id(107), Wire(V1 = 7)]
+    [Id(107), Wire(V0 = 7, V1 = 7)]
     public ImmutableArray<NetworkInfo> NetworkInfos { get; init; } = [];
 
     /// <summary>What the kernel shall hold its processes to (since Mesos 1.2).</summary>
-    [Id(109), Wire(V1 = 9, Wraps = "rlimits")]
+    [Id(109), Wire(V0 = 9, V1 = 9, Wraps = "rlimits")]
     public ImmutableArray<ProcessLimit> RlimitInfo { get; init; } = [];
+
+    [Id(8)]
+    internal LinuxInfo? LinuxInfo { get; init; }
+
+    [Id(10)]
+    internal TtyInfo? TtyInfo { get; init; }
 
     /// <summary>The message as it came in protobuf, with the fields that are unknown here; empty if it did not.</summary>
     [Id(100), Wire(Raw = true)]
@@ -141,6 +147,26 @@ public sealed record ContainerImage
     /// <summary>Null for another kind.</summary>
     [Id(3)]
     public DockerImage? Docker { get; init; }
+
+    [Id(2)]
+    internal AppcImage? Appc { get; init; }
+
+    /// <summary>False pulls the image even if it is present.</summary>
+    [Id(4)]
+    internal bool? Cached { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.Image.Appc"), Message]
+internal sealed record AppcImage
+{
+    [Id(1)]
+    public required string Name { get; init; }
+
+    [Id(2)]
+    public string? Id { get; init; }
+
+    [Id(3), Wire(Wraps = "labels")]
+    public ImmutableArray<Label> Labels { get; init; } = [];
 }
 
 /// <summary>Kinds of images (mesos.Image.Type).</summary>
@@ -157,7 +183,14 @@ public enum ImageType
 /// <summary>An image of a Docker registry (mesos.Image.Docker).</summary>
 /// <param name="Name">As Docker writes it.</param>
 [GenerateSerializer, Immutable, Alias("mesos.Image.Docker"), Message]
-public sealed record DockerImage([property: Id(1)] string Name);
+public sealed record DockerImage([property: Id(1)] string Name)
+{
+    [Id(2)]
+    internal UnsupportedMessage? Credential { get; init; }
+
+    [Id(3)]
+    internal UnsupportedMessage? Config { get; init; }
+}
 
 /// <summary>A directory inside a container (mesos.Volume).</summary>
 [GenerateSerializer, Immutable, Alias("mesos.Volume"), Message]
@@ -174,6 +207,15 @@ public sealed record Volume
     /// <summary>Whether the container may write.</summary>
     [Id(3)]
     public required VolumeMode Mode { get; init; }
+
+    [Id(4)]
+    internal ContainerImage? Image { get; init; }
+
+    [Id(5)]
+    internal VolumeSource? Source { get; init; }
+
+    /// <summary>The directory to mount, from whichever field names it. A relative path starts at the sandbox.</summary>
+    internal string? SourcePath => HostPath ?? Source?.HostPath?.Path ?? Source?.SandboxPath?.Path;
 }
 
 /// <summary>What may be done in a volume (mesos.Volume.Mode).</summary>
@@ -214,6 +256,9 @@ public sealed record DockerInfo
     /// <summary>True to pull the image even if it is there.</summary>
     [Id(6)]
     public bool? ForcePullImage { get; init; }
+
+    [Id(7)]
+    internal string? VolumeDriver { get; init; }
 }
 
 /// <summary>Networks of Docker (mesos.ContainerInfo.DockerInfo.Network).</summary>

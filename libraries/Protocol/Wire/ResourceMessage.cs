@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Wire;
@@ -33,6 +34,21 @@ internal sealed record ResourceMessage
     [Id(13)]
     public ImmutableArray<ReservationMessage> Reservations { get; init; } = [];
 
+    [Id(7)]
+    public UnsupportedMessage? Disk { get; init; }
+
+    [Id(8)]
+    public UnsupportedMessage? Reservation { get; init; }
+
+    [Id(9)]
+    public UnsupportedMessage? Revocable { get; init; }
+
+    [Id(10)]
+    public UnsupportedMessage? Shared { get; init; }
+
+    [Id(12)]
+    public UnsupportedMessage? ProviderId { get; init; }
+
     public static ImmutableArray<ResourceMessage> Of(Resources resources)
     {
         var entries = resources.Entries;
@@ -59,7 +75,11 @@ internal sealed record ResourceMessage
             return Resources.Empty;
         var entries = new Resource[messages.Count];
         for (var i = 0; i < entries.Length; i++)
+        {
+            if (messages[i].UnsupportedField() is { } field)
+                throw new MessageException($"the resource '{messages[i].Name}' has {field}, which is not supported: use it as offered");
             entries[i] = messages[i].ToResource();
+        }
         try
         {
             return Resources.Of(entries);
@@ -82,6 +102,20 @@ internal sealed record ResourceMessage
         };
     }
 
+    private string? UnsupportedField() => this switch
+    {
+        { Disk: not null } => "'disk' (a persistent volume or a disk source)",
+        { Reservation: not null } => "'reservation' (a dynamic reservation)",
+        { Revocable: not null } => "'revocable'",
+        { Shared: not null } => "'shared'",
+        { ProviderId: not null } => "'provider_id'",
+        { Reservations.Length: > 1 } => "several 'reservations'",
+        { Reservations: [{ Type: ReservationType.Dynamic }] } => "'reservations.type' DYNAMIC",
+        { Reservations: [{ Principal.Length: > 0 }] } => "'reservations.principal'",
+        { Reservations: [{ Labels.IsEmpty: false }] } => "'reservations.labels'",
+        _ => null,
+    };
+
     private SetValue ToSet() => SetValue.TryOf(Set.AsSpan(), out var value, out var error) ? value : throw new MessageException($"the resource '{Name}': {error}");
 }
 
@@ -98,6 +132,12 @@ internal sealed record ReservationMessage
 
     [Id(3)]
     public string? Role { get; init; }
+
+    [Id(1)]
+    public string? Principal { get; init; }
+
+    [Id(2), Wire(Wraps = "labels")]
+    public ImmutableArray<Label> Labels { get; init; } = [];
 }
 
 /// <summary>How they came to be somebody's (mesos.Resource.ReservationInfo.Type).</summary>

@@ -8,6 +8,29 @@ namespace MesosOrleans.Tests.Containers.Plans;
 public sealed class LaunchRulesTests
 {
     [Fact]
+    public void Volume_sources_named_networks_and_uncached_images_are_honoured_and_named_volumes_are_refused()
+    {
+        static ContainerizerLaunch With(string json) => Launches.OfTask(
+            new CommandInfo { Value = "true" },
+            container: ContainerInfoCodec.Instance.FromJson(System.Text.Encoding.UTF8.GetBytes(json), MesosOrleans.Wire.Dialect.V1));
+
+        var plan = Launches.Plan(With("""
+            {"type":"DOCKER","docker":{"image":"i","network":"USER"},"network_infos":[{"name":"backend"}],"volumes":[
+              {"mode":"RO","container_path":"/a","source":{"type":"HOST_PATH","host_path":{"path":"/srv"}}},
+              {"mode":"RW","container_path":"/b","source":{"type":"SANDBOX_PATH","sandbox_path":{"type":"SELF","path":"b"}}}]}
+            """));
+        var uncached = With("""{"type":"MESOS","mesos":{"image":{"type":"DOCKER","docker":{"name":"i"},"cached":false}}}""");
+        var named = With("""
+            {"type":"DOCKER","docker":{"image":"i"},"volumes":[{"mode":"RW","container_path":"/a","source":{"docker_volume":{"name":"d"}}}]}
+            """);
+
+        Assert.Equal("backend", plan.Network);
+        Assert.Equal([new VolumeMount("/srv", "/a", true), new VolumeMount(Launches.Sandbox + "/b", "/b")], plan.Volumes.Skip(1));
+        Assert.True(Launches.Plan(uncached).ForcePull);
+        Assert.Contains("docker_volume", Launches.Refusal(named), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_tasks_command_runs_in_the_container()
     {
         var launch = Launches.OfTask(Launches.Command("echo hello"));

@@ -50,7 +50,9 @@ public sealed class TaskValidationTests
 
         Assert.Null(JudgeSecret(given));
         Assert.Null(JudgeSecret(given with { Type = null }));
-        Assert.Equal("Environment variable 'KEY' needs a secret of type VALUE: nobody here can look up one that is only named", JudgeSecret(new Secret { Type = SecretType.Reference }));
+        Assert.Equal(
+            "Environment variable 'KEY' needs a secret of type VALUE: secret.reference is not supported",
+            JudgeSecret(new Secret { Type = SecretType.Reference }));
         Assert.NotNull(JudgeSecret(null));
         Assert.Equal("Environment variable 'KEY' is of an unknown type", JudgeSecret(given, EnvironmentVariableType.Unknown));
     }

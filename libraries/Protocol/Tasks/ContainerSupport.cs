@@ -1,0 +1,64 @@
+namespace MesosOrleans.Protocol;
+
+/// <summary>
+/// Finds the fields of a container that must be refused, because a task that ran without them would lose data, a restriction or its
+/// network. Each method returns a message that names the field, or null.
+/// </summary>
+internal static class ContainerSupport
+{
+    private const string UsePath = "mount a directory with host_path";
+    private const string UseCapOptions = "use the Docker parameters cap-add and cap-drop";
+    private const string UseConfigFile = "fetch .docker/config.json into the sandbox";
+
+    /// <summary>The master refuses the fields that can hold secrets, so that they are never stored or displayed.</summary>
+    public static string? ValidateSecrets(ContainerInfo? container) => container is null
+        ? null
+        : ValidateLogin(container.Mesos?.Image) ?? container.Volumes.Select(volume => volume.Source switch
+        {
+            { Secret: not null } => Refusal("volumes.source.secret", "pass the secret in command.environment"),
+            { CsiVolume: not null } => Refusal("volumes.source.csi_volume", UsePath),
+            _ => ValidateLogin(volume.Image),
+        }).FirstOrDefault(refusal => refusal is not null);
+
+    /// <summary>The built-in containerizers refuse these. Custom executors and other containerizer programs receive them.</summary>
+    public static string? Validate(ContainerInfo? container) => container switch
+    {
+        null => null,
+        { RlimitInfo.IsEmpty: false } => Refusal("rlimit_info", "call ulimit in the command"),
+        { LinuxInfo.CapabilityInfo: not null } => Refusal("linux_info.capability_info", UseCapOptions),
+        { LinuxInfo.BoundingCapabilities: not null } => Refusal("linux_info.bounding_capabilities", UseCapOptions),
+        { LinuxInfo.EffectiveCapabilities: not null } => Refusal("linux_info.effective_capabilities", UseCapOptions),
+        { LinuxInfo.Seccomp.ProfileName.Length: > 0 } =>
+            Refusal("linux_info.seccomp.profile_name", "use the Docker parameter security-opt"),
+        { Mesos.Image.Appc: not null } => Refusal("mesos.image.appc", "use an image of type DOCKER"),
+        { Docker.VolumeDriver.Length: > 0 } => Refusal("docker.volume_driver", UsePath),
+        { Docker.Network: DockerNetwork.User, NetworkInfos.Length: > 1 } => Refusal("network_infos with several networks", "name one"),
+        { Docker: null } when container.NetworkInfos.Any(network => network is { Name.Length: > 0 } or { PortMappings.IsEmpty: false }) =>
+            Refusal("network_infos", "use the host's network, or a DOCKER container with the network USER or BRIDGE"),
+        _ => container.Volumes.Select(ValidateVolume).FirstOrDefault(refusal => refusal is not null),
+    };
+
+    private static string? ValidateVolume(Volume volume) => volume switch
+    {
+        { Image: not null } => Refusal("volumes.image", UsePath),
+        { Source.DockerVolume: not null } => Refusal("volumes.source.docker_volume", UsePath),
+        { Source.HostPath.MountPropagation.Mode: MountPropagationMode.Bidirectional } =>
+            Refusal("volumes.source.host_path.mount_propagation BIDIRECTIONAL", "make the mounts on the host"),
+        { Source.SandboxPath.Type: SandboxPathType.Parent } => Refusal("volumes.source.sandbox_path.type PARENT", "use SELF"),
+        { Source.SandboxPath.Path: var path } when path.StartsWith('/') || path.Split('/').Contains("..") =>
+            Refusal($"volumes.source.sandbox_path.path '{path}'", "give a relative path inside the sandbox"),
+        { Source.Type: not null, SourcePath: null } => Refusal("volumes.source without host_path or sandbox_path", "give one of them"),
+        { Source: { } source } when (source.SandboxPath?.Path ?? source.HostPath?.Path ?? volume.HostPath) != volume.SourcePath =>
+            Refusal("volumes.source beside another path", "give one path for each volume"),
+        _ => null,
+    };
+
+    private static string? ValidateLogin(ContainerImage? image) => image?.Docker switch
+    {
+        { Credential: not null } => Refusal("image.docker.credential", UseConfigFile),
+        { Config: not null } => Refusal("image.docker.config", UseConfigFile),
+        _ => null,
+    };
+
+    private static string Refusal(string field, string advice) => $"The container's {field} is not supported: {advice}";
+}
