@@ -37,6 +37,7 @@ internal static class AgentHosting
     public static async Task<int> Run(FlagValues flags)
     {
         var startedAt = TimeProvider.System.GetUtcNow();
+        using var end = new AgentEnd { KillsTasks = flags.Get(AgentFlags.KillTasksOnExit) };
         CheckpointCodecStore.Prepare();
         try
         {
@@ -45,11 +46,12 @@ internal static class AgentHosting
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
             using var tls = TlsFlags.IdentityOf(flags);
             using var log = new EarlyLog();
-            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log));
+            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end);
+            using var hangUp = end.StopOnHangUp(app.Lifetime.StopApplication);
             ParentWatch.Start(app.Lifetime.StopApplication);
             // Only a started host heeds signals: who reads that the agent waits for a master can end it in order.
             await reserved.Guard(ProcessHost.Run(app, () => log.PassTo(app.Services.GetRequiredService<ILoggerFactory>())));
-            return app.Services.GetRequiredService<AgentEnd>().Code;
+            return end.Code;
         }
         catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or IsolatorException or ContainerizerException or CredentialsException
             or TlsException)
@@ -64,7 +66,8 @@ internal static class AgentHosting
         }
     }
 
-    private static WebApplication Build(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, AgentMaster master)
+    private static WebApplication Build(
+        FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, AgentMaster master, AgentEnd end)
     {
         var builder = ProgramHosting.CreateBuilder();
         builder.Logging.AddProcessLog(flags, "agent");
@@ -87,7 +90,7 @@ internal static class AgentHosting
             .AddSingleton(TimeProvider.System)
             .AddMesosPipeline()
             .AddSingleton(identity)
-            .AddSingleton<AgentEnd>()
+            .AddSingleton(end)
             .AddSingleton(services => new TaskLauncherClient(services.GetRequiredService<ILogger<TaskLauncherClient>>()))
             .AddFetcher(flags, workDirectory)
             .AddSingleton<IHealthChecker, HealthCheckService>()

@@ -11,6 +11,12 @@ internal sealed partial class AgentService
     [LoggerMessage(104, LogLevel.Information, "Everything of slave {SlaveId} has ended, as --recover=cleanup asks; the next start is a new slave's")]
     private static partial void LogCleanedUp(ILogger log, string slaveId);
 
+    [LoggerMessage(108, LogLevel.Information, "Received SIGUSR1: ending all tasks and unregistering")]
+    private static partial void LogLeaving(ILogger log);
+
+    [LoggerMessage(109, LogLevel.Warning, "Could not unregister: {Reason}. The masters remove this agent when its pings time out")]
+    private static partial void LogNotUnregistered(ILogger log, string reason);
+
     [LoggerMessage(103, LogLevel.Critical, "The agent cannot go on")]
     private static partial void LogBroken(ILogger log, Exception e);
 }

@@ -10,13 +10,6 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.AgentHost;
 
-/// <summary>How the process shall end.</summary>
-internal sealed class AgentEnd
-{
-    /// <summary>The exit code.</summary>
-    public int Code { get; set; }
-}
-
 /// <summary>
 /// The agent's life: recover, register and serve until the process is told to end or the masters say that the slave is not part of the cluster. In the first case the tasks of frameworks that do not
 /// checkpoint end first, in the second all do, while the session still stands, so that the masters are told as long as they listen.
@@ -34,6 +27,11 @@ internal sealed partial class AgentService(
 
     /// <summary>So long an agent that ends waits for the masters to take its last updates: they may be away.</summary>
     private static readonly TimeSpan LastWords = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The tasks' time under <c>--kill_tasks_on_exit</c>. <c>mesos local</c> kills an agent after 10 s.</summary>
+    private static readonly TimeSpan ExitGrace = TimeSpan.FromSeconds(6);
+
+    private static readonly TimeSpan UnregisterTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>With the slave's ID as soon as it is admitted.</summary>
     public AgentIdentity Identity => identity with { Info = Info };
@@ -120,7 +118,19 @@ internal sealed partial class AgentService(
         var former = plan as RecoveryPlan.TakeOver;
         executors.Open(() => Info);
         executors.Step((machine, now, _) => machine.AwaitExecutors(now));
-        await using var connection = await master.Connection.Value.WaitAsync(stop);
+        var connecting = master.Connection.Value.WaitAsync(stop);
+        if (await Task.WhenAny(connecting, end.LeaveRequested) != connecting)
+        {
+            await Leave(null);
+            return;
+        }
+
+        if (connecting.IsCanceled && end.KillsTasks)
+        {
+            await executors.EndAll(all: true, ExitGrace);
+        }
+
+        await using var connection = await connecting;
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration());
         _session = session;
         effects.Reports = new SessionReports(session);
@@ -141,18 +151,43 @@ internal sealed partial class AgentService(
         var all = true;
         try
         {
-            await session.Run(stop);
+            var running = session.Run(stop);
+            await Task.WhenAny(running, end.LeaveRequested);
+            await (end.LeaveRequested.IsCompleted ? Leave(session) : running);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            all = false;
+            all = end.KillsTasks;
             throw;
         }
         finally
         {
-            await executors.EndAll(all, Patience);
+            await executors.EndAll(all, end.KillsTasks ? ExitGrace : Patience);
             await session.Flush().WaitAsync(LastWords, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>The web server and the session still run, so executors get their grace period and report their tasks' ends.</summary>
+    private async Task Leave(AgentSession? session)
+    {
+        LogLeaving(_log);
+        await executors.EndAll(all: true, TimeSpan.MaxValue);
+        using var timeout = new CancellationTokenSource(UnregisterTimeout, time);
+        try
+        {
+            if (session is null)
+                LogNotUnregistered(_log, "no master is connected");
+            else
+                await session.Unregister(timeout.Token);
+        }
+        catch (Exception e)
+        {
+            // The masters may be down, or of version 0.1.0, which lacks the call.
+            LogNotUnregistered(_log, timeout.IsCancellationRequested ? "no master answered" : e.Message);
+        }
+
+        recovery.ForgetSlave(Info.Id);
+        End(0);
     }
 
     private async Task Announce(Task registered)

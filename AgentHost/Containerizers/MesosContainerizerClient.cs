@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Containerizers;
@@ -79,7 +80,7 @@ internal sealed class MesosContainerizerClient(
     private static LaunchSpec LaunchOf(ContainerSpec spec, UserAccount? account, IEnumerable<IIsolation> isolations) => new()
     {
         Argv = spec.Arguments is { } arguments ? [spec.Command, .. arguments.Skip(1)] : ["/bin/sh", "-c", spec.Command],
-        Environment = spec.Environment,
+        Environment = LoginVariables.Add(spec.Environment, account),
         WorkingDirectory = spec.Directory,
         StdoutPath = SandboxPath.OutputName,
         StderrPath = SandboxPath.ErrorsName,

@@ -8,7 +8,10 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="UserId">The number.</param>
 /// <param name="GroupId">The number of its first group.</param>
 /// <param name="Groups">All groups that it is in.</param>
-internal sealed record UserAccount(string Name, uint UserId, uint GroupId, ImmutableArray<uint> Groups);
+internal sealed record UserAccount(string Name, uint UserId, uint GroupId, ImmutableArray<uint> Groups)
+{
+    public string Home { get; init; } = "/";
+}
 
 /// <summary>Looks users up where the system does (files, directory services), and gives files to them.</summary>
 internal static unsafe partial class UserAccountClient
@@ -24,7 +27,11 @@ internal static unsafe partial class UserAccountClient
         fixed (byte* names = buffer)
         {
             var error = Lookup(name, out var entry, names, NameBytes, out var found);
-            return error == 0 && found != 0 ? new UserAccount(name, entry.UserId, entry.GroupId, GroupsOf(name, entry.GroupId)) : null;
+            if (error != 0 || found == 0) return null;
+            return new UserAccount(name, entry.UserId, entry.GroupId, GroupsOf(name, entry.GroupId))
+            {
+                Home = Marshal.PtrToStringUTF8(entry.Home) is { Length: > 0 } home ? home : "/",
+            };
         }
     }
 

@@ -16,6 +16,11 @@ internal static class AgentCoreHosting
     public static IServiceCollection AddAgentCore(this IServiceCollection services, FlagValues flags, string workDirectory, AgentIdentity identity)
     {
         var bootId = MachineFactsService.BootId();
+        if (!flags.IsGiven(SecurityFlags.AuthenticateHttpExecutors))
+        {
+            services.AddSingleton<ExecutorPeerCheck>();
+        }
+
         return services
             .AddSingleton(new ExecutorSecrets(
                 ExecutorKeyStore.Read(new CheckpointLayout(workDirectory).ExecutorKey), flags.Get(SecurityFlags.AuthenticateHttpExecutors)))
@@ -29,6 +34,7 @@ internal static class AgentCoreHosting
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()
             .AddSingleton<EffectsService>()
+            .AddSingleton<IgnoredFieldsLog>()
             .AddSingleton<ExecutorService>()
             .AddSingleton<IExecutorCalls>(given => given.GetRequiredService<ExecutorService>())
             .AddSingleton<RecoveryService>();

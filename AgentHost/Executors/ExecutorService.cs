@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.HealthChecks;
+using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
 
@@ -16,19 +17,24 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     private static readonly TimeSpan LongestRest = TimeSpan.FromDays(1);
 
     private static readonly TimeSpan BacklogRetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
 
     private readonly AgentRules _rules;
     private readonly AgentMachine _machine;
     private readonly ContainerRunsService _containers;
     private readonly EffectsService _effects;
     private readonly TimeProvider _time;
+    private readonly IgnoredFieldsLog? _ignored;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _wake = new(0);
     private Group _pending = new();
     private Func<SlaveInfo>? _slave;
 
-    public ExecutorService(AgentRules rules, ContainerRunsService containers, TaskChecksService checks, EffectsService effects, TimeProvider time)
+    public ExecutorService(
+        AgentRules rules, ContainerRunsService containers, TaskChecksService checks, EffectsService effects, TimeProvider time,
+        IgnoredFieldsLog? ignored = null)
     {
+        _ignored = ignored;
         (_rules, _containers, _effects, _time) = (rules, containers, effects, time);
         _machine = new AgentMachine(rules, () => new ContainerId(Guid.NewGuid().ToString()), Guid.NewGuid);
         containers.Begin(this);
@@ -109,6 +115,7 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
                 machine.Launch(framework, [task, .. others], now, effects);
             }
         });
+        _ignored?.Warn(framework.Id!.Value, [task, .. others]);
     }
 
     void IAgentWork.Kill(FrameworkId framework, TaskId task, KillPolicy? policy) =>
@@ -171,16 +178,31 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     void IExecutorCalls.Disconnected(FrameworkId framework, ExecutorId executor, IExecutorConnection connection) =>
         Step((machine, _, _) => machine.Disconnected(framework, executor, connection));
 
-    /// <summary>Ends executors, and waits until their containers have ended, or the patience is over.</summary>
+    /// <summary>Ends executors, and waits until their containers have ended.</summary>
     /// <param name="all">False: those of checkpointing frameworks go on.</param>
-    /// <param name="patience">The most that is waited.</param>
+    /// <param name="patience">Containers that still run after this time are killed.</param>
     public async Task EndAll(bool all, TimeSpan patience)
     {
         Step((machine, now, effects) => machine.ShutdownAll(all, now, effects));
         await _containers.Close();
+        await AwaitEnds(patience);
+        foreach (var container in Terminating())
+        {
+            _containers.Kill(container, TimeSpan.Zero);
+        }
+
+        await AwaitEnds(KillTimeout);
+    }
+
+    // A task that arrives during the shutdown never starts, so the agent does not wait for it.
+    private ContainerId[] Terminating() => Read(machine => machine.LiveExecutors
+        .Where(executor => executor.State == ExecutorState.Terminating).Select(executor => executor.Container)
+        .Where(container => _containers.Find(container) is not null).ToArray());
+
+    private async Task AwaitEnds(TimeSpan timeout)
+    {
         var began = _time.GetTimestamp();
-        while (_time.GetElapsedTime(began) < patience
-            && (_containers.IsReleasing || Read(machine => machine.LiveExecutors.Any(executor => all || executor.State == ExecutorState.Terminating))))
+        while (_time.GetElapsedTime(began) < timeout && (Terminating().Length > 0 || _containers.IsReleasing))
         {
             await Task.Delay(Look, _time);
         }

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.HealthChecks;
@@ -109,11 +110,12 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
         }
 
         string[] words = command.Shell ? ["/bin/sh", "-c", command.Value] : [command.Value, .. command.Arguments.Skip(1)];
-        string[] become = target.User is { } user
-            ? As(UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more"))
-            : [];
+        var account = target.User is { } user
+            ? UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more")
+            : null;
+        string[] become = account is null ? [] : As(account);
         // The sandbox is the task's, who may have put links in the place of its output: so the user himself opens it, not the agent, and the directory too.
-        var exit = await new ProgramClient(launcher, environment).End(
+        var exit = await new ProgramClient(launcher, LoginVariables.Add(environment, account)).End(
             [.. become, "/bin/sh", "-c", $"cd \"$0\" && exec \"$@\" >>{SandboxPath.OutputName} 2>>{SandboxPath.ErrorsName}", target.Place, .. words],
             target.Directory, Nowhere, Nowhere, cancel);
         return new CheckFinding(exit.ExitCode == 0 ? null : exit.Message, exit.ExitCode);

@@ -35,6 +35,11 @@ internal static class TaskEnvironment
     public static Dictionary<string, string> Of(ContainerSettings settings, AgentExecutor executor, TaskInfo task)
     {
         var variables = OfAgent(settings, executor, task, isExecutor: !executor.IsCommand);
+        if (TaskUser.Of(executor.Framework.Info, executor.Info.Command, settings.SwitchUser, settings.AgentUser) is not null)
+        {
+            LoginVariables.Remove(variables);
+        }
+
         foreach (var variable in executor.Info.Command.Environment)
         {
             variables[variable.Name] = variable.Reveal();

@@ -18,6 +18,8 @@ internal sealed class LocalPlan(FlagValues values, string workDir)
         .. values.Forward(SiloFlags.Set, "work_dir", "port"),
     ];
 
+    private bool KeepsTasks => values.IsGiven(AgentFlags.KillTasksOnExit) && !values.Get(AgentFlags.KillTasksOnExit);
+
     public static string AgentName(int number) => $"agent-{number.ToString(CultureInfo.InvariantCulture)}";
 
     public string AgentLog(int number) => Path.Combine(workDir, AgentName(number) + ".log");
@@ -33,6 +35,9 @@ internal sealed class LocalPlan(FlagValues values, string workDir)
         .. values.IsGiven(AgentFlags.Hostname) ? Array.Empty<string>() : [$"--hostname={master.Host.Trim('[', ']')}"],
         // A few agents of one machine crowd out nobody.
         .. values.IsGiven(AgentFlags.RegistrationBackoffFactor) ? Array.Empty<string>() : [$"--{AgentFlags.RegistrationBackoffFactor.Name}=0secs"],
+        // Nothing restarts these agents. The short timeout lets the launchers end the tasks of an agent that crashes.
+        .. values.IsGiven(AgentFlags.KillTasksOnExit) ? Array.Empty<string>() : [$"--{AgentFlags.KillTasksOnExit.Name}=true"],
+        .. KeepsTasks || values.IsGiven(AgentFlags.RecoveryTimeout) ? Array.Empty<string>() : ["--recovery_timeout=2secs"],
         .. values.Forward(AgentFlags.Set, "master", "work_dir", "port"),
     ];
 

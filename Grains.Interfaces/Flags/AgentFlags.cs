@@ -52,6 +52,10 @@ public static class AgentFlags
     public static readonly Flag<TimeSpan> RecoveryTimeout = Flag.Duration("recovery_timeout", "15mins",
         "Time that executors and tasks of checkpointing frameworks keep running without their agent.");
 
+    /// <summary>Whether checkpointing tasks end with the agent.</summary>
+    public static readonly Flag<bool> KillTasksOnExit = Flag.Bool("kill_tasks_on_exit", false,
+        "Also ends checkpointing tasks when the agent is stopped. 'mesos local' turns it on for its agents.");
+
     /// <summary>Whether a checkpoint that cannot be read stops the start.</summary>
     public static readonly Flag<bool> Strict = Flag.Bool("strict", true,
         "Refuses to start if a checkpoint is unreadable. If false, skips it and ends the affected tasks.");
@@ -81,6 +85,7 @@ public static class AgentFlags
     [
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
+        KillTasksOnExit,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials, SecurityFlags.Insecure,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All,

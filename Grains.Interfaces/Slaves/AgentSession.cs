@@ -17,6 +17,8 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <summary>Messages of executors are dropped while so much waits for the masters: they are not reliable, and must not crowd out what is.</summary>
     public const int MessagesWaitingMax = 10_000;
 
+    private static readonly TimeSpan UnregisterRetryInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly MasterConnection _connection;
     private readonly IAgentWork _work;
     private readonly TimeProvider _time;
@@ -155,6 +157,26 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
 
     /// <summary>Sends what is held. Ends when the masters have all that was told so far, or the session has ended.</summary>
     public Task Flush() => _session?.Outgoing.Flush() ?? Task.CompletedTask;
+
+    /// <summary>Delivers the last updates, and asks the masters to remove the slave. Waits for a session if there is none.</summary>
+    internal async Task Unregister(CancellationToken cancel)
+    {
+        while (true)
+        {
+            if (_session is { Standing: { } epoch } session)
+            {
+                await session.Outgoing.Flush().WaitAsync(cancel);
+                if (await Slave.Unregister(epoch).WaitAsync(cancel) == Receipt.Taken)
+                {
+                    return;
+                }
+
+                _keeper.Doubt();
+            }
+
+            await Task.Delay(UnregisterRetryInterval, _time, cancel);
+        }
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()

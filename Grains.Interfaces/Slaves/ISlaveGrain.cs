@@ -29,6 +29,10 @@ public interface ISlaveGrain : IGrainWithStringKey
     [Alias("Confirm"), CallableBy(Callers.Slaves), ResponseTimeout(LateAnswer.Limit)]
     Task<Receipt> Confirm(Epoch epoch);
 
+    /// <summary>The agent has ended its tasks and leaves for good. Returns before the removal is stored.</summary>
+    [Alias("Unregister"), CallableBy(Callers.Slaves)]
+    Task<Receipt> Unregister(Epoch epoch);
+
     /// <summary>What a framework wants of this slave, in order. A framework's epoch older than one seen before is answered <see cref="Receipt.UnknownSession"/>.</summary>
     [Alias("Submit")]
     Task<Receipt> Submit(FrameworkSubmission submission);

@@ -43,6 +43,17 @@ public sealed partial class SlaveGrain
         return Task.CompletedTask;
     }
 
+    public Task<Receipt> Unregister(Epoch epoch)
+    {
+        var (receipt, order) = _lifecycle.Unregister(epoch);
+        if (order is { } removal)
+        {
+            BeginRemoval(removal.Reason);
+        }
+
+        return Task.FromResult(receipt);
+    }
+
     private AgentLine? Heard(Epoch epoch)
     {
         var result = _lifecycle.RecordHeartbeat(epoch, _effects);

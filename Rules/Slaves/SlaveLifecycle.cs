@@ -18,9 +18,11 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
 
     private const string MarkedGone = "an operator has marked it gone";
     private const string NotRegistered = "it did not register in time";
+    private const string Unregistered = "its agent unregistered";
 
     private Epoch? _session;
     private bool _isMarkedGone;
+    private bool _isUnregistered;
 
     public SlaveMachine? Machine { get; private set; }
 
@@ -217,12 +219,26 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         return new(MarkedGone);
     }
 
+    /// <summary>Only the agent of the current session may remove its slave. A repeated call changes nothing.</summary>
+    public (Receipt Receipt, RemovalOrder? Removal) Unregister(Epoch epoch)
+    {
+        if (_session != epoch || IsLeaving)
+        {
+            return (_session == epoch ? Receipt.Taken : Receipt.UnknownSession, null);
+        }
+
+        _isUnregistered = true;
+        return (Receipt.Taken, new RemovalOrder(Unregistered));
+    }
+
     public bool ConfirmsRemoval(Guid asker) => asker == activation && Machine?.Removing == true;
 
     /// <summary>The registry has stored the removal, so the frameworks are told that their tasks are lost.</summary>
     public void CompleteRemoval(ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
     {
-        var reason = _isMarkedGone ? MarkedGone : _session is null ? NotRegistered : "it did not answer pings";
+        var reason = _isMarkedGone ? MarkedGone
+            : _isUnregistered ? Unregistered
+            : _session is null ? NotRegistered : "it did not answer pings";
         MarkRemoved($"Slave {id} was removed from the cluster: {reason}", frameworks, effects);
     }
 

@@ -77,6 +77,41 @@ public sealed class NeighbourTests(GuardedCluster guarded) : IClassFixture<Guard
         Assert.StartsWith("nobody\n", await File.ReadAllTextAsync(output, TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("", ""), InlineData("", "--socket")]
+    [InlineData("unshare --pid --fork", ""), InlineData("unshare --pid --fork", "--socket")]
+    public async Task An_executor_without_a_token_is_heard_from_its_container_or_user_only(string wrapper, string transport)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "a PID namespace needs root");
+        await using var ada = await TestFramework.Subscribe(
+            guarded.Cluster.Master, new FrameworkInfo { Name = "ada's" }, new SchedulerOptions { Credential = GuardedCluster.Ada });
+        var executor = $"exec {wrapper} python3 {Path.Combine(Repository.Root, "tests/Cluster/executor.py")} --no-token {transport}";
+        await ada.Launch(TestFramework.OfExecutor("plain", executor, "run"));
+        Assert.Equal(TaskState.Running, (await ada.Reaches("plain", TaskState.Running)).State);
+
+        // The same user is a stranger in another container's PID namespace.
+        await ada.Launch(TestFramework.Command("caller", """
+            call() { "$@" curl -s -o /dev/null -w '%{http_code}' -H 'Content-Type: application/json' \
+              -d '{"type":"HEARTBEAT","executor_id":{"value":"it"},"framework_id":{"value":"'$MESOS_FRAMEWORK_ID'"}}' \
+              "http://${MESOS_SLAVE_PID#*@}/api/v1/executor"; }
+            [ "$(call) $(call unshare --pid --fork)" = "202 401" ]
+            """));
+        Assert.Equal(TaskState.Finished, (await ada.Reaches("caller", TaskState.Finished)).State);
+    }
+
+    [Fact]
+    [SupportedOSPlatform("linux")]
+    public async Task A_task_of_another_user_gets_that_users_login_variables_unless_it_sets_them()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "becoming another user needs root");
+        File.SetUnixFileMode(guarded.Cluster.Folder, (UnixFileMode)0x1ED);
+        var info = new FrameworkInfo { Name = "bob's", User = "nobody" };
+        await using var bob = await TestFramework.Subscribe(guarded.Cluster.Master, info, new() { Credential = GuardedCluster.Bob });
+        var task = TestFramework.Command("login", """[ "$HOME $USER $LOGNAME" = "$(echo ~nobody) nobody own" ]""");
+        await bob.Launch(task with { Command = task.Command! with { Environment = [new("LOGNAME", "own")] } });
+
+        Assert.Equal(TaskState.Finished, (await bob.Reaches("login", TaskState.Finished)).State);
+    }
+
     [Theory]
     [InlineData("ln -s \"$SECRET\" stderr")]
     [InlineData("mkfifo stderr")]

@@ -15,7 +15,7 @@ import uuid
 
 FRAMEWORK, EXECUTOR = os.environ["MESOS_FRAMEWORK_ID"], os.environ["MESOS_EXECUTOR_ID"]
 HOST, PORT = os.environ["MESOS_AGENT_ENDPOINT"].rsplit(":", 1)
-SECRET = {"Authorization": "Bearer " + os.environ["MESOS_EXECUTOR_AUTHENTICATION_TOKEN"]}
+SECRET = {} if "--no-token" in sys.argv else {"Authorization": "Bearer " + os.environ["MESOS_EXECUTOR_AUTHENTICATION_TOKEN"]}
 CHECKPOINT = os.environ["MESOS_CHECKPOINT"] == "1"
 SOCKET = os.environ.get("MESOS_EXECUTOR_SOCKET") if "--socket" in sys.argv else None
 

@@ -82,7 +82,7 @@ public sealed class LocalTests
     {
         var mark = TaskProcesses.Mark();
         await using var execute = TestProgram.Start(
-            "Cli", "execute", $"--master={cluster.Master}", "--name=long", $"--command=sleep 600; echo {mark}");
+            "Cli", "execute", $"--master={cluster.Master}", "--name=long", "--checkpoint", $"--command=sleep 600; echo {mark}");
         await Eventually.Holds("the task runs beside the command that started it", () => TaskProcesses.With(mark).Count >= 2);
         return mark;
     }

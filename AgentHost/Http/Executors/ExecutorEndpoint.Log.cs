@@ -18,4 +18,8 @@ internal sealed partial class ExecutorEndpoint
 
     [LoggerMessage(5, LogLevel.Warning, "Refused: somebody spoke for executor {Executor} of framework {Framework} with a secret that is not its own")]
     private partial void LogForeign(ExecutorId executor, FrameworkId framework);
+
+    [LoggerMessage(6, LogLevel.Warning,
+        "Refused: a call without a token for executor {Executor} of framework {Framework} came from neither its container nor its user")]
+    private partial void LogStranger(ExecutorId executor, FrameworkId framework);
 }

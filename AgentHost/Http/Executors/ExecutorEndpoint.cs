@@ -10,7 +10,8 @@ namespace MesosOrleans.AgentHost.Http.Executors;
 /// The executor API of Mesos 1.x, <c>POST /api/v1/executor</c> and <c>/slave(1)/api/v1/executor</c>: an adapter to <see cref="IExecutorCalls"/>. Checks in the order of section 7
 /// of the facts; a subscription is answered by a stream of events, everything else by 202.
 /// </summary>
-internal sealed partial class ExecutorEndpoint(IExecutorCalls calls, ExecutorSecrets secrets, TimeProvider time, ILogger<ExecutorEndpoint> log)
+internal sealed partial class ExecutorEndpoint(
+    IExecutorCalls calls, ExecutorSecrets secrets, TimeProvider time, ILogger<ExecutorEndpoint> log, ExecutorPeerCheck? peers = null)
 {
     private const string NotRecovered = "Agent has not finished recovery";
 
@@ -34,13 +35,27 @@ internal sealed partial class ExecutorEndpoint(IExecutorCalls calls, ExecutorSec
         }
         else if (secret is null && secrets.AreRequired)
         {
-            context.Response.Headers.WWWAuthenticate = "Bearer realm=\"mesos-agent-executor\"";
-            await ApiCall.Refuse(context, StatusCodes.Status401Unauthorized, $"Expecting 'Authorization: Bearer' with what the agent gave this executor in {ExecutorSecrets.Variable}");
+            await Challenge(context, "");
         }
         else if (await ApiCall.Read(context, ExecutorCallCodec.Instance, ExecutorCallRules.Objection) is { } call)
         {
+            if (secret is null && peers is not null && !await peers.Admits(context, call.FrameworkId, call.ExecutorId))
+            {
+                LogStranger(call.ExecutorId, call.FrameworkId);
+                await Challenge(context, ", or a connection from the running executor's own container or user");
+                return;
+            }
+
             await (secret is null || secrets.IsOf(secret, call.FrameworkId, call.ExecutorId) ? Carry(context, call) : Refuse(context, call));
         }
+    }
+
+    private static Task Challenge(HttpContext context, string alternative)
+    {
+        context.Response.Headers.WWWAuthenticate = "Bearer realm=\"mesos-agent-executor\"";
+        return ApiCall.Refuse(
+            context, StatusCodes.Status401Unauthorized,
+            $"Expecting 'Authorization: Bearer' with what the agent gave this executor in {ExecutorSecrets.Variable}{alternative}");
     }
 
     private Task Refuse(HttpContext context, ExecutorCall call)

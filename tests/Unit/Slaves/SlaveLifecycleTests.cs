@@ -26,6 +26,19 @@ public sealed class SlaveLifecycleTests
     }
 
     [Fact]
+    public void Only_the_current_session_unregisters_a_slave_and_only_once()
+    {
+        Register();
+        Assert.Equal(Receipt.UnknownSession, _slave.Unregister(Epoch.None).Receipt);
+        Assert.Null(_slave.Unregister(Epoch.None).Removal);
+        Assert.NotNull(_slave.Unregister(Session).Removal);
+
+        _slave.CompleteRemoval([], _effects);
+        Assert.Null(_slave.Unregister(Session).Removal);
+        Assert.EndsWith("its agent unregistered", _slave.RemovalMessage, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_removed_slave_answers_Gone_only_after_its_last_facts_have_arrived()
     {
         Register();

@@ -13,11 +13,16 @@ public sealed class LocalPlanTests
         Assert.Equal(2, plan.Agents);
         Assert.Equal(["--work_dir=/w/silo", "--port=0", "--ip=0.0.0.0", "--roles=ads", "--insecure=true"], plan.SiloArguments);
         Assert.Equal(
-            ["--master=127.0.0.1:7000", "--work_dir=/w/agent-2", "--port=0", "--hostname=127.0.0.1", "--registration_backoff_factor=0secs", "--ip=0.0.0.0",
-                "--resources=cpus:4;mem:64", "--insecure=true"],
+            ["--master=127.0.0.1:7000", "--work_dir=/w/agent-2", "--port=0", "--hostname=127.0.0.1", "--registration_backoff_factor=0secs",
+                "--kill_tasks_on_exit=true", "--recovery_timeout=2secs", "--ip=0.0.0.0", "--resources=cpus:4;mem:64", "--insecure=true"],
             plan.AgentArguments(2, new Uri("http://127.0.0.1:7000")));
         Assert.Equal(("/w/silo.log", "/w/agent-2.log"), (plan.SiloLog, plan.AgentLog(2)));
     }
+
+    [Fact]
+    public void Tasks_can_be_kept_for_the_next_run() => Assert.Equal(
+        ["--registration_backoff_factor=0secs", "--kill_tasks_on_exit=false"],
+        Plan("--kill_tasks_on_exit=false").AgentArguments(1, new Uri("http://127.0.0.1:7000"))[^2..]);
 
     [Theory]
     [InlineData("http://0.0.0.0:5050", "127.0.0.1:5050")]
