@@ -153,17 +153,23 @@ internal static class AgentHosting
     {
         var given = AgentFlags.ReadResources(flags) ?? Resources.Empty;
         var names = DetectedResources.NamesIn(flags.Get(AgentFlags.Resources));
+        var local = new IPEndPoint(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)), port);
+        var advertised = new IPEndPoint(
+            flags.Get(ProcessFlags.AdvertiseIp) ?? local.Address, flags.Get(ProcessFlags.AdvertisePort) ?? port);
         var info = new SlaveInfo
         {
-            Hostname = ProcessFlags.AdvertisedName(flags),
-            Port = port,
-            Ip = MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)).ToString(),
+            Hostname = ProcessFlags.HostnameOf(flags, advertised.Address),
+            Port = advertised.Port,
+            Ip = advertised.Address.ToString(),
             Resources = DetectedResources.Complete(given, names, MachineFactsService.Read(workDirectory), flags.Get(AgentFlags.DefaultRole)),
             Attributes = flags.Get(AgentFlags.Attributes) ?? Attributes.Empty,
             Checkpoint = flags.Get(AgentFlags.Checkpoint),
         };
         return new AgentIdentity(
-            info, $"slave(1)@{new IPEndPoint(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)), port)}", flags.Get(AgentFlags.Master)[0].Host,
-            flags.Shown, flags.Get(ProcessFlags.LogDir), startedAt, BuildText.BuiltAt(typeof(AgentHosting).Assembly), BuildText.Git);
+            info, $"slave(1)@{advertised}", flags.Get(AgentFlags.Master)[0].Host,
+            flags.Shown, flags.Get(ProcessFlags.LogDir), startedAt, BuildText.BuiltAt(typeof(AgentHosting).Assembly), BuildText.Git)
+        {
+            LocalEndpoint = local.ToString(),
+        };
     }
 }

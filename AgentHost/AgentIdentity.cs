@@ -15,4 +15,8 @@ namespace MesosOrleans.AgentHost;
 /// <param name="Git">What it was built from.</param>
 internal sealed record AgentIdentity(
     SlaveInfo Info, string Pid, string MasterHostname, ImmutableSortedDictionary<string, string> Flags, string? LogDir, DateTimeOffset StartedAt,
-    DateTimeOffset BuiltAt, GitOrigin Git);
+    DateTimeOffset BuiltAt, GitOrigin Git)
+{
+    /// <summary>The <c>ip:port</c> that executors use. Behind NAT, the advertised one may not be reachable from this machine.</summary>
+    public string LocalEndpoint { get; init; } = "";
+}

@@ -198,7 +198,7 @@ internal sealed partial class AgentService(
             executors.Step((_, _, decided) => decided.Checkpoints.Add(new CheckpointChange.Slave()));
         }
 
-        await Console.Out.WriteLineAsync($"agent ready: {(master.Tls is null ? "http" : "https")}://{identity.Pid[(identity.Pid.IndexOf('@', StringComparison.Ordinal) + 1)..]}");
+        await Console.Out.WriteLineAsync($"agent ready: {(master.Tls is null ? "http" : "https")}://{identity.LocalEndpoint}");
     }
 
     private void End(int code)

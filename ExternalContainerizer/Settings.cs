@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 
 namespace MesosOrleans.ExternalContainerizer;
 
@@ -24,6 +25,8 @@ internal sealed record Settings
     [
         ("backend", "docker or oci (default: docker if its socket exists)"),
         ("docker_socket", "Docker's socket (default: DOCKER_HOST, else /var/run/docker.sock)"),
+        ("docker_config", "file of registry logins, tried after the sandbox's"),
+        ("docker_remove_delay", "seconds to keep a destroyed Docker container (default: 0)"),
         ("runtime", "path or name of the OCI runtime (default: runc, else crun)"),
         ("images", "directory of named root filesystems and OCI layouts (default: /var/lib/mesos/images)"),
         ("cpu_quota", "true enforces a container's CPUs as a hard limit"),
@@ -41,6 +44,10 @@ internal sealed record Settings
     public string? Runtime { get; init; }
 
     public string Images { get; init; } = "/var/lib/mesos/images";
+
+    public string? DockerConfig { get; init; }
+
+    public TimeSpan DockerRemoveDelay { get; init; }
 
     public bool CpuQuota { get; init; }
 
@@ -83,6 +90,8 @@ internal sealed record Settings
         {
             Backend = values.TryGetValue("backend", out var backend) ? BackendOf(backend) : null,
             DockerSocket = values.GetValueOrDefault("docker_socket") ?? OfDockerHost(variable("DOCKER_HOST")) ?? fallback.DockerSocket,
+            DockerConfig = values.GetValueOrDefault("docker_config"),
+            DockerRemoveDelay = Seconds("docker_remove_delay", values.GetValueOrDefault("docker_remove_delay", "0")),
             Runtime = values.GetValueOrDefault("runtime"),
             Images = values.GetValueOrDefault("images") ?? fallback.Images,
             CpuQuota = values.TryGetValue("cpu_quota", out var quota) && Boolean("cpu_quota", quota),
@@ -106,6 +115,10 @@ internal sealed record Settings
         _ when host.StartsWith("unix://", StringComparison.Ordinal) => host["unix://".Length..],
         _ => throw new ContainerizerException($"DOCKER_HOST={host}: the engine must be on this machine; expected unix:///PATH"),
     };
+
+    private static TimeSpan Seconds(string name, string text) => uint.TryParse(text, CultureInfo.InvariantCulture, out var seconds)
+        ? TimeSpan.FromSeconds(seconds)
+        : throw new ContainerizerException($"--{name}={text}: expected a whole number of seconds");
 
     private static bool Boolean(string name, string text) => text switch
     {

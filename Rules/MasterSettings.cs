@@ -20,6 +20,8 @@ public sealed record MasterSettings
     /// <summary>After it an offer that was not answered is rescinded; null: never.</summary>
     public TimeSpan? OfferTimeout { get; init; }
 
+    public HistoryLimits History { get; init; } = new();
+
     public bool RegistryStrict { get; init; }
 
     public TimeSpan RegistryFetchTimeout { get; init; } = TimeSpan.FromMinutes(1);

@@ -47,7 +47,7 @@ try
     var addresses = SiloAddresses.Of(flags, ports);
     using var tls = TlsFlags.IdentityOf(flags);
     await using var startup = new StartupServer(addresses, tls, TimeProvider.System);
-    var address = $"{(tls is null ? "http" : "https")}://{addresses.Advertised}:{addresses.Http}";
+    var address = $"{(tls is null ? "http" : "https")}://{addresses.Local}:{addresses.Http}";
     using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
     await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } given
         ? await DatabaseWait.Until(cancel => ClusterDatabase.Open(given, flags.Get(SiloFlags.Cluster), cancel), flags, stop)
@@ -73,7 +73,7 @@ try
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddMesosEndpoints();
     builder.Services.AddMesosTelemetry();
-    builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.Http}");
+    builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.AdvertisedHttp}");
     builder.AddOrleansOfMesos(flags, addresses, cluster, work, database, tls);
     builder.AddWebUi(new WebOptions(flags.Get(SiloFlags.OrleansDashboard), !flags.Get(SecurityFlags.Authenticate), tls));
     // The last hosted service starts after Orleans and just before Kestrel.

@@ -8,12 +8,18 @@ namespace MesosOrleans.Silo;
 
 /// <summary>Where this silo listens: HTTP for people and tools, one port for other silos, one for agents and frameworks.</summary>
 /// <param name="Listen">The address that is bound.</param>
-/// <param name="Advertised">The address that others use; differs if all addresses are bound.</param>
+/// <param name="Advertised">The address that others use; differs behind NAT, or if all addresses are bound.</param>
 /// <param name="Http">Port of HTTP.</param>
 /// <param name="Silo">Port between silos.</param>
 /// <param name="Gateway">Port of clients.</param>
 internal sealed record SiloAddresses(IPAddress Listen, IPAddress Advertised, int Http, int Silo, int Gateway)
 {
+    /// <summary>The HTTP port that others use.</summary>
+    public required int AdvertisedHttp { get; init; }
+
+    /// <summary>The address that reaches this silo from its own machine.</summary>
+    public required IPAddress Local { get; init; }
+
     /// <summary>Takes what the flags say, and free ports for zeros.</summary>
     /// <exception cref="PortInUseException">A port is taken.</exception>
     public static PortReservation Reserve(FlagValues flags) => new(
@@ -26,7 +32,12 @@ internal sealed record SiloAddresses(IPAddress Listen, IPAddress Advertised, int
     public static SiloAddresses Of(FlagValues flags, PortReservation reservation)
     {
         var (listen, ports) = (flags.Get(SiloFlags.Ip), reservation.Ports);
-        return new SiloAddresses(listen, listen.Equals(IPAddress.Any) ? OwnAddress() : listen, ports[0], ports[1], ports[2]);
+        var local = listen.Equals(IPAddress.Any) ? OwnAddress() : listen;
+        return new SiloAddresses(listen, flags.Get(ProcessFlags.AdvertiseIp) ?? local, ports[0], ports[1], ports[2])
+        {
+            AdvertisedHttp = flags.Get(ProcessFlags.AdvertisePort) ?? ports[0],
+            Local = local,
+        };
     }
 
     /// <summary>An address of this machine that others can reach; loopback if there is no other.</summary>

@@ -37,8 +37,10 @@ internal static class SiloHosting
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();
         services.AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<RegistrarInstruments>());
-        services.AddSingleton(new MasterIdentity(MasterIdentity.MakeId(started, addresses.Advertised, addresses.Http, Environment.ProcessId)));
-        services.AddSingleton(new MasterLocation(addresses.Advertised.ToString(), addresses.Http, ProcessFlags.AdvertisedName(flags)));
+        services.AddSingleton(new MasterIdentity(
+            MasterIdentity.MakeId(started, addresses.Advertised, addresses.AdvertisedHttp, Environment.ProcessId)));
+        services.AddSingleton(new MasterLocation(
+            addresses.Advertised.ToString(), addresses.AdvertisedHttp, ProcessFlags.HostnameOf(flags, addresses.Advertised)));
         services.AddRegistrarLog(RegistryLog.Place(flags, work, database));
         services.AddSingleton<SiloEnd>();
         services.AddSingleton<ISiloEnd>(provider => provider.GetRequiredService<SiloEnd>());
@@ -64,6 +66,7 @@ internal static class SiloHosting
     {
         var assembly = typeof(SiloHosting).Assembly;
         services.AddSingleton(flags);
+        services.AddSingleton(addresses);
         services.AddSingleton<ISiloGateways>(provider =>
             new SiloGateways(
                 provider.GetRequiredService<ISiloStatusOracle>(), provider.GetRequiredService<IClusterMembershipService>(), cluster, addresses));
@@ -72,8 +75,8 @@ internal static class SiloHosting
             Id = provider.GetRequiredService<MasterIdentity>().MasterId,
             StartedAt = started,
             Ip = addresses.Advertised.ToString(),
-            Port = addresses.Http,
-            Hostname = ProcessFlags.AdvertisedName(flags),
+            Port = addresses.AdvertisedHttp,
+            Hostname = ProcessFlags.HostnameOf(flags, addresses.Advertised),
             ShownFlags = flags.Shown,
             Cluster = flags.Get(SiloFlags.Cluster),
             Scheme = flags.Get(TlsFlags.Authority) is null ? "http" : "https",
@@ -93,8 +96,12 @@ internal static class SiloHosting
         builder.UseOrleans(silo =>
         {
             silo
-                .ConfigureEndpoints(
-                    addresses.Advertised, addresses.Silo, addresses.Gateway, listenOnAnyHostAddress: addresses.Listen.Equals(IPAddress.Any))
+                .ConfigureEndpoints(addresses.Advertised, addresses.Silo, addresses.Gateway)
+                .Configure<EndpointOptions>(options =>
+                {
+                    options.SiloListeningEndpoint = new IPEndPoint(addresses.Listen, addresses.Silo);
+                    options.GatewayListeningEndpoint = new IPEndPoint(addresses.Listen, addresses.Gateway);
+                })
                 .Configure<SiloOptions>(options => options.SiloName = SiloName.Of(addresses, signer.PublicKey).ToString())
                 .Configure<ClusterOptions>(options =>
                 {
@@ -158,6 +165,7 @@ internal static class SiloHosting
             RootSubmissions = flags.Get(SiloFlags.RootSubmissions),
             MaxOpenPerClient = flags.Get(ProcessFlags.MaxOpenPerClient),
             Roles = (roles.IsEmpty ? weights.Keys : roles).Append("*").Distinct().ToDictionary(role => role, role => weights.GetValueOrDefault(role, 1)),
+            History = new HistoryLimits(flags.Get(SiloFlags.MaxCompletedFrameworks), flags.Get(SiloFlags.MaxCompletedTasksPerFramework)),
             ImplicitRoles = roles.IsEmpty,
         };
     }

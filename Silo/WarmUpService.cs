@@ -4,7 +4,9 @@ using MesosOrleans.Silo.Web;
 namespace MesosOrleans.Silo;
 
 /// <summary>As soon as the silo is calm, looks at the overview once: so that the first person need not wait for code that never ran.</summary>
-internal sealed partial class WarmUpService(SiloFacts silo, WebOptions web, TimeProvider time, IHostApplicationLifetime lifetime, ILogger<WarmUpService> log) : BackgroundService
+internal sealed partial class WarmUpService(
+    SiloFacts silo, SiloAddresses addresses, WebOptions web, TimeProvider time, IHostApplicationLifetime lifetime,
+    ILogger<WarmUpService> log) : BackgroundService
 {
     /// <summary>Agents and frameworks that have waited for this silo come first.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(2);
@@ -24,7 +26,7 @@ internal sealed partial class WarmUpService(SiloFacts silo, WebOptions web, Time
         try
         {
             using var client = new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler());
-            using var page = await client.GetAsync(new Uri($"{silo.Scheme}://{silo.Ip}:{silo.Port}/ui"), stoppingToken);
+            using var page = await client.GetAsync(new Uri($"{silo.Scheme}://{addresses.Local}:{addresses.Http}/ui"), stoppingToken);
         }
         // Whatever it is, a time-out too: it must not end the silo.
         catch (Exception e) when (!stoppingToken.IsCancellationRequested)

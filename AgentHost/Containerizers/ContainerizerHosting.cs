@@ -31,7 +31,11 @@ internal static class ContainerizerHosting
             services
                 .AddSingleton(new ExternalSettings
                 {
-                    Path = flags.Get(ContainerizerFlags.ContainerizerPath)!,
+                    Path = flags.Get(ContainerizerFlags.ContainerizerPath) is { } path && !string.IsNullOrWhiteSpace(path)
+                        ? path
+                        : BundledContainerizer.FindCommand(AppContext.BaseDirectory),
+                    Options = BundledContainerizer.Configure(flags, workDirectory),
+                    DefaultGrace = flags.Get(DockerFlags.StopTimeout),
                     WorkDirectory = workDirectory,
                     LibexecDirectory = LibexecDirectory,
                     Environment = Executors.AgentCoreHosting.EnvironmentOfTasks(),

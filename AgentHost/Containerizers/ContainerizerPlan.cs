@@ -12,7 +12,7 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="HasDefaultImage">True with <c>--default_container_image</c>.</param>
 internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasDefaultImage)
 {
-    public const string Mesos = "mesos", External = "external";
+    public const string Mesos = "mesos", External = "external", Docker = "docker";
 
     /// <summary>True if <c>mesos</c> can give volumes: <c>filesystem/shared</c> is in <c>--isolation</c>.</summary>
     public bool HasVolumes { get; init; }
@@ -32,11 +32,14 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         if (isolatesExternally && named is { } others && !others.SequenceEqual([External]))
             throw new ContainerizerException($"--isolation=external contradicts --containerizers={string.Join(',', others)}: say only what --containerizers says, and as --isolation what isolates the others");
         var order = named ?? ImmutableArray.Create(isolatesExternally ? External : Mesos);
+        if (order.Contains(Docker) && order.Contains(External))
+            throw new ContainerizerException("--containerizers cannot have both docker and external: an agent calls only one program");
         if (order.Contains(External) && string.IsNullOrWhiteSpace(flags.Get(ContainerizerFlags.ContainerizerPath)))
             throw new ContainerizerException("the containerizer 'external' needs --containerizer_path, the program that runs the containers");
+        if (order.Contains(Docker)) order = order.Replace(Docker, External);
         return new ContainerizerPlan(order, !string.IsNullOrEmpty(flags.Get(ContainerizerFlags.DefaultContainerImage)))
         {
-            HasVolumes = isolation.Contains("filesystem/shared"),
+            HasVolumes = Isolators.IsolatorSet.NamesOf(isolation).Contains("filesystem/shared"),
         };
     }
 

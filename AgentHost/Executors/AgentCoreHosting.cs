@@ -21,11 +21,12 @@ internal static class AgentCoreHosting
             services.AddSingleton<ExecutorPeerCheck>();
         }
 
+        var pid = $"slave(1)@{identity.LocalEndpoint}";
         return services
             .AddSingleton(new ExecutorSecrets(
                 ExecutorKeyStore.Read(new CheckpointLayout(workDirectory).ExecutorKey), flags.Get(SecurityFlags.AuthenticateHttpExecutors)))
             .AddSingleton(given => RulesOf(flags, workDirectory, identity.Info.Ip, given.GetRequiredService<ContainerizerPlan>()))
-            .AddSingleton(given => SettingsOf(flags, workDirectory, identity.Pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
+            .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Secrets = given.GetRequiredService<ExecutorSecrets>(),
             })
@@ -46,6 +47,7 @@ internal static class AgentCoreHosting
         DefaultExecutor = new CommandInfo { Value = Path.Combine(ContainerizerHosting.LibexecDirectory, "mesos-executor"), Shell = false, Arguments = ["mesos-executor", "--group"] },
         Networks = ip is null ? [] : [new NetworkInfo { IpAddresses = [NetworkAddress.Of(ip)] }],
         Checkpoint = flags.Get(AgentFlags.Checkpoint),
+        ExternalGrace = plan.HasExternal ? flags.Get(DockerFlags.StopTimeout) : TimeSpan.Zero,
         RegistrationTimeout = flags.Get(AgentFlags.ExecutorRegistrationTimeout),
         ReregistrationTimeout = flags.Get(AgentFlags.ExecutorReregistrationTimeout),
         ShutdownGracePeriod = flags.Get(AgentFlags.ExecutorShutdownGracePeriod),
@@ -56,6 +58,7 @@ internal static class AgentCoreHosting
     {
         WorkDirectory = workDirectory,
         Environment = EnvironmentOfTasks(),
+        ExecutorEnvironment = flags.Get(ContainerizerFlags.ExecutorEnvironmentVariables),
         AgentPid = pid,
         ExecutorSocket = socket.IsPossible ? ExecutorSocketStore.Name : null,
         AgentUser = Environment.UserName,

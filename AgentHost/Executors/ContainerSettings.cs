@@ -17,6 +17,9 @@ internal sealed record ContainerSettings
     /// <summary>See <see cref="TaskEnvironment.Cleaned"/>.</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
 
+    /// <summary><c>--executor_environment_variables</c>, which executors get in place of <see cref="Environment"/>.</summary>
+    public ImmutableSortedDictionary<string, string>? ExecutorEnvironment { get; init; }
+
     /// <summary><c>slave(1)@ip:port</c>.</summary>
     public required string AgentPid { get; init; }
 
@@ -78,11 +81,21 @@ internal sealed record ContainerSettings
     private ExternalRequest ExternalOf(AgentExecutor executor, TaskInfo task) => new()
     {
         Task = executor.IsCommand ? task : null,
-        Executor = executor.Info,
+        Executor = WithExecutorEnvironment(executor.Info),
         SlaveId = task.SlaveId,
         SlavePid = AgentPid,
-        Environment = TaskEnvironment.OfProgram(this, executor, task).ToImmutableSortedDictionary(StringComparer.Ordinal),
+        Environment = TaskEnvironment.OfProgram(this with { ExecutorEnvironment = null }, executor, task)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal),
     };
+
+    // A containerizer program needs the agent's own variables, such as DOCKER_HOST, so those for the executor travel in its command.
+    private ExecutorInfo WithExecutorEnvironment(ExecutorInfo info)
+    {
+        if (ExecutorEnvironment is null) return info;
+        var own = info.Command.Environment;
+        var added = ExecutorEnvironment.RemoveRange(own.Select(one => one.Name)).Select(one => new EnvironmentVariable(one.Key, one.Value));
+        return info with { Command = info.Command with { Environment = [.. added, .. own] } };
+    }
 
     /// <summary>What is checked of a task that runs, as if the task itself did it: where it is, who it is, with its variables.</summary>
     /// <param name="executor">The task's.</param>

@@ -15,7 +15,8 @@ internal sealed partial class AgentMachine
         }
 
         found.IsDrained = true;
-        var own = found.KillPolicy?.GracePeriod ?? found.Info.KillPolicy?.GracePeriod ?? MesosContainer.Grace;
+        var longestDefault = rules.ExternalGrace > MesosContainer.Grace ? rules.ExternalGrace : MesosContainer.Grace;
+        var own = found.KillPolicy?.GracePeriod ?? found.Info.KillPolicy?.GracePeriod ?? longestDefault;
         Kill(id, task, atMost < own ? new KillPolicy { GracePeriod = atMost } : null, now, effects);
     }
 

@@ -29,4 +29,7 @@ internal sealed record AgentRules
 
     /// <summary>Whether containers may be an external program's: then the executor of a command task may be a process, which subscribes.</summary>
     public bool HasExternal { get; init; }
+
+    /// <summary>The grace period of an external container without a kill policy, which a drain may have to shorten.</summary>
+    public TimeSpan ExternalGrace { get; init; }
 }

@@ -15,6 +15,8 @@ namespace MesosOrleans.AgentHost.Tasks;
 /// </summary>
 internal static class TaskEnvironment
 {
+    private const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
     private static readonly ImmutableArray<string> OwnPrefixes = ["MESOS_", "LIBPROCESS_", "ASPNETCORE_"];
 
     // The one thing under MESOS_ that tells of the machine instead of the agent.
@@ -74,7 +76,7 @@ internal static class TaskEnvironment
     {
         var framework = executor.Framework.Info;
         var checkpoint = settings.Checkpoint && framework.Checkpoint;
-        var variables = new Dictionary<string, string>(settings.Environment, StringComparer.Ordinal)
+        var variables = new Dictionary<string, string>(settings.ExecutorEnvironment ?? settings.Environment, StringComparer.Ordinal)
         {
             ["LIBPROCESS_PORT"] = "0",
             ["MESOS_FRAMEWORK_ID"] = framework.Id!.Value.Value,
@@ -85,6 +87,7 @@ internal static class TaskEnvironment
             ["MESOS_SLAVE_PID"] = settings.AgentPid,
             ["MESOS_CHECKPOINT"] = checkpoint ? "1" : "0",
         };
+        if (settings.ExecutorEnvironment is not null) variables.TryAdd("PATH", DefaultPath);
         if (executor.IsCommand)
         {
             variables["MESOS_TASK_ID"] = task.TaskId.Value;

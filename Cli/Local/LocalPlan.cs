@@ -15,7 +15,7 @@ internal sealed class LocalPlan(FlagValues values, string workDir)
     [
         $"--work_dir={Path.Combine(workDir, "silo")}",
         $"--port={values.Get(LocalFlags.Port).ToString(CultureInfo.InvariantCulture)}",
-        .. values.Forward(SiloFlags.Set, "work_dir", "port"),
+        .. values.Forward(SiloFlags.Set, "work_dir", "port", "ip_discovery_command"),
     ];
 
     private bool KeepsTasks => values.IsGiven(AgentFlags.KillTasksOnExit) && !values.Get(AgentFlags.KillTasksOnExit);
@@ -38,7 +38,7 @@ internal sealed class LocalPlan(FlagValues values, string workDir)
         // Nothing restarts these agents. The short timeout lets the launchers end the tasks of an agent that crashes.
         .. values.IsGiven(AgentFlags.KillTasksOnExit) ? Array.Empty<string>() : [$"--{AgentFlags.KillTasksOnExit.Name}=true"],
         .. KeepsTasks || values.IsGiven(AgentFlags.RecoveryTimeout) ? Array.Empty<string>() : ["--recovery_timeout=2secs"],
-        .. values.Forward(AgentFlags.Set, "master", "work_dir", "port"),
+        .. values.Forward(AgentFlags.Set, "master", "work_dir", "port", "ip_discovery_command"),
     ];
 
     /// <summary>The address for people and agents of this machine: where the silo listens on all addresses, loopback.</summary>

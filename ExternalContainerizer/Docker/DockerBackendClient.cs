@@ -38,7 +38,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         }
         catch
         {
-            await Remove(plan.Id, CancellationToken.None);
+            await Delete(name, CancellationToken.None);
             throw;
         }
     }
@@ -111,9 +111,35 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
 
     public async Task Remove(string containerId, CancellationToken cancellation)
     {
+        var name = DockerRequest.NameOf(containerId);
+        if (settings.DockerRemoveDelay == TimeSpan.Zero)
+        {
+            await Delete(name, cancellation);
+            return;
+        }
+
         try
         {
-            await _engine.Remove(DockerRequest.NameOf(containerId), cancellation);
+            await Signal(containerId, Launcher.Native.SigKill, cancellation);
+            await _engine.AwaitEnd(name, cancellation);
+            await _engine.Rename(name, RetainedName.Of(name, time.GetUtcNow() + settings.DockerRemoveDelay), cancellation);
+        }
+        catch (DockerRefusalException)
+        {
+            // The container is gone already, or cannot be kept. In either case it must not run on.
+            await Delete(name, cancellation);
+        }
+
+        foreach (var container in (await Own(cancellation)).Where(IsExpired)) await Delete(container.Id, cancellation);
+    }
+
+    private bool IsExpired(ContainerEntry container) => RetainedName.ExpiryOf(container) < time.GetUtcNow().ToUnixTimeSeconds();
+
+    private async Task Delete(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            await _engine.Remove(name, cancellation);
         }
         catch (DockerRefusalException e) when (e.Code is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
@@ -122,12 +148,13 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
     }
 
     public async Task<IReadOnlyList<string>> List(CancellationToken cancellation) =>
-        [.. (await Own(cancellation)).Where(container => container.State != "created").Select(IdOf)];
+        [.. (await Own(cancellation)).Where(one => one.State != "created" && RetainedName.ExpiryOf(one) is null).Select(IdOf)];
 
     /// <summary>A launch that is still at work with one of these finds it gone, and fails.</summary>
     public async Task Recover(CancellationToken cancellation)
     {
-        foreach (var container in (await Own(cancellation)).Where(container => container.State == "created")) await Remove(IdOf(container), cancellation);
+        foreach (var container in (await Own(cancellation)).Where(container => container.State == "created" || IsExpired(container)))
+            await Delete(container.Id, cancellation);
     }
 
     private static string IdOf(ContainerEntry container) => container.Labels![ContainerLabels.ContainerId];
@@ -145,7 +172,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var found = await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'");
         if (found is not null && !plan.ForcePull) return found;
         await log.WriteLineAsync($"pulling {reference}");
-        var credentials = RegistryCredentialStore.Find(plan.Image, plan.Directory);
+        var credentials = RegistryCredentialStore.Find(plan.Image, plan.Directory, settings.DockerConfig);
         await Asked(() => _engine.Pull(plan.Image, credentials, log.WriteLine, cancellation), $"image '{reference}' cannot be pulled");
         return await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'")
             ?? throw new ContainerizerException($"image '{reference}' was pulled and is not there");

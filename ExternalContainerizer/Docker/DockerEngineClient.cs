@@ -114,6 +114,9 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
     public async Task Signal(string name, string signal, CancellationToken cancellation) =>
         (await Post($"/containers/{name}/kill?signal={signal}", null, cancellation)).Dispose();
 
+    public async Task Rename(string name, string to, CancellationToken cancellation) =>
+        (await Post($"/containers/{name}/rename?name={to}", null, cancellation)).Dispose();
+
     public async Task Update(string name, HostConfig limits, CancellationToken cancellation) =>
         (await Post($"/containers/{name}/update", JsonSerializer.SerializeToUtf8Bytes(limits, DockerJson.Default.HostConfig), cancellation)).Dispose();
 

@@ -120,7 +120,7 @@ internal sealed record ContainerState
 }
 
 /// <summary>An entry of GET /containers/json.</summary>
-internal sealed record ContainerEntry(string Id, string State, ImmutableSortedDictionary<string, string>? Labels);
+internal sealed record ContainerEntry(string Id, string State, ImmutableSortedDictionary<string, string>? Labels, string[]? Names = null);
 
 /// <summary>The answer of POST /containers/ID/wait.</summary>
 internal sealed record WaitAnswer(long StatusCode);

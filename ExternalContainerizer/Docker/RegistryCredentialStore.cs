@@ -6,8 +6,8 @@ using MesosOrleans.ExternalContainerizer.Plans;
 namespace MesosOrleans.ExternalContainerizer.Docker;
 
 /// <summary>
-/// Credentials of a registry, for a pull: from <c>.docker/config.json</c> or <c>.dockercfg</c> in the sandbox, where frameworks fetched them to, else from the home directory. They are
-/// handed to the engine and shown nowhere.
+/// Credentials of a registry, for a pull: from <c>.docker/config.json</c> or <c>.dockercfg</c> in the sandbox, else
+/// from <c>--docker_config</c> or the home directory. They are handed to the engine and shown nowhere.
 /// </summary>
 internal static class RegistryCredentialStore
 {
@@ -15,10 +15,10 @@ internal static class RegistryCredentialStore
 
     /// <summary>The value of the header X-Registry-Auth; null if nobody knows the registry.</summary>
     /// <exception cref="ContainerizerException">A file is there and cannot be understood.</exception>
-    public static string? Find(ImageName image, string sandbox)
+    public static string? Find(ImageName image, string sandbox, string? configured)
     {
-        var folders = new[] { sandbox, Environment.GetEnvironmentVariable("HOME") ?? "" };
-        foreach (var file in folders.Where(folder => folder.Length > 0).SelectMany(folder => new[] { Path.Combine(folder, ".docker/config.json"), Path.Combine(folder, ".dockercfg") }))
+        string?[] files = [.. FilesIn(sandbox), configured, .. FilesIn(Environment.GetEnvironmentVariable("HOME"))];
+        foreach (var file in files)
         {
             if (!File.Exists(file)) continue;
 
@@ -68,6 +68,9 @@ internal static class RegistryCredentialStore
 
         return null;
     }
+
+    private static string[] FilesIn(string? folder) =>
+        string.IsNullOrEmpty(folder) ? [] : [Path.Combine(folder, ".docker/config.json"), Path.Combine(folder, ".dockercfg")];
 
     private static string HostOf(string registry) => Uri.TryCreate(registry, UriKind.Absolute, out var uri) && uri.Host.Length > 0 ? uri.Authority : registry;
 }

@@ -86,12 +86,12 @@ public static class AgentFlags
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
         KillTasksOnExit,
-        .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All,
+        .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials, SecurityFlags.Insecure,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All,
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)
-        .WithRule(UnsupportedProtection.ValidateAgent);
+        .Replacing(MesosPrograms.Agent);
 
     /// <summary>The value of <see cref="Resources"/>, with <see cref="DefaultRole"/> for entries without a role; null if absent.</summary>
     /// <param name="values">Values of a set that holds both flags.</param>

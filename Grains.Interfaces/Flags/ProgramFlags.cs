@@ -68,8 +68,10 @@ public static class ProgramFlags
             }
             else
             {
-                values = read;
-                foreach (var warning in read.Warnings)
+                values = set.Programs == MesosPrograms.None
+                    ? read
+                    : read.WithWarnings(UnknownVariables.Warnings(set, environment.Keys, SiloFlags.Set, AgentFlags.Set));
+                foreach (var warning in values.Warnings)
                 {
                     errors.WriteLine($"{set.Name}: {warning}");
                 }
@@ -99,7 +101,7 @@ public static class ProgramFlags
             var settings = AppSettings.Read(File.ReadAllText(path), path);
             FlagSet[] sets = [set, SiloFlags.Set, AgentFlags.Set];
             var stranger = settings.Keys.Order(StringComparer.Ordinal)
-                .FirstOrDefault(name => !sets.Any(known => known.TryGet(name, out _)));
+                .FirstOrDefault(name => !sets.Any(known => known.TryRecognize(name, out _)));
             return stranger is null ? settings : throw new FlagException(Unknown(path, stranger, sets));
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)

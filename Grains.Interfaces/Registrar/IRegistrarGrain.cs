@@ -52,7 +52,7 @@ public interface IRegistrarGrain : IGrainWithStringKey
     [Alias("AddFramework"), CallableBy(Callers.Frameworks)]
     Task<FrameworkId> AddFramework(string? principal = null, bool early = false, FrameworkId? drawn = null);
 
-    /// <summary>Forgets a framework that ended; its view stays among the completed ones (the last 50).</summary>
+    /// <summary>Forgets a framework that ended; its view stays among the completed ones (at least the last 50).</summary>
     [Alias("RemoveFramework")]
     Task RemoveFramework(FrameworkId framework, FrameworkView? completed);
 

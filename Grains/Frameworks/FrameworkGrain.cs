@@ -74,7 +74,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids);
+        _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
         _lifecycle = new FrameworkLifecycle(Id, _machine);
         await _state.Load();
         this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(FrameworkPings.Interval, FrameworkPings.Interval) { KeepAlive = true });
@@ -228,7 +228,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         }
 
         // The lists are those of this moment and do not change; adding them up is not for the grain's own turn.
-        view = follow is { } mark ? view with { Ended = _machine.Ends.Read(mark) } : view;
+        view = follow is { } mark ? view with { Ended = _machine.Ends.Read(mark) } : _settings.History.Trim(view);
         var held = await Task.Run(() => FrameworkPages.HeldBy(view));
         foreach (var page in FrameworkPages.Of(view, held))
         {

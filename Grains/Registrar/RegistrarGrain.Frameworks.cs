@@ -63,7 +63,7 @@ public sealed partial class RegistrarGrain
         if (known && completed is not null)
         {
             _completed.Enqueue(completed);
-            while (_completed.Count > CompletedMax)
+            while (_completed.Count > Math.Max(CompletedMax, _settings.History.Frameworks))
             {
                 _completed.Dequeue();
             }

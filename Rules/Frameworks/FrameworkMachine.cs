@@ -40,6 +40,9 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     /// <summary>True while a scheduler is subscribed.</summary>
     public bool Active { get; private set; }
 
+    /// <summary>Keeps more ended tasks than <see cref="CompletedMax"/>; see <see cref="HistoryLimits"/>.</summary>
+    public int HistoryLimit { get; init; }
+
     public int OfferCount => _offers.Count;
 
     /// <summary>Updates that the scheduler has not acknowledged.</summary>
@@ -276,7 +279,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
             _endOrder.Enqueue((task, end));
         }
 
-        while (_endOrder.Count > CompletedMax)
+        while (_endOrder.Count > Math.Max(CompletedMax, HistoryLimit))
         {
             var oldest = _endOrder.Dequeue();
             _knownEnds.Remove(oldest);

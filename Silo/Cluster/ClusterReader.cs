@@ -31,7 +31,8 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     /// <exception cref="TimeoutException">The registrar does not answer.</exception>
     public async Task<ClusterView> Read(CancellationToken cancelled, EndMarks? ends = null)
     {
-        var registry = await ReadRegistry(cancelled) ?? throw new TimeoutException("the registrar does not answer; the masters may be recovering");
+        var registry = await (ends is null ? ReadRegistry(cancelled) : ReadUntrimmedRegistry(cancelled))
+            ?? throw new TimeoutException("the registrar does not answer; the masters may be recovering");
         var slaves = await SummarizeSlaves(registry, cancelled);
         var asked = ends?.ToAsk(registry) ?? registry.Frameworks;
         var frameworks = new FrameworkView?[asked.Length];
@@ -57,7 +58,10 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     }
 
     /// <summary>The registry; null if the registrar does not answer in time.</summary>
-    public async Task<RegistryView?> ReadRegistry(CancellationToken cancelled)
+    public async Task<RegistryView?> ReadRegistry(CancellationToken cancelled) =>
+        await ReadUntrimmedRegistry(cancelled) is { } registry ? settings.History.Trim(registry) : null;
+
+    private async Task<RegistryView?> ReadUntrimmedRegistry(CancellationToken cancelled)
     {
         try
         {

@@ -11,7 +11,7 @@ namespace MesosOrleans.Silo.Membership;
 internal sealed record SiloName(IPEndPoint Http, int Gateway, string? Key = null)
 {
     public static SiloName Of(SiloAddresses addresses, string? key = null) =>
-        new(new IPEndPoint(addresses.Advertised, addresses.Http), addresses.Gateway, key);
+        new(new IPEndPoint(addresses.Advertised, addresses.AdvertisedHttp), addresses.Gateway, key);
 
     public static bool TryParse(string? text, [NotNullWhen(true)] out SiloName? name)
     {

@@ -15,7 +15,8 @@ internal static partial class CgroupSetupService
     {
         if (!Environment.IsPrivilegedProcess)
         {
-            throw new IsolatorException("cgroups need an agent that runs as root; run it so, or take posix/cpu and posix/mem for --isolation");
+            throw new IsolatorException("cgroups need an agent that runs as root; run it so, or take posix/cpu and posix/mem"
+                + " for --isolation and posix for --launcher");
         }
 
         var mounts = CgroupMounts.Parse(File.ReadAllText("/proc/self/mountinfo"));

@@ -81,7 +81,7 @@ internal sealed class ExternalCalls(ExternalSettings settings)
     /// <summary>The agent's words are the last (rule 18.7).</summary>
     private ImmutableSortedDictionary<string, string>.Builder Variables(ContainerizerCommand command, string id, ImmutableSortedDictionary<string, string> over)
     {
-        var variables = over.ToBuilder();
+        var variables = over.SetItems(settings.Options).ToBuilder();
         variables["MESOS_LIBEXEC_DIRECTORY"] = settings.LibexecDirectory;
         variables["MESOS_WORK_DIRECTORY"] = settings.WorkDirectory;
         variables[CallMark.Variable] = CallMark.Of(command, id);

@@ -30,6 +30,9 @@ internal sealed class ExternalContainer : IContainer
         Ended = Follow();
     }
 
+    /// <summary>The grace period of a task that has no kill policy.</summary>
+    public required TimeSpan DefaultGrace { get; init; }
+
     public ContainerId Id => _calls.Container;
 
     /// <summary>The program alone knows it; it runs as far as the agent knows.</summary>
@@ -38,7 +41,7 @@ internal sealed class ExternalContainer : IContainer
     public Task<ContainerTermination> Ended { get; }
 
     /// <summary>Programs of Mesos's time know no grace, and end it at once.</summary>
-    public void Kill(TimeSpan? grace = null) => _ = Destroy(grace > LongestGrace ? LongestGrace : grace ?? MesosContainer.Grace);
+    public void Kill(TimeSpan? grace = null) => _ = Destroy(grace > LongestGrace ? LongestGrace : grace ?? DefaultGrace);
 
     /// <summary>Programs of Mesos's time keep nothing, and are not asked.</summary>
     public async Task Release()

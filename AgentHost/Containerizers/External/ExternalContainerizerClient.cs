@@ -62,7 +62,7 @@ internal sealed partial class ExternalContainerizerClient(
 
     private ExternalContainer Monitored(ContainerSpec spec, ExternalContainerCallsClient of)
     {
-        var container = new ExternalContainer(of, time);
+        var container = new ExternalContainer(of, time) { DefaultGrace = settings.DefaultGrace };
         monitor.Add(spec, container);
         return container;
     }

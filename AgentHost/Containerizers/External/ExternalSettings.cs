@@ -17,6 +17,12 @@ internal sealed record ExternalSettings
     /// <summary>The agent's own variables; see <see cref="Tasks.TaskEnvironment.Cleaned"/>.</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
 
+    /// <summary>Variables that configure the program in every call; see <see cref="BundledContainerizer.Configure"/>.</summary>
+    public ImmutableDictionary<string, string> Options { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary><c>--docker_stop_timeout</c>.</summary>
+    public TimeSpan DefaultGrace { get; init; } = MesosContainer.Grace;
+
     /// <summary><c>--hadoop_home</c>; empty for none.</summary>
     public string HadoopHome { get; init; } = "";
 

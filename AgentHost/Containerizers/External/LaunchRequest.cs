@@ -36,7 +36,17 @@ internal static class LaunchRequest
 
     // Rule 11.4: the generated executor has all of the command but its value.
     private static ExecutorInfo ExecutorOf(ExternalRequest request, string executorPath) => request.Task is { } task
-        ? request.Executor with { Command = task.Command! with { Value = executorPath, Shell = true, Arguments = [] }, Container = request.Executor.Container ?? task.Container }
+        ? request.Executor with
+        {
+            Command = task.Command! with
+            {
+                Value = executorPath,
+                Shell = true,
+                Arguments = [],
+                Environment = [.. request.Executor.Command.Environment.Except(task.Command.Environment), .. task.Command.Environment],
+            },
+            Container = request.Executor.Container ?? task.Container,
+        }
         : request.Executor with { Command = Shelled(request.Executor.Command, request.Executor.Container) };
 
     /// <summary>

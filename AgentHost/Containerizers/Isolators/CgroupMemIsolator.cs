@@ -6,7 +6,8 @@ using MesosOrleans.Values;
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
 /// <summary><c>cgroups/mem</c>: a limit of memory; whoever goes beyond it ends.</summary>
-internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService watch, SpareCgroupsService spares) : IIsolator, IDisposable
+internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService watch, SpareCgroupsService spares, bool limitsSwap = false)
+    : IIsolator, IDisposable
 {
     public static readonly IReadOnlyList<string> Controllers = ["memory"];
 
@@ -15,18 +16,19 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
     public IIsolation Prepare(ContainerSpec spec)
     {
         if (spec.Resources.Milli("mem") <= 0) throw new IsolatorException("it has no mem, which cgroups/mem needs");
-        var isolation = new Isolation(layout, spec.Id, watch, spares.Take(layout.Of(Controllers[0], spec.Id)));
+        var isolation = new Isolation(layout, spec.Id, watch, limitsSwap, spares.Take(layout.Of(Controllers[0], spec.Id)));
         isolation.Create(spec.Resources);
         return isolation;
     }
 
-    public IIsolation Recover(ContainerSpec spec) => new Isolation(layout, spec.Id, watch, null);
+    public IIsolation Recover(ContainerSpec spec) => new Isolation(layout, spec.Id, watch, limitsSwap, null);
 
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
     public void Dispose() => spares.Dispose();
 
-    private sealed class Isolation(CgroupLayout layout, ContainerId container, OomWatchService watch, Action? handOn) : CgroupIsolation(layout, container, Controllers)
+    private sealed class Isolation(CgroupLayout layout, ContainerId container, OomWatchService watch, bool limitsSwap, Action? handOn)
+        : CgroupIsolation(layout, container, Controllers)
     {
         private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(10);
 
@@ -97,7 +99,7 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         {
             _wanted = CgroupMemory.Limit(resources.Milli("mem"));
             CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, _wanted));
-            CgroupStore.Write(Cgroup, Text(_memory.HardLimitFile, _wanted));
+            WriteHardLimit(_wanted, isRaised: false);
         }
 
         /// <summary>At an event; one that comes meanwhile makes the looks that go on last longer.</summary>
@@ -121,13 +123,22 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
             if (CgroupMemory.HardLimit(current, _wanted, Number(_memory.UsageFile) ?? 0) is not { } limit) return;
             try
             {
-                CgroupStore.Write(Cgroup, Text(_memory.HardLimitFile, limit));
+                WriteHardLimit(limit, isRaised: limit > current);
             }
             catch (IsolatorException) when (limit < current)
             {
                 // What it uses has grown meanwhile: the next look at its usage tries again.
                 return;
             }
+        }
+
+        // Version 1 refuses a memory limit above the limit that includes swap, so the order depends on the direction.
+        private void WriteHardLimit(ulong limit, bool isRaised)
+        {
+            var swap = Text(_memory.SwapLimitFile, Layout.Version == CgroupVersion.V1 ? limit : 0);
+            if (limitsSwap && isRaised) CgroupStore.Write(Cgroup, swap);
+            CgroupStore.Write(Cgroup, Text(_memory.HardLimitFile, limit));
+            if (limitsSwap && !isRaised) CgroupStore.Write(Cgroup, swap);
         }
 
         private ulong? Number(string file) => ControlText.Number(CgroupStore.Read(Cgroup, file));

@@ -12,7 +12,9 @@ internal static class IsolatorHosting
     {
         var names = IsolatorSet.NamesOf(flags.Get(IsolationFlags.Isolation));
         var subsystems = flags.Get(IsolationFlags.SlaveSubsystems) ?? [];
-        var controllers = names.SelectMany(ControllersOf).Concat(subsystems).Distinct().ToArray();
+        var hasFreezer = flags.Get(IsolationFlags.Launcher) == "linux" || names.SelectMany(ControllersOf).Any();
+        var controllers = (hasFreezer ? CgroupFreezerIsolator.Controllers : [])
+            .Concat(names.SelectMany(ControllersOf)).Concat(subsystems).Distinct().ToArray();
         var layout = controllers.Length == 0
             ? null
             : CgroupSetupService.Open(Path.TrimEndingDirectorySeparator(flags.Get(IsolationFlags.CgroupsHierarchy)), flags.Get(IsolationFlags.CgroupsRoot), controllers);
@@ -21,7 +23,7 @@ internal static class IsolatorHosting
         var processes = new ProcessForestService(time);
         var isolators = ImmutableArray.CreateBuilder<IIsolator>();
         // First, so that it has ended all processes when the others remove what is theirs.
-        if (names.Any(name => ControllersOf(name).Any())) isolators.Add(new CgroupFreezerIsolator(layout!));
+        if (hasFreezer) isolators.Add(new CgroupFreezerIsolator(layout!));
         foreach (var name in names) isolators.Add(Open(name, flags, layout, processes, time));
         var others = subsystems.Except(isolators.Count == 0 ? [] : names.SelectMany(ControllersOf)).ToImmutableArray();
         if (others.Length > 0) isolators.Add(new SlaveSubsystemsIsolator(layout!, others));
@@ -30,10 +32,19 @@ internal static class IsolatorHosting
 
     private static IReadOnlyList<string> ControllersOf(string isolator) => isolator switch
     {
-        "cgroups/cpu" => [.. CgroupFreezerIsolator.Controllers, .. CgroupCpuIsolator.Controllers],
-        "cgroups/mem" => [.. CgroupFreezerIsolator.Controllers, .. CgroupMemIsolator.Controllers],
+        "cgroups/cpu" => CgroupCpuIsolator.Controllers,
+        "cgroups/mem" => CgroupMemIsolator.Controllers,
         _ => [],
     };
+
+    private static bool LimitsSwap(FlagValues flags, CgroupLayout layout)
+    {
+        if (!flags.Get(IsolationFlags.CgroupsLimitSwap)) return false;
+        var file = new CgroupMemory(layout.Version).SwapLimitFile;
+        if (CgroupStore.Read(layout.RootOf("memory"), file) is null)
+            throw new IsolatorException($"--cgroups_limit_swap needs {file}, which this kernel lacks; boot with swapaccount=1");
+        return true;
+    }
 
     private static IIsolator Open(string name, FlagValues flags, CgroupLayout? layout, ProcessForestService processes, TimeProvider time) => name switch
     {
@@ -42,7 +53,8 @@ internal static class IsolatorHosting
         "posix/disk" => new PosixDiskIsolator(
             flags.Get(IsolationFlags.ContainerDiskWatchInterval), flags.Get(IsolationFlags.EnforceContainerDiskQuota), time),
         "cgroups/cpu" => new CgroupCpuIsolator(layout!, flags.Get(IsolationFlags.CgroupsEnableCfs)),
-        "cgroups/mem" => new CgroupMemIsolator(layout!, new OomWatchService(), new SpareCgroupsService(layout!, time)),
+        "cgroups/mem" => new CgroupMemIsolator(
+            layout!, new OomWatchService(), new SpareCgroupsService(layout!, time), LimitsSwap(flags, layout!)),
         "namespaces/pid" => new PidNamespaceIsolator(),
         "filesystem/shared" => new SharedFilesystemIsolator(),
         _ => throw new IsolatorException($"there is no isolator '{name}'"),

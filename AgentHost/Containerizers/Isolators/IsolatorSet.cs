@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
@@ -7,14 +8,7 @@ internal sealed record IsolatorSet(ImmutableArray<IIsolator> All) : IDisposable
 {
     /// <summary>What the names mean (rule 16.1, with its deprecated words), each once.</summary>
     public static ImmutableArray<string> NamesOf(IEnumerable<string> isolation) =>
-    [
-        .. isolation.SelectMany(name => name switch
-        {
-            "process" => (string[])["posix/cpu", "posix/mem"],
-            "cgroups" => ["cgroups/cpu", "cgroups/mem"],
-            _ => [name],
-        }).Distinct(StringComparer.Ordinal),
-    ];
+        [.. isolation.SelectMany(name => MesosIsolator.Find(name)?.Ours ?? [name]).Distinct(StringComparer.Ordinal)];
 
     /// <summary>Removes what they keep for containers to come.</summary>
     public void Dispose()

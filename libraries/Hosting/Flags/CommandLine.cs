@@ -45,7 +45,7 @@ internal sealed class CommandLine
         var equals = arg.IndexOf('=', StringComparison.Ordinal);
         var name = equals < 0 ? arg[2..] : arg[2..equals];
         var value = equals < 0 ? null : arg[(equals + 1)..];
-        if (_set.TryGet(name, out var flag))
+        if (_set.TryRecognize(name, out var flag))
         {
             if (value is not null || flag.IsBoolean)
             {
@@ -58,7 +58,7 @@ internal sealed class CommandLine
             return 1;
         }
 
-        return Flag.KeyOf(name).StartsWith("no_", StringComparison.Ordinal) && _set.TryGet(name[3..], out var denied)
+        return Flag.KeyOf(name).StartsWith("no_", StringComparison.Ordinal) && _set.TryRecognize(name[3..], out var denied)
             ? Add(denied, Denial(denied, value))
             : throw new FlagException(Unknown(name));
     }

@@ -8,8 +8,9 @@ namespace MesosOrleans.Flags;
 public static class ContainerizerFlags
 {
     /// <summary>Who may run containers, the preferred first; null if absent: what <c>--isolation</c> says.</summary>
-    public static readonly Flag<ImmutableArray<string>?> Containerizers = Flag.OptionalValue("containerizers", FlagKinds.Choices("mesos", "external"),
-        "Comma-separated containerizers in order of preference: 'mesos' (built in, the default) and 'external' "
+    public static readonly Flag<ImmutableArray<string>?> Containerizers = Flag.OptionalValue("containerizers",
+        FlagKinds.Choices("mesos", "docker", "external"),
+        "Comma-separated containerizers in order of preference: 'mesos' (built in, the default), 'docker' and 'external' "
         + "(--containerizer_path). --isolation=external selects only external.");
 
     /// <summary>What is called, a shell command; null if absent.</summary>
@@ -25,6 +26,12 @@ public static class ContainerizerFlags
         "Timeout for external containerizer calls. 'launch' uses --executor_registration_timeout instead, and 'wait' has none.",
         min: TimeSpan.FromMilliseconds(100), max: TimeSpan.FromDays(1));
 
+    internal static readonly Flag<ImmutableSortedDictionary<string, string>?> ExecutorEnvironmentVariables = Flag.Optional(
+        "executor_environment_variables", VariablesText.Kind,
+        "JSON object of variables that executors and tasks get in place of the agent's own. A command task in an image gets neither.")
+        .AsSecret();
+
     /// <summary>All of them.</summary>
-    public static ImmutableArray<Flag> All { get; } = [Containerizers, ContainerizerPath, DefaultContainerImage, ContainerizerTimeout];
+    public static ImmutableArray<Flag> All { get; } =
+        [Containerizers, ContainerizerPath, DefaultContainerImage, ContainerizerTimeout, ExecutorEnvironmentVariables];
 }

@@ -55,7 +55,7 @@ internal static class FlagReading
             throw new FlagException($"--{missing.Name} is required: {missing.Expectation}");
         }
 
-        foreach (var rule in set.Rules.Prepend(UnsupportedProtection.ValidateTls))
+        foreach (var rule in set.Rules)
         {
             if (rule(values) is { } problem)
             {

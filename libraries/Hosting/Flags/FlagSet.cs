@@ -41,14 +41,15 @@ public sealed class FlagSet
     /// <param name="positional">How the usage text shows the arguments that are no flags (<c>FILE</c>); null if one is an error.</param>
     /// <exception cref="ArgumentException">Two flags have the same name.</exception>
     public FlagSet(string name, string summary, IEnumerable<Flag> flags, string? positional = null)
-        : this(name, summary, [.. flags, Help, Version], positional, [], [])
+        : this(name, summary, [.. flags, Help, Version], positional, [], [], MesosPrograms.None)
     {
     }
 
     private FlagSet(
         string name, string summary, ImmutableArray<Flag> flags, string? positional,
-        ImmutableHashSet<string> shared, ImmutableArray<Func<FlagValues, string?>> rules)
+        ImmutableHashSet<string> shared, ImmutableArray<Func<FlagValues, string?>> rules, MesosPrograms programs)
     {
+        Programs = programs;
         (Name, Summary, Flags, Positional, _shared, _rules) = (name, summary, flags, positional, shared, rules);
         var twice = flags.GroupBy(flag => flag.Key).FirstOrDefault(group => group.Count() > 1);
         _byKey = twice is null
@@ -73,6 +74,9 @@ public sealed class FlagSet
 
     internal ImmutableArray<Func<FlagValues, string?>> Rules => _rules;
 
+    /// <summary>The programs of Mesos whose flags this set also recognizes; see <see cref="MesosFlagTable"/>.</summary>
+    internal MesosPrograms Programs { get; }
+
     /// <summary>
     /// The flags of both: name, summary and positional arguments of the left set. A name that both have must be the same definition,
     /// or be declared with <see cref="Sharing"/> in the left set; then the left definition stands for both.
@@ -92,37 +96,52 @@ public sealed class FlagSet
             _byKey.TryGetValue(flag.Key, out var mine) && !ReferenceEquals(mine, flag) && !_shared.Contains(flag.Key));
         return clash is null
             ? new FlagSet(Name, Summary, [.. Flags, .. right.Flags.Where(flag => !_byKey.ContainsKey(flag.Key))],
-                Positional, _shared, [.. _rules, .. right._rules.Except(_rules)])
+                Positional, _shared, [.. _rules, .. right._rules.Except(_rules)], Programs | right.Programs)
             : throw new ArgumentException($"--{clash.Name} means two things, in {Name} and in {right.Name}", nameof(right));
     }
 
     /// <summary>The same set, whose definitions of these names stand also for those of the sets that are added to it.</summary>
     /// <param name="names">Names without dashes.</param>
     public FlagSet Sharing(params ReadOnlySpan<string> names) =>
-        new(Name, Summary, Flags, Positional, _shared.Union(KeysOf(names)), _rules);
+        new(Name, Summary, Flags, Positional, _shared.Union(KeysOf(names)), _rules, Programs);
 
     /// <summary>The same set without these flags.</summary>
     /// <param name="names">Names without dashes.</param>
     public FlagSet Without(params ReadOnlySpan<string> names)
     {
         var gone = KeysOf(names);
-        return new FlagSet(Name, Summary, Flags.RemoveAll(flag => gone.Contains(flag.Key)), Positional, _shared, _rules);
+        return new FlagSet(Name, Summary, Flags.RemoveAll(flag => gone.Contains(flag.Key)), Positional, _shared, _rules, Programs);
     }
 
     /// <summary>The same set with a demand on several flags at once.</summary>
     /// <param name="rule">Answers null if the values go together, else a sentence for the user.</param>
-    public FlagSet WithRule(Func<FlagValues, string?> rule) => new(Name, Summary, Flags, Positional, _shared, _rules.Add(rule));
+    public FlagSet WithRule(Func<FlagValues, string?> rule) => new(Name, Summary, Flags, Positional, _shared, _rules.Add(rule), Programs);
+
+    internal FlagSet Replacing(MesosPrograms programs) => new(Name, Summary, Flags, Positional, _shared, _rules, programs);
 
     /// <summary>The definition with this name, if there is one.</summary>
     /// <param name="name">A name without dashes; letter case does not count, and <c>-</c> equals <c>_</c>.</param>
     /// <param name="flag">The definition.</param>
-    public bool TryGet(string name, [NotNullWhen(true)] out Flag? flag) => _byKey.TryGetValue(Flag.KeyOf(name), out flag);
+    public bool TryGet(string name, [NotNullWhen(true)] out Flag? flag) =>
+        _byKey.TryGetValue(Flag.KeyOf(name), out flag)
+        || (RowOf(name) is { OldName: { } old } row && (_byKey.TryGetValue(row.Name, out flag) || _byKey.TryGetValue(old, out flag)));
 
-    /// <summary>Reads the values of these flags. Pure: whatever it looks at is an argument.</summary>
+    /// <summary>As <see cref="TryGet"/>, but returns a placeholder for a flag of Mesos that this program lacks.</summary>
+    internal bool TryRecognize(string name, [NotNullWhen(true)] out Flag? flag)
+    {
+        if (!TryGet(name, out flag) && RowOf(name) is { Support: not FlagSupport.Honoured } row)
+        {
+            flag = row.ToPlaceholder();
+        }
+
+        return flag is not null;
+    }
+
+    /// <summary>Reads the values of these flags. Only <c>--config_dir</c> and <c>--ip_discovery_command</c> make it do I/O.</summary>
     /// <param name="args">The command line without the program's name.</param>
-    /// <param name="environment">Environment variables; one that sets no flag of the set is ignored, unless it asks for protection.</param>
+    /// <param name="environment">Environment variables; one that names no flag of the set or of Mesos is ignored.</param>
     /// <param name="settings">The section <c>Mesos</c> of <c>appsettings.json</c>, name to text; unknown names are ignored.</param>
-    /// <param name="readFile">Reads a whole file for a <c>file://</c> value; null refuses these.</param>
+    /// <param name="readFile">Reads a whole file for a <c>file://</c> value; null refuses these, and the two flags above.</param>
     /// <returns>The values. If help or version is asked for, nothing else was looked at.</returns>
     /// <exception cref="FlagException">Something is unknown, malformed, out of range, missing or given twice.</exception>
     public FlagValues Parse(
@@ -140,14 +159,39 @@ public sealed class FlagSet
             return FlagReading.Values(this, asked, line.Positional, readFile: null, environment);
         }
 
-        var given = line.Given
-            .Concat(FlagSources.FromEnvironment(this, environment))
-            .Concat(FlagSources.FromSettings(this, settings ?? ImmutableDictionary<string, string>.Empty))
-            .DistinctBy(one => one.Flag.Key);
-        var values = FlagReading.Values(this, given, line.Positional, readFile, environment);
+        List<string> warnings = [];
+        List<GivenFlag> given =
+        [
+            .. line.Given,
+            .. FlagSources.FromEnvironment(this, environment),
+            .. FlagSources.FromSettings(this, settings ?? ImmutableDictionary<string, string>.Empty),
+        ];
+        if (Programs != MesosPrograms.None)
+        {
+            // Mesos's packages turn the files into arguments, so the files override the environment.
+            if (SourceNamedBy(ProcessFlags.ConfigDir) is { } directory)
+            {
+                given.InsertRange(line.Given.Count, ConfigDirectory.Read(this, directory, readFile!, warnings));
+            }
+
+            if (SourceNamedBy(ProcessFlags.IpDiscoveryCommand) is { } command)
+            {
+                IpDiscovery.Apply(command, given, warnings);
+            }
+        }
+
+        var isDefined = given.DistinctBy(one => one.Flag.Key).ToLookup(one => _byKey.ContainsKey(one.Flag.Key));
+        var values = FlagReading.Values(this, isDefined[true], line.Positional, readFile, environment);
+        values = values.WithWarnings([.. warnings, .. MesosFlagRules.Validate(values, isDefined[false])]);
         FlagReading.Demand(this, values);
         return values;
+
+        string? SourceNamedBy(Flag<string?> flag) => given.Find(one => one.Flag == flag) is not { } found ? null
+            : readFile is null ? throw new FlagException($"{found.Origin} cannot be used here; give the values themselves")
+            : FlagReading.Values(this, [found], [], readFile, environment).Get(flag);
     }
+
+    private MesosFlag? RowOf(string name) => Programs == MesosPrograms.None ? null : MesosFlagTable.Find(Programs, name);
 
     private static ImmutableHashSet<string> KeysOf(ReadOnlySpan<string> names)
     {

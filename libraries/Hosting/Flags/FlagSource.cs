@@ -1,6 +1,6 @@
 namespace MesosOrleans.Flags;
 
-/// <summary>Where the value of a flag comes from, the strongest last.</summary>
+/// <summary>Where the value of a flag comes from.</summary>
 public enum FlagSource
 {
     /// <summary>Nobody gave it.</summary>
@@ -14,4 +14,7 @@ public enum FlagSource
 
     /// <summary>The command line.</summary>
     CommandLine,
+
+    /// <summary>A file in <c>--config_dir</c>. Only the command line overrides it.</summary>
+    ConfigDirectory,
 }

@@ -18,9 +18,16 @@ internal static class FlagSources
         FlagSet set, FlagSource source, IEnumerable<(string Name, string Text, string Origin)> entries)
     {
         var given = new Dictionary<string, GivenFlag>();
-        foreach (var (name, text, origin) in entries.OrderBy(entry => entry.Origin, StringComparer.Ordinal))
+        var sorted = entries.OrderBy(entry => entry.Origin, StringComparer.Ordinal).ToList();
+        foreach (var (name, text, origin) in sorted)
         {
-            if (!set.TryGet(name, out var flag) || flag.IsCommandLineOnly)
+            if (!set.TryRecognize(name, out var flag) || flag.IsCommandLineOnly)
+            {
+                continue;
+            }
+
+            // A configuration for several versions of Mesos sets both names of a flag to one value.
+            if (Flag.KeyOf(name) != flag.Key && sorted.Exists(other => Flag.KeyOf(other.Name) == flag.Key && other.Text == text))
             {
                 continue;
             }

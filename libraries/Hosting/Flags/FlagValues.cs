@@ -73,6 +73,12 @@ public sealed class FlagValues
         ];
     }
 
+    /// <summary>As <see cref="Get"/>, but returns the flag's default if the set lacks the flag.</summary>
+    internal T GetOrDefault<T>(Flag<T> flag) => Set.Flags.Contains(flag) ? Get(flag) : (T)flag.DefaultValue!;
+
+    internal FlagValues WithWarnings(IEnumerable<string> more) =>
+        new(Set, _values, Positional) { Environment = Environment, Warnings = Warnings.AddRange(more) };
+
     private FlagValue Find(Flag flag)
     {
         ArgumentNullException.ThrowIfNull(flag);

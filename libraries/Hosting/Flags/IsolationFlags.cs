@@ -9,7 +9,10 @@ public static class IsolationFlags
     public static readonly Flag<ImmutableArray<string>> Isolation = Flag.Of(
         "isolation",
         FlagKinds.Choices(
-            "posix/cpu", "posix/mem", "posix/disk", "cgroups/cpu", "cgroups/mem", "namespaces/pid", "filesystem/shared", "process", "cgroups", "external"),
+        [
+            "posix/cpu", "posix/mem", "posix/disk", "cgroups/cpu", "cgroups/mem", "namespaces/pid", "filesystem/shared", "external",
+            .. MesosIsolator.All.SelectMany(row => row.Names),
+        ]),
         "posix/cpu,posix/mem",
         "Comma-separated isolators; all but the posix ones need root. Or 'external' alone, to run all containers with "
         + "--containerizer_path.");
@@ -46,10 +49,17 @@ public static class IsolationFlags
     public static readonly Flag<TimeSpan> ResourceMonitoringInterval = Flag.Duration("resource_monitoring_interval", "1secs",
         "Minimum time between samples of container usage. Samples are taken only on request.");
 
+    internal static readonly Flag<bool> CgroupsLimitSwap = Flag.Bool("cgroups_limit_swap", false,
+        "Makes the limit of cgroups/mem cover memory and swap together.");
+
+    internal static readonly Flag<string> Launcher = Flag.Choice("launcher", "posix",
+        "How the agent tracks a task's processes. 'linux' adds a freezer cgroup, as the cgroup isolators do, and needs root.",
+        "posix", "linux");
+
     /// <summary>All of them.</summary>
     public static readonly ImmutableArray<Flag> All =
     [
         Isolation, CgroupsHierarchy, CgroupsRoot, CgroupsEnableCfs, CgroupsSubsystems, SlaveSubsystems, ContainerDiskWatchInterval,
-        EnforceContainerDiskQuota, ResourceMonitoringInterval,
+        EnforceContainerDiskQuota, ResourceMonitoringInterval, CgroupsLimitSwap, Launcher,
     ];
 }

@@ -28,6 +28,25 @@ public static class ProcessFlags
         "Maximum connections per address and port, and open HTTP requests and frameworks per principal. Raise it if many clients "
         + "share one address.", min: 1);
 
+    internal static readonly Flag<IPAddress?> AdvertiseIp = Flag.Optional("advertise_ip",
+        FlagKinds.Ip.Where("one host's address, for example 10.0.0.1", ip => !ip.Equals(IPAddress.Any) && !ip.Equals(IPAddress.IPv6Any)),
+        "Address that other machines use to reach this process, if it is not --ip, as behind NAT.");
+
+    internal static readonly Flag<int?> AdvertisePort = Flag.OptionalValue("advertise_port", FlagKinds.Integer(1, ushort.MaxValue, 5050),
+        "HTTP port that other machines use to reach this process, if it is not --port.");
+
+    internal static readonly Flag<bool> HostnameLookup = Flag.Bool("hostname_lookup", true,
+        "Uses the system's host name if --hostname is not given. If false, uses the advertised IP address.");
+
+    internal static readonly Flag<string?> IpDiscoveryCommand = Flag.Optional("ip_discovery_command", FlagKinds.Word,
+        "Shell command that prints the address to listen on, in place of --ip.");
+
+    internal static readonly Flag<string?> ConfigDir = Flag.Optional("config_dir", FlagKinds.Path,
+        "Directory with one file for each flag, such as /etc/mesos-master or /etc/mesos-agent. Only the command line overrides it.")
+        .AsPath();
+
+    internal static readonly Flag[] Deployment = [AdvertiseIp, AdvertisePort, HostnameLookup, IpDiscoveryCommand, ConfigDir];
+
     /// <summary>
     /// The name by which others shall reach this process: of its address, as Mesos looks it up. The system's name need not lead to loopback.
     /// </summary>
@@ -35,6 +54,12 @@ public static class ProcessFlags
     public static string AdvertisedName(FlagValues values)
     {
         ArgumentNullException.ThrowIfNull(values);
-        return values.Get(Hostname) ?? (IPAddress.IsLoopback(values.Get(Ip)) ? "localhost" : Dns.GetHostName());
+        return HostnameOf(values, values.GetOrDefault(AdvertiseIp) ?? values.Get(Ip));
     }
+
+    /// <summary>As <see cref="AdvertisedName"/>, for a caller that has resolved a wildcard <c>--ip</c> to one address.</summary>
+    internal static string HostnameOf(FlagValues values, IPAddress advertised) => values.Get(Hostname)
+        ?? (!values.GetOrDefault(HostnameLookup) ? advertised.ToString()
+            : IPAddress.IsLoopback(values.GetOrDefault(AdvertiseIp) ?? values.Get(Ip)) ? "localhost"
+            : Dns.GetHostName());
 }

@@ -137,6 +137,12 @@ public static class SiloFlags
         "Lowers the priority of .NET's background garbage collection once the heap reaches 256 MB (Linux only). "
         + "Calls then wait less for a CPU, but the silo can stall if other processes keep the machine busy.");
 
+    internal static readonly Flag<int> MaxCompletedFrameworks = Flag.Integer("max_completed_frameworks", 50,
+        "Number of ended frameworks that the endpoints list. Memory, the web UI and event streams keep at least 50.");
+
+    internal static readonly Flag<int> MaxCompletedTasksPerFramework = Flag.Integer("max_completed_tasks_per_framework", 1000,
+        "Number of ended tasks that the endpoints list for a framework. Memory, the web UI and event streams keep at least 1000.");
+
     /// <summary>All of them.</summary>
     public static readonly FlagSet Set = new FlagSet(
         "mesos silo", "Runs a silo: the master of a cluster, with its HTTP endpoints.",
@@ -145,9 +151,10 @@ public static class SiloFlags
         SlavePingTimeout, MaxSlavePingTimeouts, SlaveReregisterTimeout, RecoverySlaveRemovalLimit, Registry, RegistryStrict,
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
         LowPriorityGc, .. SecurityFlags.All, .. TlsFlags.All,
+        .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
-        .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).WithRule(UnsupportedProtection.ValidateSilo);
+        .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).Replacing(MesosPrograms.Master);
 
     private static string? WeightsHaveRoles(FlagValues values) => WeightsText.UnknownRole(values.Get(Weights), values.Get(Roles));
 

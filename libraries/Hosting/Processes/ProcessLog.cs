@@ -31,6 +31,13 @@ public static class ProcessLog
         if (flags.Get(ProcessFlags.LogDir) is { } directory)
         {
             writers.Add(Open(directory, program));
+
+            // Standard error got these when the flags were read.
+            var now = TimeProvider.System.GetLocalNow();
+            foreach (var warning in flags.Warnings)
+            {
+                writers[^1].WriteLine(LogLine.Of(LogLevel.Warning, now, Environment.ProcessId, "Flags", warning, null));
+            }
         }
 
         logging.ClearProviders();

@@ -12,6 +12,9 @@ internal sealed record CgroupMemory(CgroupVersion Version)
 
     public string HardLimitFile => Version == CgroupVersion.V1 ? "memory.limit_in_bytes" : "memory.max";
 
+    /// <summary>Limits memory and swap together in version 1, and swap alone in version 2.</summary>
+    public string SwapLimitFile => Version == CgroupVersion.V1 ? "memory.memsw.limit_in_bytes" : "memory.swap.max";
+
     public string UsageFile => Version == CgroupVersion.V1 ? "memory.usage_in_bytes" : "memory.current";
 
     public string PeakFile => Version == CgroupVersion.V1 ? "memory.max_usage_in_bytes" : "memory.peak";

@@ -43,11 +43,12 @@ public sealed class DockerEngine : IAsyncLifetime
         Assert.DoesNotContain("error", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
-    /// <summary>How many containers it has, running or not.</summary>
-    public async Task<int> Count()
+    /// <summary>How many containers it has with this text in their name, running or not.</summary>
+    public async Task<int> Count(string name = "")
     {
         using var http = Http();
-        return System.Text.Json.JsonDocument.Parse(await http.GetStringAsync(new Uri("http://docker/containers/json?all=true"))).RootElement.GetArrayLength();
+        using var list = System.Text.Json.JsonDocument.Parse(await http.GetStringAsync(new Uri("http://docker/containers/json?all=true")));
+        return list.RootElement.EnumerateArray().Count(one => one.GetProperty("Names").ToString().Contains(name, StringComparison.Ordinal));
     }
 
     public async Task Restart()

@@ -23,6 +23,7 @@ public sealed partial class FlagsPageTests
         var text = File.ReadAllText(Page);
         var at = text.IndexOf(Generated, StringComparison.Ordinal) + Generated.Length;
         var list = Section("mesos silo", SiloFlags.Set) + "\n" + Section("mesos agent", AgentFlags.Set) + "\n" + Section("mesos local, besides these", Own());
+        list += "\n" + MesosFlagsPage.Render();
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
             File.WriteAllText(Page, text = text[..at] + list);
         Assert.Equal(list, text[at..]);

@@ -46,7 +46,7 @@ public sealed class ProtectionSettingsTests
     [InlineData("agent", "MESOS_ACLS=file:///acls")]
     [InlineData("local", "MESOS_SECCOMP_PROFILE_NAME=default.json")]
     public void Protection_that_is_not_given_is_refused_by_name(string program, string settings) => Assert.StartsWith(
-        $"the variable {settings.Split('=')[0]} asks for protection",
+        $"the variable {settings.Split('=')[0]} is not supported",
         Assert.Throws<FlagException>(() => Parse(program, settings)).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -56,9 +56,9 @@ public sealed class ProtectionSettingsTests
     [InlineData("agent", "MESOS_ENFORCE_CONTAINER_PORTS=false")]
     [InlineData("local", "MESOS_ACLS=file:///acls")]
     public void A_setting_that_asks_for_no_more_than_we_do_is_accepted(string program, string settings) =>
-        Assert.Empty(Parse(program, settings).Warnings);
+        Assert.Null(Record.Exception(() => Parse(program, settings)));
 
-    private static FlagValues Parse(string program, string settings)
+    internal static FlagValues Parse(string program, string settings)
     {
         var words = $"--work_dir=/w MESOS_MASTER=h:1 {settings}".Split(' ').ToLookup(word => word[0] == '-');
         var set = program switch { "silo" => SiloFlags.Set, "agent" => AgentFlags.Set, _ => LocalFlags.Set };

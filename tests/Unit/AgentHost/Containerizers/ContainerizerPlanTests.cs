@@ -12,6 +12,7 @@ public sealed class ContainerizerPlanTests
 
     [Theory]
     [InlineData("mesos", "")]
+    [InlineData("external,mesos", "--containerizers=docker,mesos")]
     [InlineData("external", "--isolation=external " + Path)]
     [InlineData("external", "--isolation=external --containerizers=external " + Path)]
     [InlineData("external,mesos", "--containerizers=external,mesos --isolation=cgroups " + Path)]
@@ -19,6 +20,7 @@ public sealed class ContainerizerPlanTests
     public void The_flags_say_who_is_asked_and_in_which_order(string order, string flags) => Assert.Equal(order, string.Join(',', PlanOf(flags).Order));
 
     [Theory]
+    [InlineData("--containerizers=docker,external " + Path, "both docker and external")]
     [InlineData("--isolation=external", "needs --containerizer_path")]
     [InlineData("--containerizers=external,mesos", "needs --containerizer_path")]
     [InlineData("--isolation=posix/cpu,external " + Path, "'external' stands alone there")]
@@ -61,6 +63,7 @@ public sealed class ContainerizerPlanTests
     [Theory]
     [InlineData("volumes", "", "the volume at '/data' cannot be given")]
     [InlineData("volumes", "--isolation=filesystem/shared", null)]
+    [InlineData("volumes", "--isolation=filesystem/linux,docker/runtime", null)]
     [InlineData("limits", "", "rlimit_info is not supported")]
     [InlineData("network", "", "network_infos is not supported")]
     [InlineData("ports", "", "network_infos is not supported")]

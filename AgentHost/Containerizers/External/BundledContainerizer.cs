@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using MesosOrleans.Flags;
+
+namespace MesosOrleans.AgentHost.Containerizers.External;
+
+/// <summary>Finds and configures our own containerizer program, which <c>--containerizers=docker</c> selects.</summary>
+internal static class BundledContainerizer
+{
+    private const string Name = "mesos-external-containerizer";
+
+    // Relative to the agent: in a release, in a checkout, and in a checkout without a C linker.
+    private static readonly string[] Directories =
+        ["../libexec", "../../ExternalContainerizer/release/native", "../../ExternalContainerizer/release"];
+
+    /// <summary>The program as a shell command.</summary>
+    /// <exception cref="ContainerizerException">The program is not installed.</exception>
+    public static string FindCommand(string agentDirectory)
+    {
+        var paths = Array.ConvertAll(Directories, directory => Path.GetFullPath(Path.Combine(agentDirectory, directory, Name)));
+        var path = Array.Find(paths, File.Exists)
+            ?? throw new ContainerizerException($"--containerizers=docker needs {paths[0]}; install it, or give --containerizer_path");
+
+        // The agent starts a command that has no quotes without a shell.
+        return path.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.')
+            ? path
+            : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    }
+
+    /// <summary>The variables that pass the agent's Docker flags to the program.</summary>
+    /// <exception cref="ContainerizerException"><c>--docker_config</c> cannot be used.</exception>
+    public static ImmutableDictionary<string, string> Configure(FlagValues flags, string workDirectory)
+    {
+        var variables = ImmutableDictionary.CreateBuilder<string, string>();
+        if (flags.Get(ContainerizerFlags.Containerizers)?.Contains(ContainerizerPlan.Docker) == true)
+        {
+            variables["CONTAINERIZER_BACKEND"] = "docker";
+            if (flags.Get(IsolationFlags.CgroupsEnableCfs)) variables["CONTAINERIZER_CPU_QUOTA"] = "true";
+        }
+
+        if (flags.Get(DockerFlags.Socket) is { } socket)
+            variables["CONTAINERIZER_DOCKER_SOCKET"] = Path.GetFullPath(socket.Replace("unix://", "", StringComparison.Ordinal));
+        if (flags.Get(DockerFlags.RemoveDelay) is { Ticks: > 0 } delay)
+            variables["CONTAINERIZER_DOCKER_REMOVE_DELAY"] = Math.Ceiling(delay.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        if (flags.Get(DockerFlags.Config) is { } config) variables["CONTAINERIZER_DOCKER_CONFIG"] = SaveLogins(config, workDirectory);
+        return variables.ToImmutable();
+    }
+
+    // The logins go into a private file, because the fetcher inherits the program's variables and runs tools as the task's user.
+    private static string SaveLogins(string config, string workDirectory)
+    {
+        const string Malformed = "--docker_config must be a JSON object as 'docker login' writes it, or the path of a file with one";
+        var path = Path.Combine(workDirectory, "docker_config.json");
+        try
+        {
+            using var document = CommentedText.ParseJson(config.AsSpan().ContainsAny('{', '"') ? config : File.ReadAllText(config));
+            if (document.RootElement.ValueKind != JsonValueKind.Object) throw new ContainerizerException(Malformed);
+            File.Delete(path);
+            using var file = new FileStream(path, new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            });
+            using var json = new Utf8JsonWriter(file);
+            document.WriteTo(json);
+            return path;
+        }
+        catch (JsonException)
+        {
+            throw new ContainerizerException(Malformed);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ContainerizerException($"--docker_config: {e.Message}");
+        }
+    }
+}
