@@ -52,10 +52,10 @@ internal static class Decompression
 
         protected override int ReadSome(Span<byte> buffer)
         {
-            while ((_member ??= openNext()) is not null)
+            while ((_member ??= openNext()) is { } member)
             {
-                if (_member.Read(buffer) is > 0 and var count) return count;
-                _member.Dispose();
+                if (member.Read(buffer) is > 0 and var count) return count;
+                member.Dispose();
                 _member = null;
             }
 
