@@ -1,12 +1,14 @@
 using System.Diagnostics.Metrics;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Telemetry;
 
 /// <summary>The agent's metrics that Mesos added after 0.19 (Mesos 1.11 <c>src/slave/metrics.cpp</c> and <c>gc.cpp</c>).</summary>
-internal sealed class LaterAgentMetrics(AgentService agent, ExecutorService executors, SandboxCollectorService collector)
+internal sealed class LaterAgentMetrics(
+    AgentService agent, ExecutorService executors, SandboxCollectorService collector, FetcherMetrics fetcher)
 {
     private const double BytesPerMegabyte = 1 << 20;
 
@@ -29,7 +31,15 @@ internal sealed class LaterAgentMetrics(AgentService agent, ExecutorService exec
         new("gc/path_removals_pending", "Directories that are scheduled for removal.", source => source.Collector.Paths.Scheduled),
         new("gc/path_removals_succeeded", "Directories that were removed.", source => source.Collector.Removed, IsCounter: true),
         new("gc/path_removals_failed", "Removals of directories that failed.", source => source.Collector.Failures, IsCounter: true),
+        new("containerizer/fetcher/cache_size_total_bytes", "The capacity of the fetcher cache.", source => source.Fetches.CacheSize),
+        new("containerizer/fetcher/cache_size_used_bytes", "The size of the fetcher cache's files.", source => source.Fetches.CacheUsed),
+        new("containerizer/fetcher/task_fetches_succeeded", "Commands for which the agent fetched all URIs.",
+            source => source.Fetches.Succeeded, IsCounter: true),
+        new("containerizer/fetcher/task_fetches_failed", "Commands for which the agent failed to fetch a URI.",
+            source => source.Fetches.Failed, IsCounter: true),
     ];
+
+    private FetcherMetrics Fetches => fetcher;
 
     private SandboxCollectorService Collector => collector;
 
