@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using MesosOrleans.Authorization;
+using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
+using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Authentication;
@@ -9,7 +13,9 @@ namespace MesosOrleans.Authentication;
 /// Stands before every grain of a silo and lets pass what <see cref="Door"/> says. A call comes from outside if its sender is a client: the gateways let no client send under another name than that of its
 /// connection, nor reach anything but grains (<c>GatewayGuard</c>), so that here the sender can be believed.
 /// </summary>
-public sealed partial class GrainDoorService(AuthenticationSettings settings, AuthenticationService authentication, ILogger<GrainDoorService> log) : IIncomingGrainCallFilter
+public sealed partial class GrainDoorService(
+    AuthenticationSettings settings, AuthenticationService authentication, AuthorizationService authorization,
+    ILogger<GrainDoorService> log) : IIncomingGrainCallFilter
 {
     private readonly ConcurrentDictionary<MethodInfo, Callers?> _rules = new();
 
@@ -39,6 +45,11 @@ public sealed partial class GrainDoorService(AuthenticationSettings settings, Au
             case DoorVerdict.NotTheOwner:
                 LogRefused(log, principal!, $"{context.InterfaceName}.{context.MethodName}", $"{context.TargetId}", "of another principal");
                 throw new NotAuthorizedException($"{context.TargetId} belongs to another principal than {principal}");
+            case DoorVerdict.Open when ActionOf(rule, context) is { } action && !authorization.AllowsAll(action, principal):
+                // A refusal ends an agent and its tasks, so one whose session has only expired must get the chance to renew it.
+                throw principal is null
+                    ? new NotAuthenticatedException($"--acls allows {action} only to some principals: authenticate, or authenticate anew")
+                    : new NotAuthorizedException($"--acls does not allow {action} to principal {principal}");
             default:
                 return context.Invoke();
         }
@@ -50,6 +61,13 @@ public sealed partial class GrainDoorService(AuthenticationSettings settings, Au
         ArgumentNullException.ThrowIfNull(method);
         return method.GetCustomAttribute<CallableByAttribute>()?.Callers;
     }
+
+    private static AclAction? ActionOf(Callers? callers, IIncomingGrainCallContext call) => (callers, call.InterfaceMethod.Name) switch
+    {
+        (Callers.Slaves, nameof(IRegistrarGrain.Admit) or nameof(ISlaveGrain.Register)) => AclAction.RegisterAgents,
+        (Callers.Operators, nameof(ITaskGrain.Status) or nameof(ITaskGrain.WaitForEnd)) => AclAction.ViewTasks,
+        _ => null,
+    };
 
     /// <summary>System targets are closed to clients by the gateways already, and silos call them before they know each other.</summary>
     private static bool IsOutside(IIncomingGrainCallContext context) =>

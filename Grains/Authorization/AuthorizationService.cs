@@ -61,6 +61,18 @@ public sealed partial class AuthorizationService
         return verdict.Allows;
     }
 
+    /// <summary>Whether a principal (null: one that nobody knows) may do something to every object.</summary>
+    public bool AllowsAll(AclAction action, string? principal)
+    {
+        if (Authorizer.AllowsAll(_current(), action, principal))
+        {
+            return true;
+        }
+
+        LogRefused(_log, principal ?? "(nobody)", action.Name, "(all)");
+        return false;
+    }
+
     /// <summary>Whose sandboxes a principal (null: one that nobody knows) may read. The agents keep to it, and write down refusals.</summary>
     public SandboxRights SandboxesOf(string? principal) => Authorizer.SandboxesOf(_current(), principal);
 
@@ -84,6 +96,11 @@ public sealed partial class AuthorizationService
             }
         }
 
+        foreach (var warning in acls.Warnings())
+        {
+            LogDifference(_log, warning);
+        }
+
         return acls;
     }
 
@@ -97,6 +114,9 @@ public sealed partial class AuthorizationService
 
     [LoggerMessage(611, LogLevel.Warning, "Refused by --acls: principal {Principal}, action {Action}, object {Object}")]
     private static partial void LogRefused(ILogger log, string principal, string action, string @object);
+
+    [LoggerMessage(613, LogLevel.Warning, "--acls: {Warning}")]
+    private static partial void LogDifference(ILogger log, string warning);
 
     private sealed record Verdict(Acls By, (AclAction, string?, string?) Question, bool Allows);
 }

@@ -39,8 +39,55 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
 
     public static readonly AclAction HttpPut = new("http_put", Http, "urls");
 
+    public static readonly AclAction RegisterAgents = new("register_agents", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction MarkAgentsGone = new("mark_agents_gone", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction DrainAgents = new("drain_agents", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction DeactivateAgents = new("deactivate_agents", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction ReactivateAgents = new("reactivate_agents", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction UpdateWeights = new("update_weights", Principals, "roles") { IsOptIn = true };
+    public static readonly AclAction SetLogLevel = new("set_log_level", Principals, "level") { IsOptIn = true };
+    public static readonly AclAction AccessMesosLogs = new("access_mesos_logs", Principals, "logs") { IsOptIn = true };
+    public static readonly AclAction ViewFlags = new("view_flags", Principals, "flags") { IsOptIn = true };
+    public static readonly AclAction ViewFrameworks = new("view_frameworks", Principals, "users") { IsOptIn = true };
+    public static readonly AclAction ViewTasks = new("view_tasks", Principals, "users") { IsOptIn = true };
+    public static readonly AclAction ViewExecutors = new("view_executors", Principals, "users") { IsOptIn = true };
+    public static readonly AclAction ViewRoles = new("view_roles", Principals, "roles") { IsOptIn = true };
+
     public static ImmutableArray<AclAction> All { get; } =
-        [RegisterFrameworks, RunTasks, ShutdownFrameworks, KillTasks, GetEndpoints, ChangeEndpoints, AccessSandboxes, ChangeLog, HttpGet, HttpPut];
+    [
+        RegisterFrameworks, RunTasks, ShutdownFrameworks, KillTasks, GetEndpoints, ChangeEndpoints, AccessSandboxes, ChangeLog, HttpGet,
+        HttpPut, RegisterAgents, MarkAgentsGone, DrainAgents, DeactivateAgents, ReactivateAgents, UpdateWeights, SetLogLevel,
+        AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles,
+    ];
+
+    /// <summary>The actions by which Mesos filters the cluster's state. A silo refuses the whole answer instead.</summary>
+    public static ImmutableArray<AclAction> Views { get; } = [ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles];
+
+    /// <summary>Actions of Mesos 1.x that a silo never performs. A feature that adds one must move it to <see cref="All"/>.</summary>
+    public static ImmutableArray<string> Absent { get; } =
+    [
+        "reserve_resources", "unreserve_resources", "create_volumes", "destroy_volumes", "resize_volumes", "create_block_disks",
+        "destroy_block_disks", "create_mount_disks", "destroy_mount_disks", "destroy_raw_disks", "get_quotas", "update_quotas",
+        "set_quotas", "remove_quotas", "get_maintenance_schedules", "update_maintenance_schedules", "get_maintenance_statuses",
+        "start_maintenances", "stop_maintenances",
+
+        // In Mesos too, only an agent's own --acls decide these.
+        "launch_nested_containers_as_user", "launch_nested_containers_under_parent_with_user", "launch_nested_container_sessions_as_user",
+        "launch_nested_container_sessions_under_parent_with_user", "kill_nested_containers", "wait_nested_containers",
+        "remove_nested_containers", "attach_containers_input", "attach_containers_output", "view_containers",
+        "launch_standalone_containers", "kill_standalone_containers", "wait_standalone_containers", "remove_standalone_containers",
+        "view_standalone_containers", "modify_resource_provider_configs", "mark_resource_providers_gone", "view_resource_providers",
+        "prune_images",
+    ];
+
+    /// <summary>
+    /// True if the action is checked only when the ACLs name it. Files written for 0.1.0 cannot name it, and with
+    /// <c>"permissive": false</c> they would otherwise shut out every agent.
+    /// </summary>
+    public bool IsOptIn { get; private init; }
+
+    /// <summary>False if the objects have no names, so that a rule can only say ANY or NONE.</summary>
+    public bool HasNamedObjects => Object is not ("agents" or "level" or "logs" or "flags");
 
     public bool IsHttp => this == HttpGet || this == HttpPut;
 
@@ -68,10 +115,32 @@ public sealed record Acls
     /// <summary>The rules of each action, in order; none for an action that is missing.</summary>
     public ImmutableDictionary<AclAction, ImmutableArray<Acl>> Rules { get; init; } = ImmutableDictionary<AclAction, ImmutableArray<Acl>>.Empty;
 
+    /// <summary>The actions of <see cref="AclAction.Absent"/> that the text names.</summary>
+    public ImmutableArray<string> Ignored { get; init; } = [];
+
+    /// <summary>A sentence for each way in which these ACLs work differently from Mesos 1.x.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        if (!Ignored.IsEmpty)
+        {
+            yield return $"rules for {string.Join(", ", Ignored)} have no effect, because a silo has no such action";
+        }
+
+        if (AclAction.Views.Where(Rules.ContainsKey).ToList() is [_, ..] views)
+        {
+            yield return $"answers are not filtered by {string.Join(", ", views)}: a principal that may not view everything gets 403";
+        }
+
+        if (!Permissive && AclAction.All.Where(AllowsByDefault).ToList() is [_, ..] open)
+        {
+            yield return $"permissive=false does not cover {string.Join(", ", open)}; name an action to restrict it";
+        }
+    }
+
     /// <summary>What becomes of a request that no rule is about.</summary>
     public bool AllowsByDefault(AclAction action)
     {
         ArgumentNullException.ThrowIfNull(action);
-        return Permissive && !action.WantsRule;
+        return (Permissive && !action.WantsRule) || (action.IsOptIn && !Rules.ContainsKey(action));
     }
 }

@@ -52,6 +52,12 @@ public static class AclsText
                 continue;
             }
 
+            if (AclAction.Absent.Contains(part.Name))
+            {
+                acls = acls with { Ignored = acls.Ignored.Add(part.Name) };
+                continue;
+            }
+
             var action = ActionOf(part.Name);
             if (acls.Rules.ContainsKey(action))
             {
@@ -69,6 +75,11 @@ public static class AclsText
         if (name == "receive_offers")
         {
             return AclAction.RegisterFrameworks;
+        }
+
+        if (name == "teardown_frameworks")
+        {
+            return AclAction.ShutdownFrameworks;
         }
 
         var names = AclAction.All.Select(action => action.Name);
@@ -100,6 +111,11 @@ public static class AclsText
         }
 
         var acl = new Acl([.. action.Subjects.Select(subject => EntityOf(rule, subject, where))], EntityOf(rule, action.Object, where));
+        if (!action.HasNamedObjects && !acl.Object.Values.IsEmpty)
+        {
+            throw Bad($"{where}.{action.Object} cannot have values; give the type ANY or NONE");
+        }
+
         return !action.IsHttp && action.Subjects.Append(action.Object).FirstOrDefault(key => !rule.TryGetProperty(key, out _)) is { } absent
             ? throw Bad($"{where}.{absent} is missing, so the rule would never apply; give its values or its type")
             : acl;
@@ -134,7 +150,8 @@ public static class AclsText
             "ANY" or "NONE" when values is [_, ..] => throw Bad($"{place} has values, which the type {type} ignores; give one of them"),
             "ANY" => Entity.Any,
             "NONE" => Entity.None,
-            "SOME" => Entity.Some(values ?? throw Bad($"{place} names nobody; expected values, or the type ANY or NONE")),
+            "SOME" => Entity.Some(values ?? throw Bad($"{place} names nobody; expected values, or the type ANY or NONE"))
+                with { HoldsRoles = name == "roles" },
             _ => throw Bad($"{place} has an unknown type; expected SOME, ANY or NONE"),
         };
     }
@@ -146,6 +163,7 @@ public static class AclsText
 
     private static bool Flag(JsonElement value) => value.ValueKind is JsonValueKind.True or JsonValueKind.False
         ? value.GetBoolean()
+        : value.ValueKind == JsonValueKind.String && bool.TryParse(value.GetString(), out var quoted) ? quoted
         : throw Bad("permissive is neither true nor false");
 
     private static FormatException Bad(string what) => new($"Invalid ACLs format: {what}");

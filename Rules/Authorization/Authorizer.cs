@@ -38,13 +38,22 @@ public static class Authorizer
     /// <summary>What the rules come to for one reader of sandboxes, for an agent, which has no rules. Null as the reader: anybody.</summary>
     public static SandboxRights SandboxesOf(Acls acls, string? principal)
     {
+        var (others, exceptions) = RightsOf(acls, AclAction.AccessSandboxes, principal);
+        return new SandboxRights(others, [.. exceptions]);
+    }
+
+    /// <summary>Whether no object is denied. A request for ANY does not tell, because it skips the rules that name objects.</summary>
+    public static bool AllowsAll(Acls acls, AclAction action, string? principal) => RightsOf(acls, action, principal) is (true, []);
+
+    private static (bool Others, string[] Exceptions) RightsOf(Acls acls, AclAction action, string? principal)
+    {
         ArgumentNullException.ThrowIfNull(acls);
-        string[] named = [.. acls.Rules.GetValueOrDefault(AclAction.AccessSandboxes, []).SelectMany(acl => acl.Object.Values).Distinct()];
-        bool Allow(string user) => Allows(acls, AuthorizationRequest.Of(AclAction.AccessSandboxes, principal, user));
+        string[] named = [.. acls.Rules.GetValueOrDefault(action, []).SelectMany(acl => acl.Object.Values).Distinct()];
+        bool Allow(string user) => Allows(acls, AuthorizationRequest.Of(action, principal, user));
 
         // Longer than each name, and so none of them.
-        var others = Allow(string.Concat(named) + ":");
-        return new SandboxRights(others, [.. named.Where(user => Allow(user) != others)]);
+        var others = Allow(":" + string.Concat(named));
+        return (others, [.. named.Where(user => Allow(user) != others)]);
     }
 
     private static bool Each(Acl acl, AuthorizationRequest request, Func<Entity, Entity, bool> holds)

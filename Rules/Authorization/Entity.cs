@@ -25,6 +25,9 @@ public sealed record Entity(EntityType Type, ImmutableHashSet<string> Values)
     /// <summary>Of no values: what is not set.</summary>
     public static readonly Entity Unset = new(EntityType.Some, []);
 
+    /// <summary>True if the values are roles, among which <c>eng/%</c> stands for every role below <c>eng</c> (Mesos 1.x).</summary>
+    internal bool HoldsRoles { get; init; }
+
     public static Entity Some(params IEnumerable<string> values) => new(EntityType.Some, values.ToImmutableHashSet(StringComparer.Ordinal));
 
     public override string ToString() => Type == EntityType.Some ? $"{{{string.Join(",", Values.Order(StringComparer.Ordinal))}}}" : Type.ToString().ToUpperInvariant();
@@ -32,7 +35,7 @@ public sealed record Entity(EntityType Type, ImmutableHashSet<string> Values)
     /// <summary>Whether an ACL with this entity is about a request (rule 19.10, the table's left half).</summary>
     internal bool Matches(Entity request) => (request.Type, Type) switch
     {
-        (EntityType.Some, EntityType.Some) => request.Values.IsSubsetOf(Values),
+        (EntityType.Some, EntityType.Some) => request.Values.All(Includes),
         (EntityType.Some, _) => true,
         (EntityType.None, _) => Type == EntityType.None,
         (EntityType.Any, _) => Type != EntityType.Some,
@@ -42,9 +45,12 @@ public sealed record Entity(EntityType Type, ImmutableHashSet<string> Values)
     /// <summary>Whether an ACL with this entity lets a request pass (the right half).</summary>
     internal bool Allows(Entity request) => (request.Type, Type) switch
     {
-        (EntityType.Some, EntityType.Some) => request.Values.IsSubsetOf(Values),
+        (EntityType.Some, EntityType.Some) => request.Values.All(Includes),
         (EntityType.Some or EntityType.Any, EntityType.Any) => true,
         (EntityType.None, EntityType.None) => true,
         _ => false,
     };
+
+    private bool Includes(string name) => Values.Contains(name)
+        || (HoldsRoles && Values.Any(role => role is [.., '/', '%'] && name.StartsWith(role[..^1], StringComparison.Ordinal)));
 }

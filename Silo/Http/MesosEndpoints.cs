@@ -45,6 +45,7 @@ internal static class MesosEndpoints
         app.UseMesosPipeline(MesosPath.Master);
         app.UseRouting();
         app.UseHttpDoor();
+        app.UseActionAuthorization();
         app.UseRequestsPerPrincipal(openMax);
 
         app.MapWebUi();

@@ -1,4 +1,5 @@
 using MesosOrleans.Http;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
 
@@ -25,7 +26,7 @@ internal static class StateEndpoint
         var counts = await metrics.Read(ClusterMetrics.Patience);
         using var body = JsonBody.Begin(http, jsonp);
         var frameworks = new PagedFrameworks(cluster, time, body, http.RequestAborted);
-        var state = new StateWriter(body.Json, silo, head, counts);
+        var state = new StateWriter(body.Json, silo.VisibleTo(http), head, counts);
         var writer = new FrameworkWriter(body.Json);
         state.Begin();
         await frameworks.Completed(head.Registry, writer);

@@ -39,6 +39,9 @@ internal sealed class SiloCallers(
     public bool May(HttpContext http, HttpAccess access)
     {
         var (principal, path) = (http.User.Identity!.Name, http.Request.Path.Value);
+        // Routing ignores letter case, so a rule about a path must hold for its other spellings too.
+        var route = (http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText;
+        path = string.Equals(route, path, StringComparison.OrdinalIgnoreCase) ? route : path;
         return authorization.AllowsEndpoint(principal, path)
             && (access is HttpAccess.Read || authorization.Allows(AclAction.ChangeEndpoints, principal, path));
     }

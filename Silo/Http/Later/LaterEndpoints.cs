@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
 
@@ -36,7 +37,8 @@ internal static class LaterEndpoints
             var registry = await cluster.ReadRegistry(http.RequestAborted);
             var head = await cluster.ReadHead(filter?.Apply(registry, http.Request) ?? registry, http.RequestAborted);
             using var body = JsonBody.Begin(http, jsonp);
-            await write(new Document(silo, metrics, head, new PagedFrameworks(cluster, time, body, http.RequestAborted), body.Json));
+            await write(new Document(
+                silo.VisibleTo(http), metrics, head, new PagedFrameworks(cluster, time, body, http.RequestAborted), body.Json));
             body.Json.WriteEndObject();
             await body.End();
         }).WithHelp(path, summary, filter?.Help + Jsonp);

@@ -1,6 +1,7 @@
 using System.Text;
 using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.Operators;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
@@ -19,7 +20,8 @@ internal static class OperatorEndpoint
         {
             if (await ApiCall.Read(http, MasterCallCodec.Instance, MasterCallRules.Objection) is { } call
                 && await ApiCall.Accepted(http) is { } format
-                && await door.Admits(http, MasterCallRules.AccessTo(call.Type!.Value)))
+                && await door.Admits(http, MasterCallRules.AccessTo(call.Type!.Value))
+                && await ActionAuthorization.Admits(http, call))
             {
                 await (call switch
                 {

@@ -6,6 +6,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http.Operators;
@@ -69,7 +70,7 @@ internal sealed partial class OperatorWrites(IGrainFactory grains, IHttpCallers 
     /// <summary>Roles share by other weights from now on.</summary>
     public async Task SetWeights(HttpContext http, ImmutableArray<WeightPart> weights)
     {
-        if (!await May(http, "change weights"))
+        if (!await May(http, "change weights") || !await ActionAuthorization.AdmitsWeights(http, weights.Select(weight => weight.Role)))
         {
             return;
         }

@@ -6,6 +6,25 @@ namespace MesosOrleans.Tests.Unit.Authorization;
 
 public sealed class AclsTextTests
 {
+    [Theory]
+    [InlineData("eng/web/a", false)]
+    [InlineData("eng", true)]
+    [InlineData("english", true)]
+    public void A_percent_sign_stands_for_nested_roles(string role, bool isAllowed) => Assert.Equal(isAllowed, Authorizer.Allows(
+        AclsText.Parse("""{"register_frameworks": [{"principals": {"type": "NONE"}, "roles": {"values": ["eng/%"]}}]}"""),
+        AuthorizationRequest.Of(AclAction.RegisterFrameworks, "ada", role)));
+
+    [Fact]
+    public void An_action_of_1x_is_closed_by_permissive_only_if_it_is_named()
+    {
+        var acls = AclsText.Parse("""{"permissive": "false", "drain_agents": [], "teardown_frameworks": []}""");
+
+        Assert.False(Authorizer.AllowsAll(acls, AclAction.DrainAgents, "ada"));
+        Assert.True(Authorizer.AllowsAll(acls, AclAction.RegisterAgents, "ada"));
+        Assert.Contains("register_agents", Assert.Single(acls.Warnings()), StringComparison.Ordinal);
+        Assert.True(acls.Rules.ContainsKey(AclAction.ShutdownFrameworks));
+    }
+
     [Fact]
     public void The_JSON_of_Mesos_says_who_may_do_what()
     {
@@ -47,6 +66,7 @@ public sealed class AclsTextTests
 
     [Theory]
     [InlineData("", "Invalid ACLs format")]
+    [InlineData("""{"drain_agents": [{"principals": {"type": "ANY"}, "agents": {"values": ["a"]}}]}""", "agents cannot have values")]
     [InlineData("[]", "expected an object")]
     [InlineData("""{"permissive": "yes"}""", "permissive is neither")]
     [InlineData("""{"run_task": []}""", "did you mean run_tasks?")]

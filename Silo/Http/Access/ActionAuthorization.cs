@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using MesosOrleans.Authorization;
+using MesosOrleans.Http;
+using MesosOrleans.Operators;
+using MesosOrleans.Web;
+
+namespace MesosOrleans.Silo.Http.Access;
+
+/// <summary>
+/// Enforces the ACL actions of Mesos 1.x on routes and operator calls, after <see cref="HttpDoorService"/> has admitted the request.
+/// A request that was not authenticated has the principal ANY, as in Mesos.
+/// </summary>
+internal static class ActionAuthorization
+{
+    public static void UseActionAuthorization(this WebApplication app) => app.Use((http, next) =>
+        Denied(http, ActionsOf((http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText)) is { } action
+            ? Refuse(http, action)
+            : next(http));
+
+    /// <summary>Whether the call may go on. If not, the request is answered.</summary>
+    public static async Task<bool> Admits(HttpContext http, MasterCall call)
+    {
+        if (Denied(http, ActionsOf(call)) is not { } action)
+        {
+            return true;
+        }
+
+        await Refuse(http, action);
+        return false;
+    }
+
+    /// <summary>Whether the weights of all these roles may be changed. If not, the request is answered.</summary>
+    public static async Task<bool> AdmitsWeights(HttpContext http, IEnumerable<string?> roles)
+    {
+        if (roles.All(role => Service(http).Allows(AclAction.UpdateWeights, http.Principal(), role)))
+        {
+            return true;
+        }
+
+        await Refuse(http, AclAction.UpdateWeights);
+        return false;
+    }
+
+    /// <summary>The facts without the flags, if <c>view_flags</c> hides them from the request's principal.</summary>
+    public static SiloFacts VisibleTo(this SiloFacts silo, HttpContext http) =>
+        Service(http).WouldAllow(AclAction.ViewFlags, http.Principal(), null)
+            ? silo
+            : silo with { ShownFlags = ImmutableDictionary<string, string>.Empty };
+
+    // The route's pattern decides, because many spellings of a path lead to one route.
+    private static ImmutableArray<AclAction> ActionsOf(string? route) => route switch
+    {
+        null or "/ui/login" or "/ui/logout" => [],
+        "/master/flags" => [AclAction.ViewFlags],
+        "/logging/toggle" => [AclAction.SetLogLevel],
+        "/master/roles" or "/master/roles.json" or "/master/weights" or "/master/slaves" => [AclAction.ViewRoles],
+        "/master/state-summary" or "/registrar(1)/registry" => [AclAction.ViewFrameworks, AclAction.ViewRoles],
+        "/master/tasks" or "/master/tasks.json" => [AclAction.ViewFrameworks, AclAction.ViewTasks],
+        "/master/frameworks" => [AclAction.ViewFrameworks, AclAction.ViewTasks, AclAction.ViewExecutors],
+        // A pass opens an agent's state.
+        "/master/state" or "/master/state.json" or "/master/passes" => AclAction.Views,
+        _ when IsBelow(route, "files") => [AclAction.AccessMesosLogs],
+        _ when IsBelow(route, "ui") || IsBelow(route, "_blazor") => AclAction.Views,
+        _ when IsBelow(route, "dashboard") => [.. AclAction.Views, AclAction.AccessMesosLogs],
+        _ => [],
+    };
+
+    private static ImmutableArray<AclAction> ActionsOf(MasterCall call) => call.Type switch
+    {
+        MasterCallType.GetFlags => [AclAction.ViewFlags],
+        MasterCallType.SetLoggingLevel => [AclAction.SetLogLevel],
+        MasterCallType.ListFiles or MasterCallType.ReadFile => [AclAction.AccessMesosLogs],
+        MasterCallType.GetRoles or MasterCallType.GetWeights or MasterCallType.GetAgents => [AclAction.ViewRoles],
+        MasterCallType.GetFrameworks => [AclAction.ViewFrameworks],
+        MasterCallType.GetTasks => [AclAction.ViewFrameworks, AclAction.ViewTasks],
+        MasterCallType.GetExecutors => [AclAction.ViewFrameworks, AclAction.ViewExecutors],
+        MasterCallType.GetState or MasterCallType.Subscribe => AclAction.Views,
+        MasterCallType.MarkAgentGone => [AclAction.MarkAgentsGone],
+        MasterCallType.DrainAgent when call.DrainAgent!.MarkGone => [AclAction.DrainAgents, AclAction.MarkAgentsGone],
+        MasterCallType.DrainAgent => [AclAction.DrainAgents],
+        MasterCallType.DeactivateAgent => [AclAction.DeactivateAgents],
+        MasterCallType.ReactivateAgent => [AclAction.ReactivateAgents],
+        _ => [],
+    };
+
+    // Pages are mapped without the leading slash.
+    private static bool IsBelow(string route, string prefix) => route.AsSpan().TrimStart('/').StartsWith(prefix, StringComparison.Ordinal);
+
+    private static AclAction? Denied(HttpContext http, ImmutableArray<AclAction> actions)
+    {
+        foreach (var action in actions)
+        {
+            if (!Service(http).AllowsAll(action, http.Principal()))
+            {
+                return action;
+            }
+        }
+
+        return null;
+    }
+
+    private static AuthorizationService Service(HttpContext http) => http.RequestServices.GetRequiredService<AuthorizationService>();
+
+    private static Task Refuse(HttpContext http, AclAction action) => ApiCall.Refuse(
+        http, StatusCodes.Status403Forbidden, $"--acls restricts {action} for principal {http.Principal() ?? "(nobody)"}.\n");
+}
