@@ -112,6 +112,7 @@ internal static class AgentHosting
         // What cannot be read is told before anything is served.
         _ = app.Services.GetRequiredService<AgentReaders>();
         TlsFlags.CheckKey(flags, app.Logger);
+        DetectedResources.CheckNames(flags.Get(AgentFlags.Resources), app.Logger);
         app.UseRequestLimits();
         app.UseMesosPipeline(MesosPath.Slave);
         app.UseRouting();
@@ -152,7 +153,7 @@ internal static class AgentHosting
     private static AgentIdentity IdentityOf(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt)
     {
         var given = AgentFlags.ReadResources(flags) ?? Resources.Empty;
-        var names = DetectedResources.NamesIn(flags.Get(AgentFlags.Resources));
+        var names = ResourceNames.In(flags.Get(AgentFlags.Resources));
         var local = new IPEndPoint(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)), port);
         var advertised = new IPEndPoint(
             flags.Get(ProcessFlags.AdvertiseIp) ?? local.Address, flags.Get(ProcessFlags.AdvertisePort) ?? port);

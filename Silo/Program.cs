@@ -85,6 +85,7 @@ try
     _ = app.Services.GetRequiredService<CredentialsSource>();
     TlsFlags.CheckKey(flags, app.Logger);
     _ = app.Services.GetRequiredService<AuthorizationService>();
+    WhitelistCheck.Run(app.Services.GetRequiredService<MesosOrleans.MasterSettings>().Whitelist, app.Logger);
     await app.Services.GetRequiredService<RegistrarLogHomeStore>().Check(CancellationToken.None);
     await using var stopping = stop.Token.Register(app.Lifetime.StopApplication);
     await ports.Guard(ProcessHost.Run(app, () => Console.WriteLine($"silo ready: {address}")));

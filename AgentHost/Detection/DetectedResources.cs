@@ -1,3 +1,4 @@
+using MesosOrleans.Flags;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.AgentHost.Detection;
@@ -7,13 +8,13 @@ namespace MesosOrleans.AgentHost.Detection;
 /// operator gave, and, for each of cpus, mem,
 /// disk and ports that was not given under any role, what the machine has less a reserve for the system.
 /// </summary>
-internal static class DetectedResources
+internal static partial class DetectedResources
 {
     private const long Mega = 1L << 20;
     private const long Giga = 1L << 30;
 
     /// <param name="given">The value of <c>--resources</c>; empty without it.</param>
-    /// <param name="names">Names that <c>--resources</c> has; see <see cref="NamesIn"/>.</param>
+    /// <param name="names">Names that <c>--resources</c> has; see <see cref="ResourceNames.In"/>.</param>
     /// <param name="machine">What there is.</param>
     /// <param name="role">That of detected resources.</param>
     public static Resources Complete(Resources given, IReadOnlySet<string> names, MachineFacts machine, string role)
@@ -28,14 +29,17 @@ internal static class DetectedResources
         return given + Resources.Of([.. detected.Where(entry => !names.Contains(entry.Name))]);
     }
 
-    /// <summary>
-    /// The names that a text of resources has. The value does not tell: <c>disk:0</c> is not in it, yet who writes it wants no disk
-    /// offered.
-    /// </summary>
-    public static IReadOnlySet<string> NamesIn(string? text) => (text ?? "")
-        .Split([';', '\n'])
-        .Select(entry => entry[..Math.Max(0, entry.AsSpan().IndexOfAny('(', ':'))].Trim())
-        .ToHashSet(StringComparer.Ordinal);
+    /// <summary>Warns about names in <c>--resources</c> that look as if they limited a detected resource, and do not.</summary>
+    public static void CheckNames(string? resources, ILogger log)
+    {
+        foreach (var warning in ResourceNames.Warnings(resources))
+        {
+            LogCustomName(log, warning);
+        }
+    }
+
+    [LoggerMessage(615, LogLevel.Warning, "{Warning}")]
+    private static partial void LogCustomName(ILogger log, string warning);
 
     private static long Megabytes(long? bytes, long reserve, long reserveFrom, long otherwise)
     {

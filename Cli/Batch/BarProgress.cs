@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Terminal;
 using Spectre.Console;
 
 namespace MesosOrleans.Cli.Batch;
@@ -23,7 +24,7 @@ internal sealed class BarProgress(int total, bool hasColors) : IBatchProgress
         }
     }
 
-    public void Say(string text) => _console.WriteLine(text);
+    public void Say(string text) => _console.WriteLine(TerminalText.Escape(text));
 
     public Task Follow(Func<Task> work) => _console.Progress()
         .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new ElapsedTimeColumn())

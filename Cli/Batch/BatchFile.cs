@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Batch;
@@ -10,7 +11,8 @@ namespace MesosOrleans.Cli.Batch;
 internal sealed record BatchLine(int Number, string Command);
 
 /// <summary>
-/// A file of shell commands, one a line, in UTF-8. Blank lines and lines that begin with <c>#</c> are passed over but counted, and a carriage return at the end of a line is no part of it. Pure.
+/// A file of shell commands, one a line, in UTF-8 or UTF-16. Blank lines and lines that begin with <c>#</c> are passed over but
+/// counted, and a carriage return at the end of a line is no part of it. Pure.
 /// </summary>
 internal static class BatchFile
 {
@@ -22,7 +24,9 @@ internal static class BatchFile
     {
         var lines = ImmutableArray.CreateBuilder<BatchLine>();
         var number = 0;
-        foreach (var range in content.Split((byte)'\n'))
+        content = ToUtf8(content, name);
+        // In a file with line feeds, a lone carriage return may be part of a command.
+        foreach (var range in content.Split(content.Contains((byte)'\n') ? (byte)'\n' : (byte)'\r'))
         {
             number++;
             var bytes = content[range];
@@ -41,6 +45,18 @@ internal static class BatchFile
             : throw new CliException($"{name} has no commands: expected one shell command a line", ExitCodes.BadUsage);
     }
 
+    private static ReadOnlySpan<byte> ToUtf8(ReadOnlySpan<byte> content, string name)
+    {
+        try
+        {
+            return SavedText.ToUtf8(content);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CliException($"{name} is not valid Unicode text: save it as UTF-8", ExitCodes.BadUsage);
+        }
+    }
+
     private static string Text(ReadOnlySpan<byte> bytes, string name, int number)
     {
         if (bytes.Contains((byte)0))
@@ -50,7 +66,7 @@ internal static class BatchFile
 
         try
         {
-            return new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(number == 1 && bytes.StartsWith("\uFEFF"u8) ? bytes[3..] : bytes);
+            return new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes).TrimStart('\uFEFF');
         }
         catch (DecoderFallbackException)
         {

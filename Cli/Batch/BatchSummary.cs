@@ -34,7 +34,7 @@ internal static class BatchSummary
 
         foreach (var result in shown.Where(result => result.OutputProblem is not null))
         {
-            text.Append(CultureInfo.InvariantCulture, $"line {result.Line.Number}: no output: {result.OutputProblem}\n");
+            text.Append(TerminalText.Escape($"line {Number(result.Line.Number)}: no output: {result.OutputProblem}")).Append('\n');
         }
 
         text.Append(CultureInfo.InvariantCulture, $"{total} tasks: {results.Count - bad} finished, {bad} failed");
@@ -50,7 +50,8 @@ internal static class BatchSummary
         {
             text.AppendJoin('\t',
                 Number(result.Line.Number), result.State.WireName(), CodeOf(result), SecondsOf(result), SlaveOf(result), Number(result.Attempts),
-                OneLine(result.OutputProblem is { } problem ? $"{result.Message}; no output: {problem}" : result.Message ?? ""), OneLine(result.Line.Command));
+                TsvCell(result.OutputProblem is { } problem ? $"{result.Message}; no output: {problem}" : result.Message ?? ""),
+                TsvCell(result.Line.Command));
             text.Append('\n');
         }
 
@@ -94,5 +95,14 @@ internal static class BatchSummary
 
     private static string Short(string command) => command.Length <= CommandColumns ? command : command[..(CommandColumns - 1)] + "…";
 
-    private static string OneLine(string text) => text.Replace('\t', ' ').Replace('\n', ' ').Replace('\r', ' ');
+    // An apostrophe keeps a spreadsheet from running the cell as a formula. A leading or unpaired quote would make a CSV reader swallow
+    // the next rows, so only such cells are quoted: all others stay as cut and awk expect them.
+    private static string TsvCell(string text)
+    {
+        var cell = TerminalText.Blank(text);
+        cell = cell.TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" + cell : cell;
+        return cell.TrimStart().StartsWith('"') || cell.AsSpan().Count('"') % 2 == 1
+            ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
+            : cell;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Batch;
 
@@ -28,7 +29,7 @@ internal sealed class PlainProgress(TextWriter output, int total, TimeProvider t
     {
         lock (_gate)
         {
-            output.WriteLine(text);
+            output.WriteLine(TerminalText.Escape(text));
         }
     }
 

@@ -26,7 +26,8 @@ internal static class PsCommand
         using var master = new MasterHttp(values);
         using var slaves = new SlaveHttp(master, values.Get(Timeout));
         var state = await master.State(interrupt.Token);
-        var usage = await ClusterUsage.Of(state, slaves, text => Console.Error.WriteLine($"mesos ps: {text}"), interrupt.Token);
+        var usage = await ClusterUsage.Of(
+            state, slaves, text => Console.Error.WriteLine($"mesos ps: {TerminalText.Escape(text)}"), interrupt.Token);
         var rows = UsageTable.Rows(state, usage);
         await Console.Out.WriteAsync(values.Get(ClusterFlags.Json)
             ? ListingText.JsonLines(rows.Select(row => JsonSerializer.Serialize(row, UsageJson.Default.UsageRow)))

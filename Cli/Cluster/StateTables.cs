@@ -22,9 +22,10 @@ internal static class StateTables
                 Number(framework.Tasks.Length), Number(framework.Resources.Cpus), Number(framework.Resources.Mem));
         }
 
+        var cluster = state.Cluster is null ? "" : $", cluster {TerminalText.Escape(state.Cluster)}";
         var running = state.Frameworks.Sum(framework => framework.Tasks.Length);
         return $"""
-            master {AddressOf(state.Pid)}{(state.Cluster is null ? "" : $", cluster {state.Cluster}")}, version {state.Version}
+            master {AddressOf(state.Pid)}{cluster}, version {state.Version}
             slaves: {state.ActivatedSlaves} active, {state.DeactivatedSlaves} removed; {Number(state.Slaves.Sum(slave => slave.Resources.Cpus))} cpus, {Number(state.Slaves.Sum(slave => slave.Resources.Mem))} MB
             tasks: {running} now; ended: {state.Finished} finished, {state.Failed} failed, {state.Killed} killed, {state.Lost} lost
 

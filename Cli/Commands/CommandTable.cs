@@ -93,7 +93,7 @@ internal static class CommandTable
         }
         catch (Exception problem) when (Explain(problem) is { } explained)
         {
-            Console.Error.WriteLine($"mesos {command.Name}: {explained.Message}");
+            Console.Error.WriteLine($"mesos {command.Name}: {TerminalText.EscapeLines(explained.Message)}");
             return explained.ExitCode;
         }
     }

@@ -42,9 +42,9 @@ internal static class CompletionCommand
     private static async Task Words(string[] words)
     {
         var tasks = CompletionWords.AskForTasks(words, CommandTable.All) ? await Tasks(words) : [];
-        foreach (var word in CompletionWords.Of(words, CommandTable.All, tasks))
+        foreach (var word in CompletionWords.Of(words, CommandTable.All, tasks).Where(word => !word.Text.Any(TerminalText.IsControl)))
         {
-            await Console.Out.WriteLineAsync($"{word.Text}\t{word.Summary}");
+            await Console.Out.WriteLineAsync($"{word.Text}\t{TerminalText.Escape(word.Summary)}");
         }
     }
 

@@ -14,6 +14,7 @@ internal static class CompletionScripts
             [[ "$line" == *[[:space:]] ]] && words+=("")
             COMPREPLY=()
             while IFS=$'\t' read -r word summary; do
+                printf -v word %q "$word" # bash inserts it as it is, and a task ID may hold shell syntax
                 COMPREPLY+=("$word")
             done < <("${words[0]}" completion words -- "${words[@]:1}" 2> /dev/null)
             [[ ${#COMPREPLY[@]} -eq 1 && "${COMPREPLY[0]}" == *= ]] && { compopt -o nospace 2> /dev/null || :; }

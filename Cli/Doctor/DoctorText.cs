@@ -13,11 +13,11 @@ internal static class DoctorText
         var text = new StringBuilder();
         foreach (var finding in findings)
         {
-            var line = $"{Word(finding.Verdict)}  {finding.Check.PadRight(width)}  {finding.Says}";
+            var line = $"{Word(finding.Verdict)}  {finding.Check.PadRight(width)}  {TerminalText.EscapeLines(finding.Says)}";
             text.Append(finding.Verdict switch { Verdict.Bad => paint.Red(line), Verdict.Good => paint.Green(line), _ => line }).Append('\n');
             if (finding.Advice is { } advice)
             {
-                text.Append(' ', Word(Verdict.Good).Length + width + 4).Append("-> ").Append(advice).Append('\n');
+                text.Append(' ', Word(Verdict.Good).Length + width + 4).Append("-> ").Append(TerminalText.EscapeLines(advice)).Append('\n');
             }
         }
 

@@ -48,7 +48,7 @@ internal static class EventsCommand
                 // Silos come back; what changed meanwhile is seen then.
                 if (!isAway)
                 {
-                    await Console.Error.WriteLineAsync($"mesos events: {problem.Message}; waiting for it");
+                    await Console.Error.WriteLineAsync($"mesos events: {TerminalText.Escape(problem.Message)}; waiting for it");
                 }
 
                 isAway = true;
@@ -57,6 +57,7 @@ internal static class EventsCommand
     }
 
     /// <summary>One line for people.</summary>
-    public static string Line(ClusterEvent one) => string.Create(
-        CultureInfo.InvariantCulture, $"{one.Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.fffZ}  {one.Kind,-9}  {one.Id}  {one.Change}  {one.Detail}");
+    public static string Line(ClusterEvent one) => TerminalText.Escape(string.Create(
+        CultureInfo.InvariantCulture,
+        $"{one.Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.fffZ}  {one.Kind,-9}  {one.Id}  {one.Change}  {one.Detail}"));
 }

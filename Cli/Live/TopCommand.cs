@@ -50,7 +50,7 @@ internal static class TopCommand
         {
             if (sampler.Problem is { } problem)
             {
-                await Console.Error.WriteLineAsync($"{Set.Name}: {problem}");
+                await Console.Error.WriteLineAsync($"{Set.Name}: {TerminalText.Escape(problem)}");
             }
 
             await Console.Out.WriteAsync(TopDocument.Of(sampler.Model));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Terminal;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -17,7 +18,8 @@ internal static class TopScreen
     {
         var state = model.State;
         var header = new Grid().AddColumns(2)
-            .AddRow(new Text("Master"), new Text($"{StateTables.AddressOf(state.Leader ?? state.Pid)}{(state.Cluster is null ? "" : $" ({state.Cluster})")}"))
+            .AddRow(new Text("Master"),
+                Escaped($"{StateTables.AddressOf(state.Leader ?? state.Pid)}{(state.Cluster is null ? "" : $" ({state.Cluster})")}"))
             .AddRow(new Text("Slaves"), new Text($"{state.ActivatedSlaves} active, {state.DeactivatedSlaves} removed"))
             .AddRow(new Text("Tasks"), new Text(
                 $"{state.Frameworks.Sum(framework => framework.Tasks.Length)} now; ended: {state.Finished} finished, {state.Failed} failed, {state.Killed} killed, {state.Lost} lost"))
@@ -34,13 +36,16 @@ internal static class TopScreen
         {
             var usage = task.Usage;
             table.AddRow(
-                new Text(usage.TaskId), new Text(names.GetValueOrDefault((usage.FrameworkId, usage.TaskId), "")), new Text(usage.Framework), new Text(usage.Hostname),
+                Escaped(usage.TaskId), Escaped(names.GetValueOrDefault((usage.FrameworkId, usage.TaskId), "")),
+                Escaped(usage.Framework), Escaped(usage.Hostname),
                 new Text(Number(task.CpusUsed)), new Text(Number(usage.Cpus)), new Text(UsageTable.Megabytes(usage.MemoryBytes)), new Text(UsageTable.Time(usage.CpuSeconds)));
         }
 
         var more = model.Tasks.Count > lines ? $"… and {model.Tasks.Count - lines} more" : "";
-        return new Rows(header, new Text(problem ?? "", new Style(Color.Red)), table, new Text(more));
+        return new Rows(header, new Text(TerminalText.Escape(problem ?? ""), new Style(Color.Red)), table, new Text(more));
     }
+
+    private static Text Escaped(string text) => new(TerminalText.Escape(text));
 
     private static Columns Bar(double held, double total, string unit)
     {

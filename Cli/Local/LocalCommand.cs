@@ -15,6 +15,12 @@ internal static class LocalCommand
             return code;
         }
 
+        // The agents log these too, but their logs are hidden.
+        foreach (var warning in ResourceNames.Warnings(values.Get(AgentFlags.Resources)))
+        {
+            await Console.Error.WriteLineAsync($"mesos local: {warning}");
+        }
+
         using var interrupt = new Interrupt();
         DemandFreePort(values.Get(SiloFlags.Ip), values.Get(LocalFlags.Port));
         using var directory = LocalDirectory.Open(values.Get(LocalFlags.WorkDir));

@@ -32,9 +32,13 @@ internal static class LsCommand
         await Console.Out.WriteAsync(
             values.Get(ClusterFlags.Json) ? ListingText.Json(files)
             : values.Get(Long) ? Table(files)
-            : string.Concat(files.Select(file => Name(file) + "\n")));
+            : Names(files));
         return ExitCodes.Ok;
     }
+
+    /// <summary>One name on each line.</summary>
+    public static string Names(IEnumerable<JsonElement> files) =>
+        string.Concat(files.Select(file => TerminalText.Escape(Name(file)) + "\n"));
 
     /// <summary>As <c>ls -l</c> has them, with a header.</summary>
     public static string Table(IEnumerable<JsonElement> files)

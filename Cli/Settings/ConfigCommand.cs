@@ -13,7 +13,7 @@ internal static class ConfigCommand
     public static readonly FlagSet Set = new(
         "mesos config",
         $"Shows or changes your settings, in the Mesos section of {ProgramFlags.UserSettings}. An appsettings.json in the working "
-        + "directory replaces that file. Environment variables and flags override both.",
+        + "directory replaces that file if it has Mesos settings. Environment variables and flags override both.",
         [ClusterFlags.Json, Unset], "[NAME [VALUE]]");
 
     public static Task<int> Run(string[] args)

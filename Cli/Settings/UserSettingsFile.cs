@@ -15,12 +15,12 @@ internal sealed class UserSettingsFile(string path)
 
     /// <summary>The settings; none if there is no file.</summary>
     /// <exception cref="FlagException">It is no such file.</exception>
-    public ImmutableDictionary<string, string> Read() => File.Exists(path) ? AppSettings.Read(File.ReadAllText(path), path) : ImmutableDictionary<string, string>.Empty;
+    public ImmutableDictionary<string, string> Read() => File.Exists(path) ? AppSettings.Read(SavedText.Read(path), path) : ImmutableDictionary<string, string>.Empty;
 
     public void Write(ImmutableDictionary<string, string> settings)
     {
         var root = File.Exists(path)
-            ? JsonNode.Parse(CommentedText.BlankCommentLines(File.ReadAllText(path)), documentOptions: Lenient)!.AsObject()
+            ? JsonNode.Parse(CommentedText.BlankCommentLines(SavedText.Read(path)), documentOptions: Lenient)!.AsObject()
             : [];
         foreach (var old in root.Select(entry => entry.Key).Where(key => key.Equals("Mesos", StringComparison.OrdinalIgnoreCase)).ToList())
         {

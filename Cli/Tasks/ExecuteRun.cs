@@ -146,7 +146,10 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
     }
 
     private void Tell(TaskStatus status) =>
-        Say(_paint.State(status.State, status.State.WireName()) + (string.IsNullOrEmpty(status.Message) ? "" : $": {status.Message}"));
+        WriteLine(_paint.State(status.State, status.State.WireName())
+            + (string.IsNullOrEmpty(status.Message) ? "" : $": {TerminalText.EscapeLines(status.Message)}"));
 
-    private void Say(string text) => Console.Error.WriteLine($"{values.Get(TaskFlags.Name)}: {text}");
+    private void Say(string text) => WriteLine(TerminalText.EscapeLines(text));
+
+    private void WriteLine(string text) => Console.Error.WriteLine($"{TerminalText.Escape(values.Get(TaskFlags.Name))}: {text}");
 }

@@ -43,7 +43,7 @@ internal static class KillCommand
         var ends = await Task.WhenAll(found.Select(one => Kill(connection, one, values.Get(Wait), interrupt.Token)));
         await Console.Out.WriteAsync(values.Get(ClusterFlags.Json)
             ? ListingText.JsonLines(ends.Select(end => end.Json))
-            : string.Concat(ends.Select(end => end.Line + "\n")));
+            : string.Concat(ends.Select(end => TerminalText.Escape(end.Line) + "\n")));
         return ends.All(end => end.IsGood) ? ExitCodes.Ok : ExitCodes.Failed;
     }
 

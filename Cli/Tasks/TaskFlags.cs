@@ -34,7 +34,7 @@ internal static class TaskFlags
 
     private static Resources ParseResources(string text)
     {
-        var resources = Values.Resources.Parse(text).Allocatable;
+        var resources = Values.Resources.Parse(CommentedText.WithoutComments(text)).Allocatable;
         return resources.IsEmpty ? throw new FormatException($"'{text}' asks for nothing: expected for example cpus:1;mem:128") : resources;
     }
 }

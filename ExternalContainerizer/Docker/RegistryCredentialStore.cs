@@ -27,7 +27,7 @@ internal static class RegistryCredentialStore
                 throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");
             try
             {
-                if (Header(image.Name!, File.ReadAllBytes(file)) is { } header) return header;
+                if (Header(image.Name!, Encoding.UTF8.GetBytes(File.ReadAllText(file))) is { } header) return header;
             }
             catch (Exception e) when (e is JsonException or FormatException or IOException or UnauthorizedAccessException or InvalidOperationException)
             {
@@ -50,7 +50,7 @@ internal static class RegistryCredentialStore
             : DefaultRegistry;
         foreach (var entry in entries.EnumerateObject())
         {
-            if (entry.Name != registry && HostOf(entry.Name) != registry) continue;
+            if (entry.Name != registry && !HostOf(entry.Name).Equals(registry, StringComparison.OrdinalIgnoreCase)) continue;
             if (entry.Value.ValueKind != JsonValueKind.Object || !entry.Value.TryGetProperty("auth", out var auth) || auth.GetString() is not { Length: > 0 } encoded) continue;
             var parts = Encoding.UTF8.GetString(Convert.FromBase64String(encoded)).Split(':', 2);
             using var text = new MemoryStream();

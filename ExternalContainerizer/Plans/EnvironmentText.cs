@@ -9,7 +9,8 @@ internal static class EnvironmentText
     public static ImmutableSortedDictionary<string, string> Parse(string text)
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var (number, line) in text.Split('\n').Select(line => line.TrimStart().TrimEnd('\r')).Index())
+        var lineEnd = text.Contains('\n', StringComparison.Ordinal) ? '\n' : '\r';
+        foreach (var (number, line) in text.Split(lineEnd).Select(line => line.TrimStart().TrimEnd('\r')).Index())
         {
             if (line.Length == 0 || line[0] == '#') continue;
             if (line.Split('=', 2) is not [{ Length: > 0 } name, var value]) throw new FormatException($"expected NAME=VALUE in line {number + 1}");

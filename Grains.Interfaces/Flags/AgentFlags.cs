@@ -23,11 +23,12 @@ public static class AgentFlags
     public static readonly Flag<string?> Resources = Flag.Optional("resources",
         new FlagKind<string>("RESOURCES", "resources, for example cpus:4;mem:1024", CheckedResources),
         "Resources to offer, such as 'cpus:4;mem:1024;ports:[31000-32000];disks:{sda1}', or 'cpus(ads):2' for a role. The agent "
-        + "detects cpus, mem, disk and ports if they are omitted.");
+        + "detects cpus, mem, disk and ports if they are omitted. Also takes a JSON array of Resource.");
 
     /// <summary>The attributes of the machine; null if absent.</summary>
     public static readonly Flag<Values.Attributes?> Attributes = Flag.Optional("attributes",
-        new FlagKind<Values.Attributes>("ATTRIBUTES", "attributes, for example rack:r1;level:3", Values.Attributes.Parse),
+        new FlagKind<Values.Attributes>("ATTRIBUTES", "attributes, for example rack:r1;level:3",
+            text => Values.Attributes.Parse(CommentedText.WithoutComments(text))),
         "Attributes of this machine, for example 'rack:r1;level:3'.");
 
     /// <summary>The role of resources for which none is given.</summary>
@@ -105,6 +106,7 @@ public static class AgentFlags
     // The value waits for --default_role, which may come later; whether the text is good does not depend on it.
     private static string CheckedResources(string text)
     {
+        text = CommentedText.WithoutComments(text);
         _ = Values.Resources.Parse(text);
         return text;
     }

@@ -28,7 +28,8 @@ public static class ProgramFlags
 
     /// <summary>
     /// Reads the flags of this process from its command line, its environment, and the <c>appsettings.json</c> of the working directory or,
-    /// if there is none, of its user (<see cref="UserSettings"/>), or of the program's directory. A setting that no program of ours knows is refused.
+    /// if that has no settings for Mesos, of its user (<see cref="UserSettings"/>), or of the program's directory.
+    /// A setting that no program of ours knows is refused.
     /// </summary>
     /// <param name="set">The program's flags.</param>
     /// <param name="args">The command line without the program's name.</param>
@@ -56,7 +57,8 @@ public static class ProgramFlags
             // Help must not depend on a settings file being in order, so that is read only when Parse would look at it.
             var read = CommandLine.Read(set, args).OnlyAsks
                 ? set.Parse(args)
-                : set.Parse(args, environment, Settings(set, directories), File.ReadAllText);
+                : set.Parse(args, environment, Settings(set, directories),
+                    path => SavedText.Read(path, warning => errors.WriteLine($"{set.Name}: {warning}")));
             if (read.Get(FlagSet.Help))
             {
                 output.Write(set.Usage);
@@ -89,16 +91,15 @@ public static class ProgramFlags
         ? $"mesos-orleans {version} (commit {commit[..Math.Min(12, commit.Length)]})"
         : $"mesos-orleans {informational}";
 
-    private static ImmutableDictionary<string, string> Settings(FlagSet set, IEnumerable<string> directories)
-    {
-        if (directories.Select(directory => Path.Combine(directory, SettingsFile)).FirstOrDefault(File.Exists) is not { } path)
-        {
-            return ImmutableDictionary<string, string>.Empty;
-        }
+    private static ImmutableDictionary<string, string> Settings(FlagSet set, IEnumerable<string> directories) => directories
+        .Select(directory => Path.Combine(directory, SettingsFile)).Where(File.Exists).Select(path => ReadSettings(set, path))
+        .FirstOrDefault(settings => !settings.IsEmpty, ImmutableDictionary<string, string>.Empty);
 
+    private static ImmutableDictionary<string, string> ReadSettings(FlagSet set, string path)
+    {
         try
         {
-            var settings = AppSettings.Read(File.ReadAllText(path), path);
+            var settings = AppSettings.Read(SavedText.Read(path), path);
             FlagSet[] sets = [set, SiloFlags.Set, AgentFlags.Set];
             var stranger = settings.Keys.Order(StringComparer.Ordinal)
                 .FirstOrDefault(name => !sets.Any(known => known.TryRecognize(name, out _)));

@@ -62,8 +62,8 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         _allocator = new HierarchicalAllocator(new AllocatorSettings(settings.Roles, settings.AllocationInterval) { ImplicitRoles = settings.ImplicitRoles });
         _intake = new AllocatorIntake(_allocator);
         _pacing = new OfferPacing(_allocator, _intake);
-        // Rule 7.10; a file that cannot be read yet refuses nobody.
-        _whitelistFile = settings.Whitelist is { } path ? new WatchedFileStore<Whitelist>(path, Whitelist.Parse, Whitelist.Everybody, time, log) : null;
+        // Rule 7.10; a file that cannot be read yet allows no host.
+        _whitelistFile = settings.Whitelist is { } path ? new WatchedFileStore<Whitelist>(path, Whitelist.Parse, Whitelist.Nobody, time, log) : null;
         _pump = new Pump(Allocate, time, e => LogFailed(log, "allocation", e));
     }
 

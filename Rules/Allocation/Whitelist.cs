@@ -13,12 +13,17 @@ public sealed class Whitelist
     /// <summary>Every slave.</summary>
     public static Whitelist Everybody { get; } = new(null);
 
+    /// <summary>No slave. Applies until the file can be read.</summary>
+    public static Whitelist Nobody { get; } = Parse("");
+
     /// <summary>Reads a list: one host name a line; blanks, comments and empty lines do not count. An empty list allows nobody.</summary>
     public static Whitelist Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return new Whitelist(CommentedText.Entries(text).Select(entry => entry.Text).ToFrozenSet(StringComparer.Ordinal));
+        var hostnames = CommentedText.Entries(text).Select(entry => entry.Text.Split([";", "//"], StringSplitOptions.TrimEntries)[0]);
+        return new Whitelist(hostnames.Select(name => name.TrimEnd('.')).ToFrozenSet(StringComparer.OrdinalIgnoreCase));
     }
 
-    public bool Allows(string hostname) => _hostnames?.Contains(hostname) ?? true;
+    /// <summary>As in DNS, letter case and a final dot do not count.</summary>
+    public bool Allows(string hostname) => _hostnames?.Contains(hostname.TrimEnd('.')) ?? true;
 }

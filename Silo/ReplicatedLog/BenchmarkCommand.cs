@@ -47,7 +47,7 @@ internal static class BenchmarkCommand
     private static List<long> Sizes(string path)
     {
         var sizes = new List<long>();
-        foreach (var (number, line) in CommentedText.Entries(File.ReadAllText(path)))
+        foreach (var (number, line) in CommentedText.Entries(SavedText.Read(path)))
         {
             if (!BytesText.TryParse(line, out var size) || size > AppendMax)
                 throw new StoreException($"{path}, line {number}: '{line}' is no size of an append: expected for example 512B or 4KB, at most 64MB");

@@ -25,7 +25,7 @@ internal static class ReadCommand
 
         var text = new LogEntryText(to);
         var write = flags.Get(LogFlags.Json) ? (Action<long, PositionRow?>)((position, row) => Console.Out.WriteLine(text.Json(position, row)))
-            : (position, row) => Console.Out.WriteLine(text.Line(position, row));
+            : (position, row) => Console.Out.WriteLine(TerminalText.Escape(text.Line(position, row)));
         if (!flags.Get(LogFlags.Json))
             await Console.Out.WriteLineAsync(text.Header);
         var next = from;

@@ -78,7 +78,10 @@ internal static class ApiCall
 
             try
             {
-                return (codec.Read(read.Buffer.IsSingleSegment ? read.Buffer.FirstSpan : read.Buffer.ToArray(), format, Dialect.V1), null);
+                var bytes = read.Buffer.IsSingleSegment ? read.Buffer.FirstSpan : read.Buffer.ToArray();
+                return format == MessageFormat.Json
+                    ? (JsonRequest.Read(codec, bytes, http.Request.ContentType!), null)
+                    : (codec.FromProtobuf(bytes, Dialect.V1), null);
             }
             catch (JsonException e)
             {

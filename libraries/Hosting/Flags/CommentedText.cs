@@ -32,14 +32,30 @@ public static class CommentedText
     internal static bool IsComment(string text) => text is ['#' or ';', ..] or ['/', '/', ..];
 
     /// <summary>
-    /// The value in a flag's file, without its <c>#</c> lines. A file with nothing else is returned whole: the value may begin with
-    /// <c>#</c>, and an empty value would switch a boolean flag on.
+    /// The value in a flag's file, trimmed and without its <c>#</c> lines. A file with nothing else is returned whole: the value may
+    /// begin with <c>#</c>, and an empty value would switch a boolean flag on.
     /// </summary>
     internal static string FlagValue(string text)
     {
-        var lines = Split(text).Where(line => line.Length > 0).ToList();
-        return lines.RemoveAll(line => line[0] == '#') > 0 && lines.Count > 0 ? string.Join('\n', lines) : text;
+        var lines = Split(text).Where(line => line.Length > 0 && line[0] != '#').ToList();
+        return lines.Count > 0 ? string.Join('\n', lines) : text;
     }
+
+    /// <summary>
+    /// The lines of a list without <c>#</c> and <c>//</c> comments. After an entry, the mark needs a blank on both sides, so that
+    /// <c>slot:bay #4</c> and URLs stay whole. A <c>;</c> begins no comment, because it separates resources and attributes.
+    /// </summary>
+    internal static string WithoutComments(string text) => string.Join('\n', Split(text).Select(line =>
+    {
+        var entry = (line.Replace('\t', ' ') + ' ').Split([" # ", " // "], 2, StringSplitOptions.None)[0];
+        var isInQuotes = entry.AsSpan().Count('"') % 2 == 1;
+        return line is ['#', ..] or ['/', '/', ..] ? "" : entry.Length > line.Length || isInQuotes ? line : line[..entry.Length].TrimEnd();
+    }).Where(line => line.Length > 0));
+
+    /// <summary>The trimmed items of a list that has commas, line ends or both between them.</summary>
+    /// <remarks>Text that is all comment is taken as a value: an empty list of roles would allow every role.</remarks>
+    internal static string[] Items(string text) =>
+        (WithoutComments(text) is { Length: > 0 } list ? list : text).Split([",\n", ",", "\n"], StringSplitOptions.TrimEntries);
 
     // Concatenated files have byte order marks in the middle, where one would hide the '#' after it.
     private static IEnumerable<string> Split(string text) =>

@@ -47,7 +47,7 @@ public static class FlagKinds
     /// <summary>Where silos listen: at least one, with commas between.</summary>
     public static FlagKind<ImmutableArray<HostPort>> HostPorts { get; } = new(
         "HOST:PORT,...", "HOST:PORT, or several with commas between, for example 10.0.0.1:5050,10.0.0.2:5050",
-        text => [.. text.Split(',').Select(Flags.HostPort.Parse)], ports => string.Join(',', ports));
+        text => [.. CommentedText.Items(text).Select(Flags.HostPort.Parse)], ports => string.Join(',', ports));
 
     /// <summary>A database of PostgreSQL as Npgsql names it. At least the host is in it; whether all its words are known is for Npgsql to say.</summary>
     public static FlagKind<string> ConnectionString { get; } = new("CONNECTION", ConnectionExpected, ParseConnection);
@@ -124,7 +124,7 @@ public static class FlagKinds
         var expectation = $"a comma-separated list out of {string.Join(", ", words)}, each once, for example {words[0]}";
         return new FlagKind<ImmutableArray<string>>("LIST", expectation, text =>
         {
-            ImmutableArray<string> items = [.. text.Split(',')];
+            ImmutableArray<string> items = [.. CommentedText.Items(text)];
             var stranger = items.FirstOrDefault(item => !words.Contains(item));
             return stranger is null && items.Distinct().Count() == items.Length ? items
                 : throw Bad(stranger ?? text, "known here", expectation);

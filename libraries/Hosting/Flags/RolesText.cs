@@ -27,7 +27,7 @@ public static class RolesText
             return [];
         }
 
-        ImmutableArray<string> roles = [.. text.Split(',')];
+        ImmutableArray<string> roles = [.. CommentedText.Items(text)];
         var bad = roles.FirstOrDefault(role => !IsName(role));
         return bad is not null ? throw FlagKinds.Bad(text, $"a list of roles ('{bad}' is no name)", Expected)
             : roles.Distinct().Count() < roles.Length ? throw FlagKinds.Bad(text, "a list of different roles", Expected)

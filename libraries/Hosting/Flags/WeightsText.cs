@@ -22,7 +22,7 @@ public static class WeightsText
     {
         ArgumentNullException.ThrowIfNull(text);
         var weights = ImmutableSortedDictionary.CreateBuilder<string, double>(StringComparer.Ordinal);
-        foreach (var item in text.Length == 0 ? [] : text.Split(','))
+        foreach (var item in text.Length == 0 ? [] : CommentedText.Items(text))
         {
             var equals = item.IndexOf('=', StringComparison.Ordinal);
             if (equals < 0 || !RolesText.IsName(item[..equals])

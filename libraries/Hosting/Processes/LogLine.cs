@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Terminal;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Hosting;
@@ -23,7 +24,7 @@ public static class LogLine
         var text = exception is null ? message : $"{message}: {exception}";
         var source = category[(category.LastIndexOf('.') + 1)..];
         var line = string.Create(CultureInfo.InvariantCulture, $"{Letter(level)}{at:MMdd HH:mm:ss.ffffff} {process} {source}] {text}");
-        return line.ReplaceLineEndings("\\n");
+        return TerminalText.Escape(line.ReplaceLineEndings("\\n"));
     }
 
     private static char Letter(LogLevel level) => level == LogLevel.Critical ? 'F' : level.ToString()[0];

@@ -1,3 +1,4 @@
+using MesosOrleans.Flags;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Hosting;
@@ -33,7 +34,7 @@ public sealed partial class WatchedFileStore<T>
         (_path, _parse, _time, _log) = (path, parse, time, log);
         // The version first: what is written meanwhile is another one.
         _version = VersionOf(path);
-        _current = parse(File.ReadAllText(path));
+        _current = parse(Read());
         _lookedAt = time.GetTimestamp();
     }
 
@@ -71,7 +72,7 @@ public sealed partial class WatchedFileStore<T>
             var version = VersionOf(_path);
             if (version != _version)
             {
-                _current = _parse(File.ReadAllText(_path));
+                _current = _parse(Read());
                 _version = version;
                 LogRead(_log, _path);
             }
@@ -83,10 +84,13 @@ public sealed partial class WatchedFileStore<T>
             if (_problem != e.Message)
             {
                 _problem = e.Message;
-                LogKept(_log, _path, e.Message);
+                Action<ILogger, string, string> write = _version == default ? LogNotYetRead : LogKept;
+                write(_log, _path, e.Message);
             }
         }
     }
+
+    private string Read() => SavedText.Read(_path, warning => LogUndecodable(_log, warning));
 
     private static (DateTime, long) VersionOf(string path)
     {
@@ -99,4 +103,10 @@ public sealed partial class WatchedFileStore<T>
 
     [LoggerMessage(2, LogLevel.Warning, "What {Path} said before stays in force, since it cannot be read again: {Reason}")]
     private static partial void LogKept(ILogger log, string path, string reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "{Warning}")]
+    private static partial void LogUndecodable(ILogger log, string warning);
+
+    [LoggerMessage(4, LogLevel.Warning, "{Path} cannot be read yet: {Reason}")]
+    private static partial void LogNotYetRead(ILogger log, string path, string reason);
 }

@@ -25,7 +25,7 @@ public sealed class TextTable(params string[] header)
         }
 
         // A control character would break the row.
-        _rows.Add([.. cells.Select(cell => string.Concat(cell.Select(c => char.IsControl(c) ? ' ' : c)))]);
+        _rows.Add([.. cells.Select(TerminalText.Blank)]);
     }
 
     /// <summary>The text, header first, each line ended.</summary>

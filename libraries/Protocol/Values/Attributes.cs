@@ -46,7 +46,7 @@ public sealed class Attributes : IEquatable<Attributes>
     /// <summary>
     /// Reads <c>rack:b12;cpus:45.55;ports:[1-5, 7-9]</c>, separated by <c>;</c> or line ends, blanks around names and values dropped.
     /// What looks like a decimal is a scalar in thousandths, what begins with a bracket is ranges, the rest is text (also a number too
-    /// large for a scalar).
+    /// large for a scalar). Text may contain colons, as in Mesos 1.x.
     /// </summary>
     /// <exception cref="FormatException">The message says the text, the bad token and what is expected.</exception>
     public static Attributes Parse(string text) =>
@@ -82,9 +82,9 @@ public sealed class Attributes : IEquatable<Attributes>
     {
         entry = null;
         var colon = token.IndexOf(':');
-        if (colon < 0 || token[(colon + 1)..].Contains(':'))
+        if (colon < 0)
         {
-            error = "missing or extra ':'";
+            error = "missing ':'";
             return false;
         }
         var name = token[..colon].Trim().ToString();

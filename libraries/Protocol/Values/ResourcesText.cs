@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.Globalization;
 
 namespace MesosOrleans.Values;
 
 /// <summary>
 /// Reads <c>name(role):value;...</c> entry by entry: entries are separated by <c>;</c> or line ends, empty ones skipped, blanks
 /// tolerated, and <c>(role)</c> may be left out. A value is a scalar (<c>0.5</c>), ranges (<c>[1-5, 7-9]</c>) or a set (<c>{a, b}</c>).
+/// The text may also be a JSON array of <c>mesos.Resource</c>, as in Mesos 1.x.
 /// </summary>
 public static class ResourcesText
 {
@@ -32,6 +34,9 @@ public static class ResourcesText
                 continue;
             if (!TryEntry(token, defaultRole, out var entry, out error))
             {
+                if (ResourcesJson.IsJson(text))
+                    return ResourcesJson.TryParseEntries(text, defaultRole, out entries, out error);
+
                 error = $"{error} (the whole text: '{text}').";
                 return false;
             }
@@ -60,7 +65,7 @@ public static class ResourcesText
             error = $"Bad value for resources, empty {(name.IsEmpty ? "name" : "role")} in {token}; {Expected}";
             return false;
         }
-        if (!ValueText.TryRead(token[(colon + 1)..], out var value, out var reason))
+        if (!ValueText.TryRead(WithoutExponent(token[(colon + 1)..]), out var value, out var reason))
         {
             error = $"Bad value for resources in {token}: {reason} What is {Expected}";
             return false;
@@ -77,6 +82,12 @@ public static class ResourcesText
         };
         return true;
     }
+
+    // Mesos prints large scalars as 1.04858e+06, and reads them back.
+    private static ReadOnlySpan<char> WithoutExponent(ReadOnlySpan<char> value) =>
+        value.ContainsAny('e', 'E') && decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            ? number.ToString(CultureInfo.InvariantCulture)
+            : value;
 
     private static bool TryName(ReadOnlySpan<char> text, string defaultRole, out ReadOnlySpan<char> name, out string role)
     {

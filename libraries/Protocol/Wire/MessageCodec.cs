@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 
 namespace MesosOrleans.Wire;
@@ -58,6 +59,23 @@ public abstract class MessageCodec<T>
         var message = ReadJson(ref reader);
         reader.End();
         return message;
+    }
+
+    /// <summary>Reads a message from parsed JSON, whose text may have had comments.</summary>
+    internal T FromJson(JsonElement json, Dialect dialect)
+    {
+        var plain = new ArrayBufferWriter<byte>();
+        try
+        {
+            using var writer = new Utf8JsonWriter(plain);
+            json.WriteTo(writer);
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new MessageException("a string or a name is not valid Unicode", e);
+        }
+
+        return FromJson(plain.WrittenSpan, dialect);
     }
 
     internal abstract void Write(ProtobufWriter writer, T message);

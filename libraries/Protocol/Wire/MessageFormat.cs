@@ -21,12 +21,17 @@ public static class MessageFormats
     /// <summary>The content type.</summary>
     public static string ContentType(this MessageFormat format) => format == MessageFormat.Json ? JsonType : ProtobufType;
 
-    /// <summary>The format of a content type, compared literally as Mesos does; null for another.</summary>
+    /// <summary>The format of a content type, whatever its letter case and parameters; null for another.</summary>
     public static MessageFormat? OfContentType(string? contentType) => contentType switch
     {
         JsonType => MessageFormat.Json,
         ProtobufType => MessageFormat.Protobuf,
-        _ => null,
+        _ => contentType?.Split(';')[0].Trim().ToLowerInvariant() switch
+        {
+            JsonType => MessageFormat.Json,
+            ProtobufType => MessageFormat.Protobuf,
+            _ => null,
+        },
     };
 
     /// <summary>The first of JSON and protobuf that an <c>Accept</c> header allows; null if it allows neither. Nothing said allows all.</summary>

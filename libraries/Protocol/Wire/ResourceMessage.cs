@@ -90,7 +90,7 @@ internal sealed record ResourceMessage
         }
     }
 
-    private Resource ToResource()
+    public Resource ToResource()
     {
         var role = (Reservations is [.., var holding] ? holding.Role : Role) ?? Resource.AnyRole;
         return Type switch

@@ -23,7 +23,7 @@ public sealed class OperatorCallTests(SharedCluster shared)
         { "GET", null, "", "text/html", 405, "Expecting one of { 'POST' }, but received 'GET'" },
         { "POST", null, "x", "text/html", 400, "Expecting 'Content-Type' to be present" },
         { "POST", "text/plain", "x", "text/html", 415, "Expecting 'Content-Type' of application/json or application/x-protobuf" },
-        { "POST", "application/json; charset=utf-8", "x", "text/html", 415, "Expecting 'Content-Type' of application/json or application/x-protobuf" },
+        { "POST", "text/plain; charset=utf-8", "x", "text/html", 415, "Expecting 'Content-Type' of application/json or application/x-protobuf" },
         { "POST", Protobuf, "x", "text/html", 400, "Failed to parse body into Call protobuf" },
         { "POST", Json, "x", "text/html", 400, "Failed to parse body into JSON: " },
         { "POST", Json, """{"type":"READ_FILE","read_file":{}}""", "text/html", 400, "Failed to convert JSON into Call protobuf: Missing required fields: path, offset" },

@@ -9,7 +9,8 @@ public sealed class WhitelistTests
     private readonly AllocatorScene _scene = new();
 
     [Theory]
-    [InlineData("a\nb\n", "a b", "c A")]
+    [InlineData("a\nb\n", "a b A", "c")]
+    [InlineData("Host.Example. // new\nb ; old", "host.example B.", "new old")]
     [InlineData(" a \r\n\n b", "a b", "")]
     [InlineData("", "", "a")]
     [InlineData("*", "*", "a")]

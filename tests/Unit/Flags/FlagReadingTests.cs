@@ -65,10 +65,10 @@ public sealed class FlagReadingTests
     [Theory]
     [InlineData("abc\n", "abc")]
     [InlineData("abc\r\n", "abc")]
-    [InlineData("abc\n\n", "abc\n")]
+    [InlineData("\n abc \t\r\r", "abc")]
     [InlineData("abc", "abc")]
     [InlineData("", "")]
-    public void A_file_value_is_the_content_without_its_final_newline(string content, string value) =>
+    public void A_file_value_is_the_content_without_surrounding_blanks(string content, string value) =>
         Assert.Equal(value, WithFile("--cluster=file:///etc/name", path => path == "/etc/name" ? content : "another").Get(Cluster));
 
     [Fact]

@@ -19,6 +19,14 @@ public sealed class ProgramFlagsTests : IDisposable
     }
 
     [Fact]
+    public void A_settings_file_of_another_program_hides_nothing()
+    {
+        Settings(_far, """{ "Mesos": { "port": 2 } }""");
+        Settings(_near, """{ "Logging": { "MesosOrleans": "Debug" } }""");
+        Assert.Equal(2, Port());
+    }
+
+    [Fact]
     public void A_good_command_line_lets_the_program_go_on_in_silence()
     {
         Assert.True(Read(["--work_dir=w"], out var values, out _));

@@ -15,7 +15,7 @@ public sealed class RolesAndWeightsTextTests
     [Theory]
     [InlineData(",", "'' is no name")]
     [InlineData("ads,", "'' is no name")]
-    [InlineData("ads, search", "' search' is no name")]
+    [InlineData("ads search", "'ads search' is no name")]
     [InlineData("a=b", "'a=b' is no name")]
     [InlineData("a(b)", "'a(b)' is no name")]
     [InlineData("ads,ads", "different roles")]

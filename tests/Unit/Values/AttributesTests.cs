@@ -49,8 +49,8 @@ public sealed class AttributesTests
     }
 
     [Theory]
-    [InlineData("a", "Bad attribute 'a': missing or extra ':'")]
-    [InlineData("b:1;a:b:c", "Bad attribute 'a:b:c': missing or extra ':'")]
+    [InlineData("a", "Bad attribute 'a': missing ':'")]
+    [InlineData("b:1;abc", "Bad attribute 'abc': missing ':'")]
     [InlineData(":x", "Bad attribute ':x': the name is empty")]
     [InlineData("a:", "Bad attribute 'a:': The value is empty")]
     [InlineData("a:{x,y}", "Bad attribute 'a:{x,y}': a set is not allowed in attributes")]

@@ -16,6 +16,7 @@ public sealed class ResourcesTextTests
     [InlineData("cpus:1\nmem:2\r\nports:[1-2]\n", "cpus(*):1; mem(*):2; ports(*):[1-2]")]
     [InlineData("cpus:1;cpus:0.5;ports:[1-2];ports:[3-4]", "cpus(*):1.5; ports(*):[1-4]")]
     [InlineData("cpus:0;ports:[];disks:{}", "")]
+    [InlineData("disk:1.04858e+06;cpus:5E-1", "cpus(*):0.5; disk(*):1048580")]
     [InlineData("", "")]
     [InlineData(" ;\n; ", "")]
     public void Text_is_read_and_printed_in_canonical_form(string text, string canonical) =>
@@ -48,7 +49,7 @@ public sealed class ResourcesTextTests
     [InlineData("cpus():1", "Bad value for resources, empty role in cpus():1;")]
     [InlineData("cpus:two", "Bad value for resources in cpus:two: expected a number such as 0.5, ranges")]
     [InlineData("cpus:NaN", "Bad value for resources in cpus:NaN: expected a number")]
-    [InlineData("cpus:1e3", "Bad value for resources in cpus:1e3: expected a number")]
+    [InlineData("cpus:1e", "Bad value for resources in cpus:1e: expected a number")]
     [InlineData("cpus:-1", "Bad value for resources in cpus:-1: the number is negative; expected 0 or more")]
     [InlineData(
         "mem:9999999999999999",

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Detection;
+using MesosOrleans.Flags;
 using MesosOrleans.Values;
 using Xunit;
 
@@ -41,6 +42,6 @@ public sealed class DetectedResourcesTests
     {
         public static void Equal(string expected, string? given, MachineFacts machine, string role = "*") => Xunit.Assert.Equal(
             Resources.Parse(expected),
-            DetectedResources.Complete(Resources.Parse(given ?? "", role), DetectedResources.NamesIn(given), machine, role));
+            DetectedResources.Complete(Resources.Parse(given ?? "", role), ResourceNames.In(given), machine, role));
     }
 }

@@ -16,6 +16,15 @@ public sealed class BatchSummaryTests
 
     private static readonly BatchResult Lost = new(new BatchLine(11, "true"), new TaskId("0011"), TaskState.Lost, null, null, null, 4, null);
 
+    [Theory]
+    [InlineData("=1+1", "'=1+1")]
+    [InlineData("\t@SUM(A1)", "' @SUM(A1)")]
+    [InlineData("-2+\"", "\"'-2+\"\"\"")]
+    [InlineData("\"my tool\" x", "\"\"\"my tool\"\" x\"")]
+    [InlineData("echo \"a\"\e\u2028b", "echo \"a\"  b")]
+    public void A_cell_is_no_formula_and_leaves_no_quote_open(string text, string cell) => Assert.EndsWith(
+        $"\t{cell}\t{cell}\n", BatchSummary.RenderTsv([Good with { Line = new(1, text), Message = text }]), StringComparison.Ordinal);
+
     [Fact]
     public void A_short_batch_lists_each_line_in_order_with_the_totals() => Assert.Equal(
         """

@@ -11,6 +11,19 @@ namespace MesosOrleans.Tests.Unit.Cli.Live;
 public sealed class TopTests
 {
     [Fact]
+    public void Control_characters_in_names_are_shown_as_text()
+    {
+        var state = ACluster.State with
+        {
+            Cluster = "c\e",
+            Frameworks = [.. ACluster.State.Frameworks.Select(framework =>
+                framework with { Name = "f\e", Tasks = [.. framework.Tasks.Select(task => task with { Name = "t\e" })] })],
+        };
+
+        Assert.Matches(@"(?s)c\\x1b.*t\\x1b +f\\x1b", Drawn(TopModel.Of(state, Usage(at: 10, seconds: 4), null, TopSort.Cpu), lines: 5));
+    }
+
+    [Fact]
     public void Processors_in_use_are_the_time_used_between_two_samples()
     {
         var first = TopModel.Of(ACluster.State, Usage(at: 10, seconds: 4), null, TopSort.Cpu);

@@ -27,7 +27,7 @@ public sealed class ExecutorEndpointTests
         { "GET", null, "", true, "NotReady", 405, "Expecting one of { 'POST' }, but received 'GET'" },
         { "POST", null, "x", true, "NotReady", 400, "Expecting 'Content-Type' to be present" },
         { "POST", "text/plain", "x", true, "NotReady", 415, "Expecting 'Content-Type' of application/json or application/x-protobuf" },
-        { "POST", "application/json; charset=utf-8", "x", true, "NotReady", 415, "Expecting 'Content-Type' of application/json or application/x-protobuf" },
+        { "POST", "text/plain; charset=utf-8", "x", true, "NotReady", 415, "Expecting 'Content-Type' of application/json or application/x-protobuf" },
         { "POST", "application/x-protobuf", "x", true, "NotReady", 400, "Failed to parse body into Call protobuf" },
         { "POST", Json, "x", true, "NotReady", 400, "Failed to parse body into JSON: " },
         { "POST", Json, "{}", true, "NotReady", 400, "Failed to convert JSON into Call protobuf: Missing required fields: executor_id, framework_id" },

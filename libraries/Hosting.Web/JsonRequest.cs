@@ -1,0 +1,55 @@
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using MesosOrleans.Flags;
+using MesosOrleans.Wire;
+
+namespace MesosOrleans.Web;
+
+/// <summary>Reads a JSON request body, which may be a file that somebody saved: in another encoding, or with comments.</summary>
+internal static class JsonRequest
+{
+    /// <summary>Removing comments takes several copies of the body, and nobody writes a larger one by hand.</summary>
+    private const int CommentedBytesMax = 1 << 20;
+
+    private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+
+    /// <exception cref="JsonException">The body is not JSON, or cannot be decoded.</exception>
+    /// <exception cref="MessageException">The JSON is no such message.</exception>
+    public static T Read<T>(MessageCodec<T> codec, ReadOnlySpan<byte> body, string contentType)
+    {
+        body = ToUtf8(body, CharsetOf(contentType));
+        try
+        {
+            return codec.FromJson(body, Dialect.V1);
+        }
+        catch (JsonException) when (body.Length <= CommentedBytesMax && Utf8.IsValid(body))
+        {
+            using var document = JsonDocument.Parse(CommentedText.BlankCommentLines(Encoding.UTF8.GetString(body)), Lenient);
+            return codec.FromJson(document.RootElement, Dialect.V1);
+        }
+    }
+
+    private static string? CharsetOf(string contentType) =>
+        contentType.Contains(';', StringComparison.Ordinal) && MediaTypeHeaderValue.TryParse(contentType, out var type)
+            ? type.CharSet?.Trim('"').ToUpperInvariant()
+            : null;
+
+    private static ReadOnlySpan<byte> ToUtf8(ReadOnlySpan<byte> body, string? charset)
+    {
+        try
+        {
+            return charset switch
+            {
+                null or "UTF-8" or "UTF8" or "UTF-16" or "UTF-16LE" or "UTF-16BE" or "US-ASCII" => SavedText.ToUtf8(body),
+                "ISO-8859-1" => Encoding.UTF8.GetBytes(Encoding.Latin1.GetString(body)),
+                _ => throw new JsonException($"the charset {charset} is not supported; send UTF-8"),
+            };
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new JsonException("the body is not valid Unicode; send UTF-8", e);
+        }
+    }
+}
