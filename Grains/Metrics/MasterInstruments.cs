@@ -66,7 +66,7 @@ public sealed class MasterInstruments
         FrameworkToExecutor = CountCalls("framework_to_executor", "a scheduler speaks to an executor");
         RegisterSlave = CountCalls("register_slave", "an agent asks to be admitted");
         ReregisterSlave = CountCalls("reregister_slave", "an agent registers again");
-        CountCalls("unregister_slave", "an agent says that it ends; agents here just end, and are removed when their time to come back is over");
+        UnregisterSlave = CountCalls("unregister_slave", "an agent asks to be removed");
         Authenticate = CountCalls("authenticate", "somebody begins to show who they are");
         AuthenticationFailures = Count("authentication_failures", "Exchanges in which a wrong secret or an unknown principal was shown.");
         StatusUpdates = CountCalls("status_update", "a task of an agent has changed");
@@ -213,6 +213,8 @@ public sealed class MasterInstruments
     internal Counter<long> ValidExecutorMessages { get; }
 
     internal Counter<long> InvalidExecutorMessages { get; }
+
+    internal Counter<long> UnregisterSlave { get; }
 
     internal Counter<long> UnhealthyRemovals { get; }
 

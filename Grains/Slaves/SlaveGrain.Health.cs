@@ -45,9 +45,11 @@ public sealed partial class SlaveGrain
 
     public Task<Receipt> Unregister(Epoch epoch)
     {
+        _instruments.UnregisterSlave.Add(1);
         var (receipt, order) = _lifecycle.Unregister(epoch);
         if (order is { } removal)
         {
+            _removalReason = _instruments.UnregisteredRemovals;
             BeginRemoval(removal.Reason);
         }
 
