@@ -116,7 +116,11 @@ internal static partial class CheckpointFileStore
             {
                 var failure = Failure(path, "written");
                 // Take back the part that was written, so that a retry does not follow half a record.
-                RandomAccess.SetLength(file, RandomAccess.GetLength(file) - (length - content.Length));
+                if (content.Length < length)
+                {
+                    RandomAccess.SetLength(file, RandomAccess.GetLength(file) - (length - content.Length));
+                }
+
                 throw failure;
             }
 

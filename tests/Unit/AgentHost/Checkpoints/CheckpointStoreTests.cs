@@ -161,15 +161,15 @@ public sealed partial class CheckpointStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_full_disk_is_an_error_that_names_the_file()
+    public void An_error_other_than_a_full_disk_is_thrown_and_names_the_file()
     {
         Write();
         File.Delete(Journal);
-        File.CreateSymbolicLink(Journal, "/dev/full");
+        Directory.CreateDirectory(Journal);
 
         var error = Assert.Throws<IOException>(() => _store.Write(Slave, [new CheckpointChange.Update(Run, Running)]));
 
-        Assert.StartsWith($"{Journal} cannot be written: No space", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{Journal} cannot be opened: Is a directory", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
