@@ -27,6 +27,7 @@ internal sealed class ExecutorPeerCheck(ExecutorService executors, ExecutorSecre
         await _search.WaitAsync(context.RequestAborted);
         try
         {
+            if (executor.ContainerStatus.ExecutorPid is null && SandboxPeer.RunsIn(socket, executor.Sandbox.Directory)) return true;
             var last = _lastPeers.GetOrCreateValue(executor);
             if (ProcessesOf(executor).FindPeer(socket, last.Value) is not { } pid) return false;
             last.Value = pid;

@@ -65,11 +65,15 @@ public sealed class ExternalContainerizerTests
         await using var cluster = await TestCluster.Start(0);
         await cluster.StartAgent(Flags(cluster, "--run=old"));
         await using var framework = await TestFramework.Subscribe(cluster.Master);
-        await framework.Launch(TestFramework.Command("refused", "true"), TestFramework.Command("fails", "exit 3"));
+        var go = Path.Combine(cluster.Folder, "go");
+        await framework.Launch(
+            TestFramework.Command("fails", $"while [ -d {cluster.Folder} -a ! -e {go} ]; do sleep 0.05; done; exit 3"),
+            TestFramework.Command("refused", "true"));
 
         var refused = await framework.Reaches("refused", TaskState.Failed);
         Assert.Equal((TaskState.Failed, TaskStatusReason.ExecutorTerminated), (refused.State, refused.Reason));
-        Assert.Contains("The agent answers 4", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("The agent answers 401", refused.Message, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(go, "", TestContext.Current.CancellationToken);
         Assert.Equal("Command exited with status 3", (await framework.Reaches("fails", TaskState.Failed)).Message);
     }
 

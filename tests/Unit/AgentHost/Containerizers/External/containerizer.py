@@ -179,9 +179,11 @@ def launch(message):
         to_run = {
             "executor": "exec '%s'",
             "override": "exec '%s' --override sh -c 'echo instead; exit 7'",
-            # As programs for Mesos 0.19: no later variables, and status 0 whatever happens. The task 'refused' gets a wrong ID.
+            # As programs for Mesos 0.19: no later variables, no ancestor that has them, a PID namespace, and status 0 whatever happens.
+            # The executor of the task 'refused' gets the ID of the task 'fails'.
             "old": "unset MESOS_AGENT_ENDPOINT MESOS_EXECUTOR_SOCKET MESOS_EXECUTOR_AUTHENTICATION_TOKEN MESOS_SANDBOX; "
-                   "[ $MESOS_EXECUTOR_ID = refused ] && MESOS_EXECUTOR_ID=unknown; '%s'; exit 0",
+                   "[ $MESOS_EXECUTOR_ID = refused ] && MESOS_EXECUTOR_ID=fails; "
+                   "setsid --fork unshare --pid --fork --mount-proc '%s' | cat",
         }[run] % to_run
     ready, told = os.pipe()
     if os.fork() == 0:
