@@ -37,7 +37,8 @@ internal static class TaskEnvironment
     public static Dictionary<string, string> Of(ContainerSettings settings, AgentExecutor executor, TaskInfo task)
     {
         var variables = OfAgent(settings, executor, task, isExecutor: !executor.IsCommand);
-        if (TaskUser.Of(executor.Framework.Info, executor.Info.Command, settings.SwitchUser, settings.AgentUser) is not null)
+        if (settings.ExecutorEnvironment is null
+            && TaskUser.Of(executor.Framework.Info, executor.Info.Command, settings.SwitchUser, settings.AgentUser) is not null)
         {
             LoginVariables.Remove(variables);
         }
