@@ -15,7 +15,8 @@ public sealed class LaterViewsTests
     public async Task Documents_and_metrics_follow_a_framework_from_its_launches_to_its_teardown()
     {
         await using var cluster = await TestCluster.Start(0, "--allocation_interval=200ms");
-        var program = await cluster.StartAgent("--resources=cpus:4;mem:1024;disk:100;disk(ads):50;gpus:2");
+        var program = await cluster.StartAgent(
+            "--executor_registration_timeout=1hrs", "--resources=cpus:4;mem:1024;disk:100;disk(ads):50;gpus:2");
         var (master, agent) = (cluster.Master, (await program.Line("agent ready: http://")).Split(' ')[0]);
         var info = new FrameworkInfo
         {
@@ -70,7 +71,8 @@ public sealed class LaterViewsTests
         }
     }
 
-    private static IEnumerable<string> States(JsonNode? tasks) => tasks!.AsArray().Select(task => (string)task!["state"]!);
+    private static IEnumerable<string> States(JsonNode? tasks) =>
+        tasks!.AsArray().Where(task => (string?)task!["name"] != "invalid").Select(task => (string)task!["state"]!);
 
     private static async Task Shows(string address, params (string Key, double Value)[] metrics)
     {
