@@ -62,7 +62,7 @@ public static class SecurityFlags
     /// <summary>Who may do what, as JSON or the path of a file with it.</summary>
     public static readonly Flag<string?> Acls = Flag.Optional("acls", new FlagKind<string>("JSON|PATH", "JSON, or the path of a file with it, for example {\"permissive\": false}", text => text),
         "Access rules in Mesos's JSON, or a file that is reloaded when it changes. Actions: register_frameworks, run_tasks, "
-        + "shutdown_frameworks, kill_tasks, access_sandboxes, get_endpoints, change_endpoints, change_log.").AsPath();
+        + "shutdown_frameworks, kill_tasks, access_sandboxes, get_endpoints, change_endpoints, change_log, and those of Mesos 1.x.").AsPath();
 
     /// <summary>The principal and secret of an agent or a framework.</summary>
     public static readonly Flag<string?> Credential = Flag.Optional("credential", FlagKinds.Path,

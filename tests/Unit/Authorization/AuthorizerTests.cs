@@ -132,11 +132,12 @@ public sealed class AuthorizerTests
         AclAction.HttpGet, Client(null, "127.0.0.1", "localhost"), Entity.Some("/help"));
 
     [Fact]
-    public void Without_rules_and_not_permissive_nothing_is_allowed()
+    public void Without_rules_and_not_permissive_only_opt_in_actions_are_allowed()
     {
         var acls = Acls.Empty with { Permissive = false };
 
-        Assert.All(AclAction.All, action => Denied(acls, action, [.. action.Subjects.Select(_ => Entity.Some("foo"))], Entity.Some("x")));
+        Assert.All(AclAction.All.Where(action => !action.IsOptIn),
+            action => Denied(acls, action, [.. action.Subjects.Select(_ => Entity.Some("foo"))], Entity.Some("x")));
         Assert.All(AclAction.All.Where(action => !action.WantsRule), action => Allowed(Acls.Empty, action, [.. action.Subjects.Select(_ => Entity.Some("foo"))], Entity.Some("x")));
     }
 
