@@ -33,7 +33,13 @@ internal static class ArchiveStore
         catch (Exception e) when (e is not OperationCanceledException)
         {
             // The decompressors throw many types of exception at damaged data.
-            throw new FetchException($"it cannot be extracted: {(e is EndOfStreamException ? "it is truncated" : e.Message)}", e);
+            var reason = e switch
+            {
+                EndOfStreamException => "it is truncated",
+                InvalidDataException => "its compressed data is damaged",
+                _ => e.Message,
+            };
+            throw new FetchException($"it cannot be extracted: {reason}", e);
         }
     }
 

@@ -57,7 +57,7 @@ public sealed class ArchiveDifferentialTests : IDisposable
         { "a.zip", "zip -qry -0 -X $A ." },
         { "a.zip", "zip -qry -Z bzip2 $A ." },
         { "a.zip", "echo comment | zip -qry -fz -z $A ." },
-        { "a.zip", "zip -qry - . | cat > $A" },
+        { "a.zip", "find . -type l -delete; zip -qr - . | cat > $A" }, // zip cannot write links to a pipe.
         { "a.zip", "tar -c . | zip -q $A -" },
         { "a.zip", "zip -qry ../b.zip . && echo '#!/bin/sh' | cat - ../b.zip > $A" },
         { "a.zip", WindowsZip },
