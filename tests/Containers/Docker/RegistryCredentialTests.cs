@@ -20,7 +20,7 @@ public sealed class RegistryCredentialTests : IDisposable
         File.CreateSymbolicLink($"{_folder}/.dockercfg", "login");
         File.CreateSymbolicLink($"{inner}/.dockercfg", "../login");
 
-        Assert.NotNull(RegistryCredentialStore.Find(image, _folder));
-        Assert.Throws<ContainerizerException>(() => RegistryCredentialStore.Find(image, inner));
+        Assert.NotNull(RegistryCredentialStore.Find(image, _folder, null));
+        Assert.Throws<ContainerizerException>(() => RegistryCredentialStore.Find(image, inner, null));
     }
 }
