@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Loader;
 using MesosOrleans.Bench.Failover;
 using MesosOrleans.Bench.Registrar;
 using MesosOrleans.Bench.Scale;
@@ -16,7 +17,14 @@ using Microsoft.Extensions.Hosting;
 [SuppressMessage("Design", "CA1050:Declare types in namespaces", Justification = "The name is given.")]
 internal static class StartupHook
 {
-    public static void Initialize() => DiagnosticListener.AllListeners.Subscribe(new Hosts());
+    public static void Initialize()
+    {
+        // Orleans loads the projects that this assembly references, and not all of them are in the silo's folder.
+        var folder = Path.GetDirectoryName(typeof(StartupHook).Assembly.Location)!;
+        AssemblyLoadContext.Default.Resolving += (context, name) =>
+            Path.Combine(folder, $"{name.Name}.dll") is var path && File.Exists(path) ? context.LoadFromAssemblyPath(path) : null;
+        DiagnosticListener.AllListeners.Subscribe(new Hosts());
+    }
 
     private sealed class Hosts : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
     {
