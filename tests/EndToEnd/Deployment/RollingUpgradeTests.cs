@@ -12,7 +12,7 @@ namespace MesosOrleans.Tests.EndToEnd.Deployment;
 public sealed class RollingUpgradeTests
 {
     /// <summary>The release before this one.</summary>
-    private const string Former = "49c517d";
+    internal const string Former = "49c517d";
 
     private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
 
