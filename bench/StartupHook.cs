@@ -40,13 +40,22 @@ internal static class StartupHook
         {
             if (value is { Key: "HostBuilding", Value: IHostBuilder host })
             {
-                host.ConfigureServices(services => services
+                host.ConfigureServices(AddTo);
+            }
+        }
+
+        private static void AddTo(IServiceCollection services)
+        {
+            // A silo that starts slowly answers 503 from a second host, which has no grains.
+            if (services.Any(service => service.ServiceType == typeof(IGrainFactory)))
+            {
+                services
                     .AddSingleton<SnapshotWatch>()
                     .AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<SnapshotWatch>())
                     .AddSingleton<IStartupFilter, HeapFilter>()
                     .AddSingleton<IStartupFilter, FloorBench.PushFilter>()
                     .AddSingleton<IStartupFilter, GrainPlacesFilter>()
-                    .AddSingleton<IStartupFilter, RegistrarBenchFilter>());
+                    .AddSingleton<IStartupFilter, RegistrarBenchFilter>();
             }
         }
 
