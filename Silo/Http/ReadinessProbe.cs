@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace MesosOrleans.Http;
 
 /// <summary>Checks one dependency on demand. All callers share one check, and none waits long for a dependency that hangs.</summary>

@@ -19,7 +19,7 @@ internal sealed class LogEntryText(long last)
         : Columns(Number(position), State(row), Number(row.Performed), Kind(row), row.Action is LogAction.Append append ? Number(append.Data.Length) : "", What(row.Action!));
 
     /// <summary>One object on one line.</summary>
-    public string Json(long position, PositionRow? row)
+    public static string Json(long position, PositionRow? row)
     {
         var json = new JsonObject { ["position"] = position, ["state"] = row is null ? "missing" : State(row) };
         if (row is not null)
@@ -36,7 +36,7 @@ internal sealed class LogEntryText(long last)
 
     private static string Kind(PositionRow row) => row.Action!.Kind.ToString().ToUpperInvariant();
 
-    private string What(LogAction action) => action switch
+    private static string What(LogAction action) => action switch
     {
         LogAction.Append append => Decode(append) is { } entry ? RegistryEntryText.Of(entry) : "no entry of a registry",
         LogAction.Truncate truncate => $"positions below {truncate.To} are given up",
@@ -44,7 +44,7 @@ internal sealed class LogEntryText(long last)
         _ => "",
     };
 
-    private void Describe(JsonObject json, LogAction action)
+    private static void Describe(JsonObject json, LogAction action)
     {
         switch (action)
         {
@@ -63,7 +63,7 @@ internal sealed class LogEntryText(long last)
         }
     }
 
-    private void Describe(JsonObject json, LogAction.Append append)
+    private static void Describe(JsonObject json, LogAction.Append append)
     {
         var entry = Decode(append);
         if (entry is { Records.IsEmpty: false })
@@ -101,7 +101,7 @@ internal sealed class LogEntryText(long last)
     }
 
     /// <summary>Null: these bytes are none of ours.</summary>
-    private RegistryEntry? Decode(LogAction.Append append)
+    private static RegistryEntry? Decode(LogAction.Append append)
     {
         try
         {

@@ -24,7 +24,7 @@ internal static class ReadCommand
             throw new StoreException($"bad read range: position {from} lies behind the last one to read, {to}");
 
         var text = new LogEntryText(to);
-        var write = flags.Get(LogFlags.Json) ? (Action<long, PositionRow?>)((position, row) => Console.Out.WriteLine(text.Json(position, row)))
+        var write = flags.Get(LogFlags.Json) ? (Action<long, PositionRow?>)((position, row) => Console.Out.WriteLine(LogEntryText.Json(position, row)))
             : (position, row) => Console.Out.WriteLine(text.Line(position, row));
         if (!flags.Get(LogFlags.Json))
             await Console.Out.WriteLineAsync(text.Header);
