@@ -9,7 +9,7 @@ using MesosOrleans.Scheduling;
 using MesosOrleans.Values;
 
 var name = Flag.Text("name", "service", "The service's name.").FromCommandLineOnly();
-var command = Flag.Text("command", "One copy, as the shell takes it. Needed unless --stop is given.").FromCommandLineOnly().AsVerbatim();
+var command = Flag.Text("command", "One copy, as the shell takes it. Needed unless --stop is given.").FromCommandLineOnly();
 var version = Flag.Text("service_version", "1", "Copies of another version are replaced, a few at a time.").FromCommandLineOnly();
 var copies = Flag.Integer("copies", 1, "How many copies run.").FromCommandLineOnly();
 var each = Flag.Text("each", "cpus:0.1;mem:32", "What a copy needs.").FromCommandLineOnly();

@@ -17,7 +17,7 @@ internal static class FlagReading
         {
             var text = !one.Raw.StartsWith(FilePrefix, StringComparison.Ordinal) ? one.Raw
                 : one.Flag.IsPath ? one.Raw[FilePrefix.Length..]
-                : FromFile(one, readFile);
+                : FromFile(set, one, readFile);
             values[one.Flag.Key] = new FlagValue(one.Flag, one.Raw, text, Convert(one, text), one.Source);
         }
 
@@ -79,7 +79,7 @@ internal static class FlagReading
         }
     }
 
-    private static string FromFile(GivenFlag one, Func<string, string>? readFile)
+    private static string FromFile(FlagSet set, GivenFlag one, Func<string, string>? readFile)
     {
         var path = one.Raw[FilePrefix.Length..];
         if (path.Length == 0)
@@ -94,7 +94,9 @@ internal static class FlagReading
 
         try
         {
-            var content = one.Flag.IsVerbatim ? readFile(path) : CommentedText.FlagValue(readFile(path));
+            // Other programs use these flags through the SDK, and may rely on getting the whole file.
+            var isVerbatim = one.Flag.IsVerbatim || !set.Name.StartsWith("mesos ", StringComparison.Ordinal);
+            var content = isVerbatim ? readFile(path) : CommentedText.FlagValue(readFile(path));
             return content.EndsWith("\r\n", StringComparison.Ordinal) ? content[..^2] : content.EndsWith('\n') ? content[..^1] : content;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)

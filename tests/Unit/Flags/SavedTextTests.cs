@@ -72,7 +72,8 @@ public sealed class SavedTextTests : IDisposable
     private static T Read<T>(Flag<T> flag, string path)
     {
         using var errors = new StringWriter();
-        ProgramFlags.Read(new FlagSet("sample", "", [flag]), [$"--{flag.Name}=file://{path}"], new Dictionary<string, string?>(), [],
+        ProgramFlags.Read(
+            new FlagSet("mesos sample", "", [flag]), [$"--{flag.Name}=file://{path}"], new Dictionary<string, string?>(), [],
             errors, errors, out var values, out _);
         Assert.Equal("", errors.ToString());
         return values!.Get(flag);
