@@ -8,7 +8,10 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Http.Later;
 
-/// <summary>What several documents show alike that tools ask of Mesos 1.x (its <c>src/common/http.cpp</c>). Unlike those of 0.19 the keys are in no order, and amounts are not cut.</summary>
+/// <summary>
+/// The parts that several documents of Mesos 1.x share (its <c>src/common/http.cpp</c>). Unlike in 0.19, keys are not sorted and amounts
+/// are not rounded.
+/// </summary>
 internal static class LaterParts
 {
     /// <summary>What <c>/slaves</c> says of a slave; the object stays open.</summary>

@@ -6,14 +6,17 @@ internal static class Deviations
     /// <summary>Optional fields that our readers require. Google's libraries always write both halves of a map entry.</summary>
     public static readonly HashSet<string> Required =
     [
-        "TaskInfo.LimitsEntry.key", "TaskInfo.LimitsEntry.value",
+        "TaskInfo.LimitsEntry.key", "TaskInfo.LimitsEntry.value", "Task.LimitsEntry.key", "Task.LimitsEntry.value",
         "scheduler.OfferConstraints.RoleConstraintsEntry.key", "scheduler.OfferConstraints.RoleConstraintsEntry.value",
     ];
 
     /// <summary>Properties that a message does not have, because its record also serves a larger message.</summary>
     public static readonly HashSet<string> Extensions =
-        ["CheckInfo.Http.Scheme", "CheckInfo.Http.Statuses", "agent.Call.WaitContainer.Signal", "agent.Call.WaitNestedContainer.Signal"];
+    [
+        "CheckInfo.Http.Scheme", "CheckInfo.Http.Statuses", "CheckInfo.Http.Protocol", "CheckInfo.Tcp.Protocol",
+        "agent.Call.WaitContainer.Signal", "agent.Call.WaitNestedContainer.Signal",
+    ];
 
-    /// <summary>Whether a record stands for the body of an unsupported call. It keeps no field, not even a required one.</summary>
-    public static bool IsPlaceholder(Type record) => record.Name == "BarePart";
+    /// <summary>Whether a record stands for an unsupported call or field. It keeps no field, not even a required one.</summary>
+    public static bool IsPlaceholder(Type record) => record.Name is "BarePart" or "UnsupportedMessage";
 }

@@ -18,6 +18,7 @@ public sealed class HelpTextTests
     {
         var text = HelpText.Overview(CommandTable.All);
         Assert.All(CommandTable.All, command => Assert.Contains($"\n  {command.Name} ", text, StringComparison.Ordinal));
-        Assert.All(["0 ok", "1 failed", "2 the", "124 ", "130 ", "128+n"], code => Assert.Contains(code, text, StringComparison.Ordinal));
+        Assert.All(
+            ["0 success", "1 failure", "2 invalid", "124 ", "130 ", "128+n"], code => Assert.Contains(code, text, StringComparison.Ordinal));
     }
 }
