@@ -27,7 +27,7 @@ internal static class ArbitraryContainerizerMessages
 
     private static readonly Gen<HealthCheck> Health = Gen.Select(Amount, Gen.UInt[1, 10], Text, Gen.UInt[1, 9].Array[0, 4]).Select((amount, number, text, statuses) => new HealthCheck
     {
-        Http = new HttpCheck { Port = number, Path = text, Scheme = text, Statuses = [.. statuses] },
+        Http = new HttpCheck { Port = number, Path = text, Scheme = text, Statuses = [.. statuses], Protocol = NetworkProtocol.Version6 },
         DelaySeconds = amount,
         IntervalSeconds = amount + 1,
         TimeoutSeconds = amount + 2,
@@ -35,7 +35,7 @@ internal static class ArbitraryContainerizerMessages
         GracePeriodSeconds = amount + 3,
         Command = new CommandInfo { Value = text },
         Type = HealthCheckType.Tcp,
-        Tcp = new TcpCheck { Port = number },
+        Tcp = new TcpCheck { Port = number, Protocol = NetworkProtocol.Version6 },
     });
 
     private static readonly Gen<CommandInfo> Command = Gen.Select(
@@ -47,7 +47,10 @@ internal static class ArbitraryContainerizerMessages
             Container = image,
             HealthCheck = health,
             Environment = [.. variables.Select(pair => new EnvironmentVariable(pair.Item1, pair.Item2))],
-            Uris = [.. uris.Select(uri => new CommandUri { Value = uri.Item1, Executable = uri.Item2, Extract = uri.Item3 })],
+            Uris = [.. uris.Select(uri => new CommandUri
+            {
+                Value = uri.Item1, Executable = uri.Item2, Extract = uri.Item3, Cache = uri.Item2, OutputFile = uri.Item1,
+            })],
         });
 
     private static readonly Gen<ContainerInfo> Container = Gen.Select(Text, Gen.Bool, Text.Null(), Gen.UInt[1, 70000], Gen.Bool, Data).Select((text, flag, other, port, isRead, unknown) =>
