@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Checkpoints;
+using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Protocol;
@@ -12,7 +13,7 @@ namespace MesosOrleans.AgentHost.Executors;
 /// </summary>
 internal sealed partial class EffectsService(
     CheckpointStore checkpoints, ContainerRunsService containers, TaskChecksService checks, ContainerSettings settings, IGarbageCollector collector, TimeProvider time,
-    ILogger<EffectsService> log)
+    ILogger<EffectsService> log, FetcherCache? cache = null)
 {
     private readonly List<AgentAction> _unsent = [];
     private Func<SlaveInfo> _slave = () => throw new InvalidOperationException("nothing comes before there is a slave");
@@ -36,6 +37,7 @@ internal sealed partial class EffectsService(
             return null;
         }
 
+        cache?.Clear();
         collector.Wake();
         return $"The task could not be started: the disk of the agent's work directory {settings.WorkDirectory} is full";
     }
@@ -72,6 +74,7 @@ internal sealed partial class EffectsService(
         if (_hasBacklog && !hadBacklog)
         {
             LogBacklog(log, settings.WorkDirectory);
+            cache?.Clear();
             collector.Wake();
         }
         else if (hadBacklog && !_hasBacklog)

@@ -52,6 +52,6 @@ internal sealed class ExecutorPeerCheck(ExecutorService executors, ExecutorSecre
         var user = TaskUser.Of(executor.Framework.Info, executor.Info.Command, settings.SwitchUser, settings.AgentUser);
         return new ExecutorProcesses(
             secrets.Of(executor.Framework.Id, executor.Id), (int?)executor.ContainerStatus.ExecutorPid,
-            user is null ? null : UserAccountClient.Find(user)?.UserId);
+            user is null ? ExecutorProcesses.AgentUserId : UserAccountClient.Find(user)?.UserId);
     }
 }

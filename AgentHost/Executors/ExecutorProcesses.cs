@@ -11,12 +11,12 @@ namespace MesosOrleans.AgentHost.Executors;
 /// <summary>
 /// The processes that may speak for an executor without sending its token, as <c>/proc</c> shows them.
 /// <para>A process is in the executor's container if it or an ancestor is the container's first process or was started with the token.
-/// A process of the executor's or the agent's user counts only in the agent's PID namespace, where it could read the token anyway.
+/// A process of the executor's user counts only in the agent's PID namespace, where it could read the token anyway.
 /// That keeps out other containers that run under the same user ID.</para>
 /// </summary>
 /// <param name="token">The executor's token.</param>
 /// <param name="firstPid">Null if only an external containerizer knows it.</param>
-/// <param name="userId">Null if the executor runs as the agent's user.</param>
+/// <param name="userId">Null if the executor's user has no account here.</param>
 internal sealed partial class ExecutorProcesses(string token, int? firstPid, uint? userId)
 {
     private const int SolSocket = 1, SoPeerCred = 17;
@@ -25,6 +25,8 @@ internal sealed partial class ExecutorProcesses(string token, int? firstPid, uin
     private const int AncestorsMax = 64;
 
     private static readonly byte[] TokenPrefix = Encoding.UTF8.GetBytes(ExecutorSecrets.Variable + "=");
+
+    public static uint AgentUserId => geteuid();
 
     /// <summary>Returns the process at the other end of a connection, or null if it is a stranger.</summary>
     /// <param name="accepted">The agent's end.</param>
@@ -54,7 +56,7 @@ internal sealed partial class ExecutorProcesses(string token, int? firstPid, uin
     }
 
     private bool IsOfUser(int pid, uint user) =>
-        (user == userId || user == geteuid()) && LinkTarget($"/proc/{pid}/ns/pid") is { } space && space == LinkTarget("/proc/self/ns/pid");
+        user == userId && LinkTarget($"/proc/{pid}/ns/pid") is { } space && space == LinkTarget("/proc/self/ns/pid");
 
     private bool IsInContainer(int pid)
     {

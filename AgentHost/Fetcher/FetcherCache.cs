@@ -102,6 +102,19 @@ internal sealed partial class FetcherCache(string directory, long capacity, Time
         }
     }
 
+    /// <summary>Frees disk space, and never throws. A fetch that has opened an entry can still read all of it.</summary>
+    public void Clear()
+    {
+        try
+        {
+            Entries().ForEach(entry => entry.Delete());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // There is no cache yet, or each fetch reports the error.
+        }
+    }
+
     public void Remove(string key) => File.Delete(PathOf(key));
 
     private bool TryMakeRoom(long size)

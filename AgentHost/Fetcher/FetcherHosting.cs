@@ -22,9 +22,11 @@ internal static class FetcherHosting
             throw new ContainerizerException($"--fetcher_cache_dir must be a directory that the agent can write to: {e.Message}", e);
         }
 
+        var cache = FetcherCache.Of(settings, TimeProvider.System);
+        if (cache is not null) services.AddSingleton(cache);
         return services
             .AddSingleton(provider => settings with { Environment = provider.GetRequiredService<ContainerSettings>().Environment })
-            .AddSingleton(new FetcherMetrics(settings.CacheSize, FetcherCache.Of(settings, TimeProvider.System)))
+            .AddSingleton(new FetcherMetrics(settings.CacheSize, cache))
             .AddSingleton<IFetcher, FetcherService>();
     }
 

@@ -25,6 +25,10 @@ internal static class RegistryCredentialStore
             // A fetched link must not make this program, which may be root, read another user's credentials.
             if (file.StartsWith(sandbox + "/", StringComparison.Ordinal) && !FileOwner.IsBelow(file, sandbox))
                 throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");
+
+            // An archive may hold a pipe, which has no length and would block the read.
+            if ((File.ResolveLinkTarget(file, returnFinalTarget: true) ?? new FileInfo(file)) is FileInfo { Exists: true, Length: 0 })
+                throw new ContainerizerException($"{file}: expected credentials as docker login writes them, but it is empty or a pipe");
             try
             {
                 if (Header(image.Name!, Encoding.UTF8.GetBytes(File.ReadAllText(file))) is { } header) return header;

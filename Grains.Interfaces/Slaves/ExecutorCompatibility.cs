@@ -59,7 +59,9 @@ public static class ExecutorCompatibility
             var name = JsonNamingPolicy.SnakeCaseLower.ConvertName(property.Name);
 
             // Version 0.1.0 dropped these fields, so an executor that it started lacks them even though its framework sent them.
-            var wasDropped = typeof(T) == typeof(CommandUri) && property.Name is nameof(CommandUri.Cache) or nameof(CommandUri.OutputFile);
+            var wasDropped = $"{typeof(T).Name}.{property.Name}" is "CommandUri.Cache" or "CommandUri.OutputFile"
+                or "ContainerInfo.LinuxInfo" or "ContainerInfo.TtyInfo" or "DockerInfo.VolumeDriver" or "ContainerImage.Appc"
+                or "ContainerImage.Cached" or "Volume.Image" or "Volume.Source";
             return (one, other) => Comparison<TField>.Difference(read(one), read(other)) is { } difference
                 && !(wasDropped && read(one) is null)
                 ? name + (difference[0] == '\'' ? ": " : ".") + difference

@@ -56,6 +56,10 @@ internal static class BundledContainerizer
         {
             using var document = CommentedText.ParseJson(config.AsSpan().ContainsAny('{', '"') ? config : File.ReadAllText(config));
             if (document.RootElement.ValueKind != JsonValueKind.Object) throw new ContainerizerException(Malformed);
+            var text = JsonSerializer.SerializeToUtf8Bytes(document.RootElement);
+
+            // An agent must be able to restart on a full disk.
+            if (File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(text)) return path;
             File.Delete(path);
             using var file = new FileStream(path, new FileStreamOptions
             {
@@ -63,8 +67,7 @@ internal static class BundledContainerizer
                 Access = FileAccess.Write,
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             });
-            using var json = new Utf8JsonWriter(file);
-            document.WriteTo(json);
+            file.Write(text);
             return path;
         }
         catch (JsonException)
