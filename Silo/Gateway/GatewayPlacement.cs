@@ -1,5 +1,6 @@
 using MesosOrleans.Sessions;
 using Orleans.Configuration;
+using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Placement;
 
 namespace MesosOrleans.Silo.Gateway;
@@ -16,9 +17,19 @@ internal sealed class GatewayPlacement : PlacementStrategy
     private const int PlacesMax = 150_000;
 
     public static void Use(ISiloBuilder silo) => silo
-        .Configure<GrainDirectoryOptions>(options => options.CacheSize = PlacesMax)
+        .Configure<GrainDirectoryOptions>(options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom)
         .AddPlacementDirector<GatewayPlacement, Director>().Services
-        .AddSingleton<PlacementStrategy, GatewayPlacement>();
+        .AddSingleton<PlacementStrategy, GatewayPlacement>()
+        .AddSingleton<IGrainDirectoryCache>(Places);
+
+    private static PlaceCache Places(IServiceProvider services)
+    {
+        var membership = services.GetRequiredService<IClusterMembershipService>();
+        return new PlaceCache(
+            GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, new GrainDirectoryOptions { CacheSize = PlacesMax }),
+            services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
+            () => membership.CurrentSnapshot);
+    }
 
     private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
     {
