@@ -10,6 +10,7 @@ public sealed class LeaderKillTests
     private const int Launched = 10;
 
     [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "4 no double use"), Trait("Invariant", "5 no lost word")]
+    [Trait("Category", "Long")]
     public Task Four_leaders_killed_in_a_row_lose_no_task_end_none_twice_and_use_nothing_twice() => KillInARow(4);
 
     [Fact, Trait("Category", "Long"), Trait("Invariant", "1 registry durability"), Trait("Invariant", "4 no double use"), Trait("Invariant", "5 no lost word")]

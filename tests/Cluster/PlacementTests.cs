@@ -48,6 +48,7 @@ public sealed class PlacementTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task No_answer_of_a_scheduler_is_lost_when_another_silo_makes_its_grain_at_the_same_time()
     {
         await using var other = await MasterConnection.Connect(_cluster.Masters, cancel: Cancel);

@@ -21,7 +21,10 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     [Fact, Trait("Invariant", "3 no rogue slaves"), Trait("Invariant", "4 no double use"), Trait("Invariant", "5 no lost word"), Trait("Invariant", "6 no orphan")]
     [Trait("Invariant", "7 no silent loss of input")]
-    public void Whatever_fails_in_a_cluster_of_2000_slaves_the_invariants_hold_and_it_comes_to_rest() => Run(Large, ClusterScenario.Large, 1_000);
+    public void Whatever_fails_in_a_cluster_of_2000_slaves_the_invariants_hold_and_it_comes_to_rest() => Run(2, ClusterScenario.Large, 1_000);
+
+    [Fact, Trait("Category", "Long")]
+    public void A_cluster_of_2000_slaves_keeps_the_invariants_under_more_seeds() => Run(Large, ClusterScenario.Large, 1_000);
 
     [Fact, Trait("Invariant", "4 no double use"), Trait("Invariant", "5 no lost word")]
     public void The_invariants_hold_while_agents_withhold_each_update_until_the_one_before_is_acknowledged()

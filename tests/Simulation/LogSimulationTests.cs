@@ -11,16 +11,19 @@ public sealed class LogSimulationTests(ITestOutputHelper output)
 {
     private const int Seeds = 20_000;
     private const int Share = 1_000;
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
-
     public static TheoryData<string> Faults => [.. PlantedFault.All.Keys];
 
     [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "2 one writer"), Trait("Invariant", "9 the last copy stays")]
-    public void Whatever_fails_the_log_agrees_nothing_that_was_answered_is_lost_and_it_recovers()
+    public void Whatever_fails_the_log_agrees_nothing_that_was_answered_is_lost_and_it_recovers() => Run(2 * Share);
+
+    [Fact, Trait("Category", "Long")]
+    public void The_log_agrees_and_recovers_under_ten_times_as_many_seeds() => Run(Seeds);
+
+    private static void Run(int seeds)
     {
         var machinery = new LogMachinery(LogSimulationCommand.Codec());
         var (began, ran, answered) = (Stopwatch.GetTimestamp(), 0, 0L);
-        while (ran < Seeds && Stopwatch.GetElapsedTime(began) < Longest)
+        while (ran < seeds)
         {
             var failed = LogSimulationCommand.Search(1 + ran, Share, machinery, out var outcomes);
             Assert.True(failed is null, failed is null ? "" : LogSimulationCommand.Report(failed, machinery));

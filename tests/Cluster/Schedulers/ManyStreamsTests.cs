@@ -17,6 +17,7 @@ public sealed class ManyStreamsTests
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromMinutes(3) };
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_thousand_schedulers_at_one_silo_all_hear_that_a_slave_is_gone()
     {
         using var folder = new TemporaryFolder();
