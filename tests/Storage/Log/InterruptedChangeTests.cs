@@ -116,7 +116,9 @@ public sealed class InterruptedChangeTests : IAsyncLifetime
         // A command ends when a quorum has answered; the slowest may have missed the last words of it, and nothing of what was there before.
         Assert.True(report.Voting > replicas / 2 && report.Ensemble.Members.Length == replicas, $"after {step}: {report}");
         var lags = report.Ensemble.Members.Select(member => report.Replicas.Single(replica => replica.Name == member).Lag).ToArray();
-        Assert.True(lags.Count(lag => lag == 0) > replicas / 2 && lags.All(lag => lag < Slaves / 2), $"after {step}: {report}");
+        // Replicas learn in the background, so a kill can leave the change's own entry chosen but not learned.
+        Assert.True(lags.Count(lag => lag <= 1) > replicas / 2 && lags.All(lag => lag < Slaves / 2),
+            $"after {step}: lags {string.Join(", ", lags)} in {report}");
         var admitted = new HashSet<string>();
         await foreach (var row in inspection.Read(report.Ensemble.Members, report.Begin, report.End, Cancel))
         {

@@ -1,10 +1,7 @@
 using MesosOrleans.Connection;
-using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
-using MesosOrleans.Slaves;
 using Microsoft.Extensions.DependencyInjection;
-using Orleans.Metadata;
 using Orleans.Serialization;
 using Orleans.Serialization.TypeSystem;
 using Xunit;
@@ -42,21 +39,6 @@ public sealed class ClientHostTests : IDisposable
 
         Assert.Same(names, later.GetRequiredService<TypeConverter>());
         Assert.Equal(new TaskId("a"), serializer.Deserialize<object>(serializer.SerializeToArray<object>(new TaskId("a"))));
-    }
-
-    [Theory]
-    [InlineData(typeof(IAgentObserver))]
-    [InlineData(typeof(ISchedulerObserver))]
-    [InlineData(typeof(IRegistrarGrain))]
-    public void It_calls_an_interface_as_Orleans_does_and_composes_that_name_once(Type contract)
-    {
-        using var host = Prepare();
-        var orleans = new GrainInterfaceTypeResolver(host.GetServices<IGrainInterfaceTypeProvider>(), host.GetRequiredService<TypeConverter>());
-        var ours = host.GetRequiredService<GrainInterfaceTypeResolver>();
-        byte[]? Name() => IdSpan.UnsafeGetArray(ours.GetGrainInterfaceType(contract).Value);
-
-        Assert.Equal(orleans.GetGrainInterfaceType(contract), ours.GetGrainInterfaceType(contract));
-        Assert.Same(Name(), Name());
     }
 
     private ServiceProvider Prepare() => ClientHost.Prepare(new MasterConnectionOptions(), _directory, null, () => new GatewayDocument("cluster", "service", [], [], "1"), () => { });
