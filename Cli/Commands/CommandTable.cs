@@ -12,6 +12,7 @@ using MesosOrleans.Cli.Settings;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Commands;
@@ -123,7 +124,7 @@ internal static class CommandTable
         CliException known => known,
         FlagException flag => new CliException(flag.Message, ExitCodes.BadUsage),
         MasterUnreachableException or NotAuthenticatedException or NotAuthorizedException or CredentialsException or TlsException => new CliException(problem.Message),
-        IOException or UnauthorizedAccessException => new CliException(problem.Message),
+        IOException or UnauthorizedAccessException or WorkDirectoryException => new CliException(problem.Message),
         _ => null,
     };
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Local;
@@ -24,10 +25,15 @@ internal static class LocalCommand
         using var interrupt = new Interrupt();
         DemandFreePort(values.Get(SiloFlags.Ip), values.Get(LocalFlags.Port));
         using var directory = LocalDirectory.Open(values.Get(LocalFlags.WorkDir));
-        await using var cluster = new LocalCluster(new LocalPlan(values, directory.Path), values.Get(LocalFlags.Verbose));
+        // A second cluster in the same directory must not replace the credential of the first.
+        using var held = WorkDirectory.Take(directory.Path, LocalFlags.WorkDir.Name);
+        var plan = new LocalPlan(values, directory.Path);
+        using var credential = plan.CredentialPath is { } path ? new LocalCredential(path) : null;
+        await using var cluster = new LocalCluster(plan, values.Get(LocalFlags.Verbose));
         try
         {
             var address = await cluster.Start(interrupt.Token);
+            credential?.Bind(address);
             await Console.Out.WriteLineAsync($"ready: {address.GetLeftPart(UriPartial.Authority)}");
             await cluster.UntilOneEnds(interrupt.Token);
             return ExitCodes.Failed;

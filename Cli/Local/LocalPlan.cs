@@ -11,10 +11,15 @@ internal sealed class LocalPlan(FlagValues values, string workDir)
 
     public string SiloLog => Path.Combine(workDir, "silo.log");
 
+    /// <summary>Where the <see cref="LocalCredential"/> goes; null if the user has given the silo other credentials.</summary>
+    public string? CredentialPath =>
+        values.Get(SecurityFlags.Credentials) is null ? Path.Combine(workDir, LocalCredential.FileName) : null;
+
     public string[] SiloArguments =>
     [
         $"--work_dir={Path.Combine(workDir, "silo")}",
         $"--port={values.Get(LocalFlags.Port).ToString(CultureInfo.InvariantCulture)}",
+        .. CredentialPath is null ? Array.Empty<string>() : [$"--credentials={CredentialPath}"],
         .. values.Forward(SiloFlags.Set, "work_dir", "port", "ip_discovery_command"),
     ];
 

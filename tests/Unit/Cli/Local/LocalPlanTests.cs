@@ -11,7 +11,9 @@ public sealed class LocalPlanTests
     {
         var plan = Plan("--agents=2", "--port=0", "--work_dir=/elsewhere", "--ip=0.0.0.0", "--insecure", "--roles=ads", "--resources=cpus:4;mem:64", "--verbose");
         Assert.Equal(2, plan.Agents);
-        Assert.Equal(["--work_dir=/w/silo", "--port=0", "--ip=0.0.0.0", "--roles=ads", "--insecure=true"], plan.SiloArguments);
+        Assert.Equal(
+            ["--work_dir=/w/silo", "--port=0", "--credentials=/w/local.credential", "--ip=0.0.0.0", "--roles=ads", "--insecure=true"],
+            plan.SiloArguments);
         Assert.Equal(
             ["--master=127.0.0.1:7000", "--work_dir=/w/agent-2", "--port=0", "--hostname=127.0.0.1", "--registration_backoff_factor=0secs",
                 "--kill_tasks_on_exit=true", "--recovery_timeout=2secs", "--ip=0.0.0.0", "--resources=cpus:4;mem:64", "--insecure=true"],
