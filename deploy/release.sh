@@ -34,7 +34,7 @@ cp -r deploy/systemd deploy/install.sh deploy/certificates.sh LICENSE README.md 
 printf 'mesos-orleans %s\ncommit %s\n' "$version" "$commit" > "$folder/VERSION"
 
 if [ -z "$target" ]; then
-    for project in libraries/Hosting Grains.Interfaces; do
+    for project in libraries/Hosting libraries/ZooKeeper Grains.Interfaces; do
         dotnet pack "$project" "${with[@]}" -o artifacts/release
     done
     tar -C artifacts/release --owner=0 --group=0 --sort=name -czf "artifacts/release/$name.tar.gz" "$name"
