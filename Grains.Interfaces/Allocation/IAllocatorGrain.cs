@@ -105,6 +105,10 @@ public sealed record LedgerReport
     /// <summary>The slave reads the answer to this report; those of former versions do not.</summary>
     [Id(11)]
     public bool TakesGrants { get; init; }
+
+    /// <summary>The free part of <see cref="Total"/> that must not be offered yet, because its operation is not on the agent's disk.</summary>
+    [Id(30)]
+    public Resources Withheld { get; init; }
 }
 
 /// <summary>What one framework holds on one slave in one of its roles, used and offered.</summary>
@@ -142,6 +146,10 @@ public sealed record FrameworkReport
     /// <summary>Number of the framework's newest epoch, as far as this activation of its grain knows: what carries less comes from one that was taken over from.</summary>
     [Id(3)]
     public long Epoch { get; init; }
+
+    /// <summary>The kinds of resources that its scheduler understands.</summary>
+    [Id(30)]
+    public ResourceFeatures Features { get; init; }
 }
 
 /// <summary>What a framework wants in one of its roles.</summary>

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
+using MesosOrleans.Values;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Slaves;
@@ -28,4 +30,10 @@ public abstract record AgentFact
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.AgentFact.ExecutorExited")]
     public sealed record ExecutorExited(
         [property: Id(0)] FrameworkId FrameworkId, [property: Id(1)] ExecutorId ExecutorId, [property: Id(2)] int Status) : AgentFact;
+
+    /// <summary>The outcome of an operation is on disk. A failure is reported before the outcome of any later operation.</summary>
+    /// <param name="Record">Finished or Failed.</param>
+    /// <param name="Total">Read after a failure: the agent's resources with all earlier operations and no later one.</param>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.AgentFact.OperationEnded")]
+    public sealed record OperationEnded([property: Id(0)] OperationRecord Record, [property: Id(1)] Resources Total) : AgentFact;
 }

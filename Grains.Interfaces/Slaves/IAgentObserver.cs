@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
 
@@ -68,4 +69,12 @@ public abstract record AgentCommand
     /// <summary>End an executor, and with it its tasks.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.AgentCommand.ShutdownExecutor")]
     public sealed record ShutdownExecutor([property: Id(0)] FrameworkId FrameworkId, [property: Id(1)] ExecutorId ExecutorId) : AgentCommand;
+
+    /// <summary>Apply an operation and store its outcome. A launch that follows may use the result.</summary>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.AgentCommand.ApplyOperation")]
+    public sealed record ApplyOperation([property: Id(0)] OperationRecord Record) : AgentCommand;
+
+    /// <summary>Forget the outcome of an operation.</summary>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.AgentCommand.AcknowledgeOperation")]
+    public sealed record AcknowledgeOperation([property: Id(0)] Guid Uuid) : AgentCommand;
 }

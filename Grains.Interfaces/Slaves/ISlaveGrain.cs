@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
 
@@ -126,6 +127,22 @@ public sealed record AgentRegistration
     /// <summary>The slave has just been admitted and no registration was composed before this one, not even one without an answer: no framework can have sent it anything.</summary>
     [Id(8)]
     public bool IsFirst { get; init; }
+
+    /// <summary>True if the agent understands <see cref="AgentCommand.ApplyOperation"/>.</summary>
+    [Id(30)]
+    public bool AppliesOperations { get; init; }
+
+    /// <summary>The resources of <see cref="Info"/> with the stored reservations and volumes; null if there are none.</summary>
+    [Id(31)]
+    public Values.Resources? Total { get; init; }
+
+    /// <summary>Unacknowledged operations, oldest first. <see cref="Total"/> already includes the pending ones.</summary>
+    [Id(32)]
+    public ImmutableArray<OperationRecord> Operations { get; init; } = [];
+
+    /// <summary>Who made each reservation and volume, and since when it is unused.</summary>
+    [Id(33)]
+    public ImmutableArray<ReservationUse> Usage { get; init; } = [];
 }
 
 /// <summary>The answer to <see cref="ISlaveGrain.Register"/>.</summary>
@@ -196,4 +213,18 @@ public sealed record SlaveView
     /// <summary>True if the slave has executors, also in a summary, which leaves <see cref="Executors"/> empty.</summary>
     [Id(10)]
     public bool HasExecutors { get; init; }
+
+    /// <summary>The resources of <see cref="Info"/> with the dynamic reservations and volumes.</summary>
+    public Values.Resources Total { get => ConvertedTotal ?? Info.Resources; init => ConvertedTotal = value; }
+
+    /// <summary>The dynamic reservations and volumes.</summary>
+    [Id(31)]
+    public ImmutableArray<ReservationUse> Reservations { get; init; } = [];
+
+    /// <summary>Operations that are pending or not acknowledged.</summary>
+    [Id(32)]
+    public ImmutableArray<OperationRecord> Operations { get; init; } = [];
+
+    [Id(30)]
+    internal Values.Resources? ConvertedTotal { get; init; }
 }

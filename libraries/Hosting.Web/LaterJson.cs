@@ -87,13 +87,8 @@ internal static class LaterJson
 
     /// <summary>Writes resources as protobuf messages, with a reservation in both the old and the new format.</summary>
     public static void WriteFullResources(this Utf8JsonWriter json, string name, Resources resources) =>
-        json.WriteArray(name, ResourceMessage.Of(resources), message =>
-        {
-            var full = message.Role is Resource.AnyRole
-                ? message
-                : message with { Reservations = [new ReservationMessage { Type = ReservationType.Static, Role = message.Role }] };
-            json.WriteRawValue(ResourceMessageCodec.Instance.ToJson(full, Dialect.V1), skipInputValidation: true);
-        });
+        json.WriteArray(name, ResourceMessage.Of(resources, ResourceFormat.Both), message =>
+            json.WriteRawValue(ResourceMessageCodec.Instance.ToJson(message, Dialect.V1), skipInputValidation: true));
 
     /// <summary>Writes <c>unreserved_resources</c>, and <c>reserved_resources</c> by role, both with the suffix.</summary>
     public static void WriteByReservation(this Utf8JsonWriter json, string suffix, Resources resources, Action<string, Resources> write)

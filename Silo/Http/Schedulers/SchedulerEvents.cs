@@ -85,19 +85,8 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
 
     private ImmutableArray<ResourceMessage> Of(Resources resources, AllocationMessage? allocation)
     {
-        var messages = ResourceMessage.Of(resources);
-        if (allocation is null && !_hasReservations)
-            return messages;
-        var formed = ImmutableArray.CreateBuilder<ResourceMessage>(messages.Length);
-        foreach (var message in messages)
-        {
-            var refined = !_hasReservations ? message
-                : message.Role is Resource.AnyRole ? message with { Role = null }
-                : message with { Role = null, Reservations = [new ReservationMessage { Type = ReservationType.Static, Role = message.Role }] };
-            formed.Add(refined with { AllocationInfo = allocation });
-        }
-
-        return formed.MoveToImmutable();
+        var messages = ResourceMessage.Of(resources, _hasReservations ? ResourceFormat.Stack : ResourceFormat.Role);
+        return allocation is null ? messages : ImmutableArray.CreateRange(messages, message => message with { AllocationInfo = allocation });
     }
 
     private TaskStatusMessage Of(StatusUpdate update)

@@ -1,3 +1,4 @@
+using MesosOrleans.Values;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Protocol;
@@ -28,12 +29,58 @@ internal sealed record OperationStatusMessage
     public SlaveId? SlaveId { get; init; }
 }
 
-/// <summary>States of operations (mesos.v1.OperationState). Here offers are for launches alone, so the others never come to be.</summary>
-[WireEnum("OPERATION_")]
-internal enum OperationState
+/// <summary>The state of an operation that has an ID.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.OperationStatus")]
+public sealed record OperationStatus([property: Id(0)] OperationId OperationId, [property: Id(1)] OperationState State)
 {
+    /// <summary>The reason for a refusal or a failure.</summary>
+    [Id(2)]
+    public string? Message { get; init; }
+
+    /// <summary>The agent, if it is known.</summary>
+    [Id(3)]
+    public SlaveId? SlaveId { get; init; }
+
+    /// <summary>Set if the status is repeated until the scheduler acknowledges it.</summary>
+    [Id(4)]
+    public Guid? Uuid { get; init; }
+
+    /// <summary>What a finished operation has made.</summary>
+    [Id(5)]
+    public Resources Converted { get; init; }
+}
+
+/// <summary>States of operations (mesos.v1.OperationState).</summary>
+[WireEnum("OPERATION_")]
+public enum OperationState
+{
+    /// <summary>A state that this version does not know.</summary>
     Unsupported = 0,
 
-    /// <summary>Nobody has it.</summary>
+    /// <summary>The agent has not answered yet.</summary>
+    Pending = 1,
+
+    /// <summary>The agent has applied the operation and flushed it to disk.</summary>
+    Finished = 2,
+
+    /// <summary>The agent could not apply the operation.</summary>
+    Failed = 3,
+
+    /// <summary>The masters refused the operation. Nothing has changed.</summary>
+    Error = 4,
+
+    /// <summary>The operation never reached the agent. Nothing has changed.</summary>
+    Dropped = 5,
+
+    /// <summary>The agent is unreachable, and may have applied the operation.</summary>
+    Unreachable = 6,
+
+    /// <summary>An operator marked the agent as gone.</summary>
+    GoneByOperator = 7,
+
+    /// <summary>The agent has not registered since a failover.</summary>
+    Recovering = 8,
+
+    /// <summary>The masters do not know the operation. They forget one when it is acknowledged.</summary>
     Unknown = 9,
 }

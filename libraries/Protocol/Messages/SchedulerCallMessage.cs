@@ -138,23 +138,6 @@ internal sealed record OperationMessage
     public LaunchTaskGroupMessage? LaunchGroup { get; init; }
 }
 
-/// <summary>Kinds of operations (mesos.v1.Offer.Operation.Type).</summary>
-[WireEnum]
-internal enum OperationType
-{
-    Unknown = 0,
-    Launch = 1,
-    Reserve = 2,
-    Unreserve = 3,
-    Create = 4,
-    Destroy = 5,
-    LaunchGroup = 6,
-    GrowVolume = 11,
-    ShrinkVolume = 12,
-    CreateDisk = 13,
-    DestroyDisk = 14,
-}
-
 [Message]
 internal sealed record LaunchTasksMessage
 {

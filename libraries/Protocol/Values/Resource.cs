@@ -1,8 +1,11 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
 namespace MesosOrleans.Values;
 
 /// <summary>
-/// One entry of resources: a quantity of one name, of one type, reserved for one role (<c>*</c> = for nobody). Name, type and role are its
-/// identity; the field numbers are those of <c>mesos.Resource</c>. Prints as <c>name(role):value</c>.
+/// One entry of resources: a quantity of one name, of one type, reserved for one role (<c>*</c> = for nobody). Its identity is its name,
+/// type, reservation stack, disk source, persistence ID and whether it is shared. Prints as <c>name(role):value</c>.
 /// </summary>
 [GenerateSerializer, Immutable]
 public sealed record Resource
@@ -10,7 +13,7 @@ public sealed record Resource
     /// <summary>The role of what is reserved for nobody.</summary>
     public const string AnyRole = "*";
 
-    private Resource(string name, ValueType type, string role, long milli, Ranges ranges, SetValue set)
+    private Resource(string name, ValueType type, string role, long milli, Ranges ranges, SetValue set, ResourceDetails? details)
     {
         Name = name;
         Type = type;
@@ -18,6 +21,7 @@ public sealed record Resource
         Milli = milli;
         Ranges = ranges;
         Set = set;
+        Details = details;
     }
 
     /// <summary>Name, such as <c>cpus</c>, <c>mem</c> (MB), <c>disk</c> (MB), <c>ports</c>.</summary>
@@ -44,6 +48,34 @@ public sealed record Resource
     [Id(6)]
     public string Role { get; }
 
+    /// <summary>The reservation stack, bottom first. The last entry has <see cref="Role"/>.</summary>
+    public ImmutableArray<Reservation> Reservations => Details is { Stack.IsEmpty: false } ? Details.Stack
+        : Role == AnyRole ? []
+        : [new Reservation(Role) { Type = ReservationType.Static }];
+
+    /// <summary>Set for a persistent volume, and for space on a PATH or MOUNT disk.</summary>
+    public DiskInfo? Disk => Details?.Disk;
+
+    /// <summary>True for a volume that several tasks may use at once. A sum counts its size once.</summary>
+    public bool IsShared => Details is { Copies: > 0 };
+
+    /// <summary>True for a persistent volume.</summary>
+    public bool IsVolume => Disk?.Persistence is not null;
+
+    /// <summary>False for a volume or a MOUNT disk, which can only be used whole.</summary>
+    public bool IsDivisible => Disk is not ({ Persistence: not null } or { Source.Type: DiskSourceType.Mount });
+
+    /// <summary>True if a RESERVE operation made the last reservation.</summary>
+    public bool IsDynamicallyReserved => Details is { Stack: [.., { Type: ReservationType.Dynamic }] };
+
+    [Id(7)]
+    internal ResourceDetails? Details { get; }
+
+    internal ResourceFeatures Features => Details is null ? ResourceFeatures.None
+        : ResourceFeatures.Reservations
+            | (Details.Stack.Length > 1 ? ResourceFeatures.Refinement : ResourceFeatures.None)
+            | (IsShared ? ResourceFeatures.Shared : ResourceFeatures.None);
+
     /// <summary>
     /// True if a task can be given this: it has a name, and a scalar above 0, at least one range, or at least one item.
     /// Ranges and sets are free of overlaps and duplicates by construction; see <see cref="Ranges.TryOf"/> for input from outside.
@@ -60,7 +92,7 @@ public sealed record Resource
 
     /// <summary>True for whatever is made here; what comes over the wire may be anything.</summary>
     internal bool IsCanonical => Name is not null && Role is not null && Ranges is { IsCanonical: true } && Set is { IsCanonical: true }
-        && Type is ValueType.Scalar or ValueType.Ranges or ValueType.Set && !IsNothing;
+        && Type is ValueType.Scalar or ValueType.Ranges or ValueType.Set && !IsNothing && Details?.IsCanonical(Role) != false;
 
     internal bool IsNothing => Type switch
     {
@@ -88,22 +120,75 @@ public sealed record Resource
     }
 
     /// <summary>The same quantity under another role.</summary>
-    public Resource WithRole(string role) => role == Role ? this : Make(Name, Type, role, Milli, Ranges, Set);
+    public Resource WithRole(string role) => role == Role ? this : Bare(role).WithDisk(Disk, IsShared);
+
+    /// <summary>This resource with one more reservation on its stack, as RESERVE takes it.</summary>
+    public Resource Reserve(Reservation reservation)
+    {
+        ArgumentNullException.ThrowIfNull(reservation);
+        return WithReservations(Reservations.Add(reservation));
+    }
+
+    /// <summary>This resource without its last reservation.</summary>
+    public Resource Unreserve() => Reservations is [.. var below, _] ? WithReservations(below) : this;
+
+    /// <summary>This disk space as a persistent volume, as CREATE takes it.</summary>
+    /// <param name="id">Unique within the role on the agent.</param>
+    /// <param name="containerPath">Where the volume appears in the sandbox.</param>
+    /// <param name="principal">Who creates it. A caller that has a principal must name it.</param>
+    /// <param name="shared">Whether several tasks may use it at once.</param>
+    public Resource AsVolume(string id, string containerPath, string? principal = null, bool shared = false) =>
+        WithDisk(new DiskInfo { Persistence = new(id, principal), Source = Disk?.Source }, shared).MountedAt(containerPath);
+
+    /// <summary>The same volume under another path or mode, for one task.</summary>
+    public Resource MountedAt(string containerPath, VolumeMode mode = VolumeMode.Rw) =>
+        WithDisk((Disk ?? new()) with { Volume = new Volume { ContainerPath = containerPath, Mode = mode } }, IsShared);
+
+    /// <summary>The disk space that this volume occupies.</summary>
+    public Resource WithoutVolume() => WithDisk(new DiskInfo { Source = Disk?.Source }, false);
+
+    /// <summary>The same space on another disk.</summary>
+    public Resource WithSource(DiskSource? source) => WithDisk((Disk ?? new()) with { Source = source }, IsShared);
+
+    /// <summary>Another amount of this scalar, in thousandths.</summary>
+    public Resource WithMilli(long milli) => milli == Milli ? this : new(Name, Type, Role, milli, Ranges, Set, Details);
 
     /// <summary><c>name(role):value</c>.</summary>
-    public override string ToString() => $"{Name}({Role}):{ValueText}";
+    public override string ToString() => Details is null ? $"{Name}({Role}):{ValueText}"
+        : $"{Name}({(Details.Stack.IsEmpty ? Role : string.Join(" > ", Details.Stack))})"
+            + (Disk?.Source is { } source ? $"[{source.Type.ToString().ToUpperInvariant()}:{source.Root}]" : "")
+            + (Disk?.Persistence is { } volume ? $"[{volume.Id}:{Disk.Volume?.ContainerPath}]" : "")
+            + $"{(IsShared ? "<SHARED>" : "")}:{ValueText}";
 
-    /// <summary>Order of entries: name, then role (both ordinal), then type; 0 means the same identity.</summary>
+    /// <summary>The quantity alone, under a role.</summary>
+    internal Resource Bare(string role) => Details is null && role == Role ? this : Make(Name, Type, role, Milli, Ranges, Set);
+
+    internal Resource WithReservations(ImmutableArray<Reservation> stack) =>
+        new(Name, Type, stack.IsEmpty ? AnyRole : stack[^1].Role, Milli, Ranges, Set, ResourceDetails.Of(stack, Disk, IsShared ? 1 : 0));
+
+    internal Resource WithDisk(DiskInfo? disk, bool shared) =>
+        new(Name, Type, Role, Milli, Ranges, Set, ResourceDetails.Of(Details?.Stack ?? [], disk, shared ? 1 : 0));
+
+    /// <summary>Order of entries: name, then role (both ordinal), then type, then details; 0 means the same identity.</summary>
     internal int CompareIdentity(Resource other)
     {
         var order = string.CompareOrdinal(Name, other.Name);
         if (order == 0)
             order = string.CompareOrdinal(Role, other.Role);
-        return order != 0 ? order : (int)Type - (int)other.Type;
+        if (order == 0)
+            order = (int)Type - (int)other.Type;
+        if (order != 0 || (Details is null && other.Details is null))
+            return order;
+        if (Details is null || other.Details is null)
+            return Details is null ? -1 : 1;
+
+        order = string.CompareOrdinal(Details.Key, other.Details.Key);
+        return order == 0 && IsShared ? Milli.CompareTo(other.Milli) : order;
     }
 
     internal Resource Plus(Resource other) => Type switch
     {
+        ValueType.Scalar when IsShared => WithCopies(Details!.Copies + other.Details!.Copies),
         ValueType.Scalar => WithMilli(Sum(Name, Role, Milli, other.Milli)),
         ValueType.Ranges => WithRanges(Ranges + other.Ranges),
         _ => WithSet(Set + other.Set),
@@ -111,6 +196,7 @@ public sealed record Resource
 
     internal Resource Minus(Resource other) => Type switch
     {
+        ValueType.Scalar when IsShared => WithCopies(Details!.Copies - other.Details!.Copies),
         ValueType.Scalar => WithMilli(Difference(Name, Role, Milli, other.Milli)),
         ValueType.Ranges => WithRanges(Ranges - other.Ranges),
         _ => WithSet(Set - other.Set),
@@ -118,7 +204,7 @@ public sealed record Resource
 
     internal bool Covers(Resource other) => Type switch
     {
-        ValueType.Scalar => other.Milli <= Milli,
+        ValueType.Scalar => other.Milli == Milli || (other.Milli < Milli && IsDivisible),
         ValueType.Ranges => Ranges.Contains(other.Ranges),
         _ => Set.Contains(other.Set),
     };
@@ -135,14 +221,16 @@ public sealed record Resource
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(role);
-        return new Resource(name, type, role, milli, ranges, set);
+        return new Resource(name, type, role, milli, ranges, set, null);
     }
 
-    private Resource WithMilli(long milli) => milli == Milli ? this : new(Name, Type, Role, milli, Ranges, Set);
+    private Resource WithCopies(int count) =>
+        count <= 0 ? WithMilli(0) : new(Name, Type, Role, Milli, Ranges, Set, Details!.WithCopies(count));
 
-    private Resource WithRanges(Ranges ranges) => ReferenceEquals(ranges, Ranges) ? this : new(Name, Type, Role, Milli, ranges, Set);
+    private Resource WithRanges(Ranges ranges) =>
+        ReferenceEquals(ranges, Ranges) ? this : new(Name, Type, Role, Milli, ranges, Set, Details);
 
-    private Resource WithSet(SetValue set) => ReferenceEquals(set, Set) ? this : new(Name, Type, Role, Milli, Ranges, set);
+    private Resource WithSet(SetValue set) => ReferenceEquals(set, Set) ? this : new(Name, Type, Role, Milli, Ranges, set, Details);
 
     internal static long Sum(string name, string role, long left, long right)
     {

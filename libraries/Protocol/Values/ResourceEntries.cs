@@ -105,19 +105,35 @@ internal static class ResourceEntries
         return true;
     }
 
+    public static Resource[] Intersect(Resource[] a, Resource[] b)
+    {
+        var both = new Buffer(0);
+        for (int i = 0, j = 0; i < a.Length && j < b.Length;)
+        {
+            var order = a[i].CompareIdentity(b[j]);
+            if (order == 0)
+                both.Add(a[i].Common(b[j]));
+            i += order <= 0 ? 1 : 0;
+            j += order >= 0 ? 1 : 0;
+        }
+        return both.ToArray();
+    }
+
     /// <summary>Those of which something holds, which may speak of a role. Counts first: mostly it is all or none.</summary>
-    public static Resource[] Where(Resource[] entries, Func<Resource, string, bool> holds, string role = Resource.AnyRole)
+    public static Resource[] Where(Resource[] entries, Func<Resource, string, bool> holds) => Where(entries, holds, Resource.AnyRole);
+
+    public static Resource[] Where<T>(Resource[] entries, Func<Resource, T, bool> holds, T state)
     {
         var count = 0;
         foreach (var entry in entries)
-            count += holds(entry, role) ? 1 : 0;
+            count += holds(entry, state) ? 1 : 0;
         if (count == entries.Length)
             return entries;
 
         var (kept, next) = (count == 0 ? [] : new Resource[count], 0);
         foreach (var entry in entries)
         {
-            if (holds(entry, role))
+            if (holds(entry, state))
                 kept[next++] = entry;
         }
         return kept;

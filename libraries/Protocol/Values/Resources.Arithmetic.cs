@@ -18,16 +18,23 @@ public readonly partial record struct Resources
         Minus("cpus", left._cpus, right._cpus), Minus("disk", left._disk, right._disk), Minus("mem", left._mem, right._mem), ResourceEntries.Minus(left.Rest, right.Rest));
 
     /// <summary>
-    /// True if <paramref name="other"/> &lt;= this: each of its entries has an entry of the same name, type and role here that is at least
+    /// True if <paramref name="other"/> &lt;= this: each of its entries has an entry of the same identity here that is at least
     /// as large. Roles do not stand in for each other; see <see cref="Find"/> for that.
+    /// A volume or a MOUNT disk is only contained whole, and a shared volume any number of times.
     /// </summary>
     public bool Contains(Resources other) =>
         Covers(_cpus, other._cpus) && Covers(_disk, other._disk) && Covers(_mem, other._mem) && ResourceEntries.Contain(Rest, other.Rest);
+
+    /// <summary>What both hold. A volume keeps the path and the creator that it has here.</summary>
+    public Resources Intersect(Resources other) => new(
+        Math.Max(0, Math.Min(_cpus, other._cpus)), Math.Max(0, Math.Min(_disk, other._disk)), Math.Max(0, Math.Min(_mem, other._mem)),
+        ResourceEntries.Intersect(Rest, other.Rest));
 
     /// <summary>
     /// Picks <paramref name="wanted"/>, whatever its roles, out of these: first from <paramref name="role"/>, then from <c>*</c>, then from
     /// the other roles in order. The result is contained in these and says by its roles where each part comes from.
     /// What is not allocatable in <paramref name="wanted"/> (a negative scalar) asks for nothing.
+    /// Volumes and PATH or MOUNT disks are never picked.
     /// </summary>
     /// <returns>The parts, or null if these do not hold as much.</returns>
     public Resources? Find(Resources wanted, string role)
@@ -56,7 +63,7 @@ public readonly partial record struct Resources
     {
         foreach (var entry in held)
         {
-            if (entry.Name != missing.Name || entry.Type != missing.Type || Rank(entry.Role, role) != rank)
+            if (entry.Name != missing.Name || entry.Type != missing.Type || entry.Disk is not null || Rank(entry.Role, role) != rank)
                 continue;
 
             var part = entry.Common(missing);

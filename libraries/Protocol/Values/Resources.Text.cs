@@ -35,6 +35,6 @@ public readonly partial record struct Resources
         }
     }
 
-    /// <summary><c>name(role):value</c> joined with <c>; </c>; empty if there is nothing. <see cref="Parse"/> reads it.</summary>
+    /// <summary><c>name(role):value</c> joined with <c>; </c>; <see cref="Parse"/> reads it, except for what operations made.</summary>
     public override string ToString() => string.Join<Resource>("; ", ToEntries());
 }

@@ -47,6 +47,18 @@ public readonly partial record struct Resources
     /// <summary>The entries of role <c>*</c>.</summary>
     public Resources Unreserved => ForRole(Resource.AnyRole);
 
+    /// <summary>The entries that are reserved for some role.</summary>
+    public Resources Reserved => AsOthers(ResourceEntries.Where(Rest, static (entry, _) => entry.Role != Resource.AnyRole));
+
+    /// <summary>The persistent volumes.</summary>
+    public Resources Volumes => AsOthers(ResourceEntries.Where(Rest, static (entry, _) => entry.IsVolume));
+
+    /// <summary>The shared volumes.</summary>
+    public Resources Shared => AsOthers(ResourceEntries.Where(Rest, static (entry, _) => entry.IsShared));
+
+    /// <summary>Everything but the shared volumes.</summary>
+    public Resources NonShared => new(_cpus, _disk, _mem, ResourceEntries.Where(Rest, static (entry, _) => !entry.IsShared));
+
     /// <summary>The entries that can be given to a task (<see cref="Resource.IsAllocatable"/>): no negative scalars.</summary>
     public Resources Allocatable => new(Math.Max(0, _cpus), Math.Max(0, _disk), Math.Max(0, _mem), ResourceEntries.Where(Rest, static (entry, _) => entry.IsAllocatable));
 
@@ -55,6 +67,9 @@ public readonly partial record struct Resources
     /// looks at this first.
     /// </summary>
     public bool IsCanonical => ResourceEntries.AreCanonical(Rest) && !Array.Exists(Rest, IsCommon);
+
+    /// <summary>True if there is a dynamic reservation, a volume or a disk source.</summary>
+    internal bool HasDetails => _others is not null && Array.Exists(_others, static entry => entry.Details is not null);
 
     /// <summary><see cref="Others"/> as the object that values share.</summary>
     internal Resource[] Rest => _others ?? [];
@@ -95,16 +110,31 @@ public readonly partial record struct Resources
         return role == Resource.AnyRole ? new(_cpus, _disk, _mem, others) : new(0, 0, 0, others);
     }
 
-    /// <summary>Everything under one role: quantities of the same name and type are added up.</summary>
+    /// <summary>The entries that meet a condition.</summary>
+    public Resources Where(Func<Resource, bool> condition) =>
+        AsListed(ResourceEntries.Where(ToEntries(), static (entry, holds) => holds(entry), condition));
+
+    /// <summary>Each entry with one more reservation on its stack, as RESERVE takes them.</summary>
+    public Resources Reserve(Reservation reservation) => Select(entry => entry.Reserve(reservation));
+
+    /// <summary>What a role may be offered: unreserved resources, its own reservations and those of its ancestors.</summary>
+    public Resources AllocatableTo(string role) => new(_cpus, _disk, _mem, ResourceEntries.Where(
+        Rest, static (entry, to) => entry.Role == Resource.AnyRole || entry.Role == to || Reservation.IsBelow(to, entry.Role), role));
+
+    /// <summary>What a scheduler with these features may be offered.</summary>
+    public Resources VisibleTo(ResourceFeatures features) =>
+        new(_cpus, _disk, _mem, ResourceEntries.Where(Rest, static (entry, known) => (entry.Features & ~known) == 0, features));
+
+    /// <summary>The bare quantities under one role, without dynamic reservations, volumes or disk sources.</summary>
     /// <exception cref="OverflowException">A sum exceeds 64 bits of thousandths.</exception>
     public Resources Flatten(string role = Resource.AnyRole)
     {
-        if (ForRole(role) == this)
+        if (!HasDetails && ForRole(role) == this)
             return this;
 
         var flat = Entries.ToArray();
         for (var i = 0; i < flat.Length; i++)
-            flat[i] = flat[i].WithRole(role);
+            flat[i] = flat[i].Bare(role);
         return Of(flat);
     }
 
@@ -143,8 +173,11 @@ public readonly partial record struct Resources
     /// <summary>The same without any glance, of a list that is said to have nothing of <see cref="Common"/>.</summary>
     internal static Resources AsOthers(Resource[] entries) => new(0, 0, 0, entries);
 
+    internal Resources Select(Converter<Resource, Resource> change) => Of(Array.ConvertAll(ToEntries(), change));
+
     /// <summary>Not to be written to.</summary>
     internal Resource[] ToEntries() => ResourceEntries.Interleave(ResourceEntries.Of(_cpus, _disk, _mem), Rest);
 
-    private static bool IsCommon(Resource entry) => entry is { Type: ValueType.Scalar, Role: Resource.AnyRole, Name: "cpus" or "disk" or "mem" };
+    private static bool IsCommon(Resource entry) =>
+        entry is { Type: ValueType.Scalar, Details: null, Role: Resource.AnyRole, Name: "cpus" or "disk" or "mem" };
 }

@@ -10,7 +10,11 @@ internal static class ResourcesJson
 {
     private const string Example = """[{"name": "cpus", "type": "SCALAR", "scalar": {"value": 4}}]""";
 
-    private static readonly string[] CommonFields = ["name", "type", "role", "reservations", "reservations.type", "reservations.role"];
+    private static readonly string[] CommonFields =
+    [
+        "name", "type", "role", "reservations", "reservations.type", "reservations.role", "disk", "disk.source", "disk.source.type",
+        "disk.source.path", "disk.source.path.root", "disk.source.mount", "disk.source.mount.root",
+    ];
 
     public static bool IsJson(string text) => CommentedText.Lines(text).FirstOrDefault().Text is ['[' or '{', ..] or ['/', '*', ..];
 
@@ -42,7 +46,7 @@ internal static class ResourcesJson
     private static Resource Entry(JsonElement item, string defaultRole)
     {
         var message = ResourceMessageCodec.Instance.FromJson(item, Dialect.V1);
-        var entry = (message with { Role = message.Role ?? defaultRole }).ToResource();
+        var entry = (message with { Role = message.Reservations.IsEmpty ? message.Role ?? defaultRole : null }).ToResource();
         string[] valueFields = entry.Type switch
         {
             ValueType.Scalar => ["scalar", "scalar.value"],
@@ -53,6 +57,8 @@ internal static class ResourcesJson
         var problem = fields.Except([.. CommonFields, .. valueFields]).FirstOrDefault() is { } other ? $"the unsupported field '{other}'"
             : !fields.Contains(valueFields[0]) ? $"no '{valueFields[0]}'"
             : entry.Name.Length == 0 || entry.Role.Length == 0 ? "an empty name or role"
+            : message.Disk is not null && entry is not { Name: "disk", Type: ValueType.Scalar, Disk: not null }
+                ? "a 'disk', which needs a 'source' and belongs to the scalar named disk"
             : entry.Milli < 0 ? "a negative value"
             : message.Reservations is not ([] or [{ Type: ReservationType.Static, Role: not null }])
                 ? "'reservations' other than one of type STATIC with a role"

@@ -35,37 +35,48 @@ internal sealed record ResourceMessage
     public ImmutableArray<ReservationMessage> Reservations { get; init; } = [];
 
     [Id(7)]
-    public UnsupportedMessage? Disk { get; init; }
+    public DiskMessage? Disk { get; init; }
 
     [Id(8)]
-    public UnsupportedMessage? Reservation { get; init; }
+    public ReservationMessage? Reservation { get; init; }
 
     [Id(9)]
     public UnsupportedMessage? Revocable { get; init; }
 
     [Id(10)]
-    public UnsupportedMessage? Shared { get; init; }
+    public UnreadMessage? Shared { get; init; }
 
     [Id(12)]
     public UnsupportedMessage? ProviderId { get; init; }
 
-    public static ImmutableArray<ResourceMessage> Of(Resources resources)
+    public static ImmutableArray<ResourceMessage> Of(Resources resources, ResourceFormat format = ResourceFormat.Default)
     {
         var entries = resources.Entries;
         var messages = ImmutableArray.CreateBuilder<ResourceMessage>(entries.Length);
         foreach (var entry in entries)
-        {
-            messages.Add(new ResourceMessage
-            {
-                Name = entry.Name,
-                Type = entry.Type,
-                Scalar = entry.Type == Values.ValueType.Scalar ? new ScalarMessage(entry.Milli / 1000.0) : null,
-                Ranges = RangeMessage.Of(entry.Ranges),
-                Set = [.. entry.Set.Span],
-                Role = entry.Role,
-            });
-        }
+            messages.Add(Of(entry, format));
         return messages.MoveToImmutable();
+    }
+
+    public static ResourceMessage Of(Resource entry, ResourceFormat format = ResourceFormat.Default)
+    {
+        var hasRole = format != ResourceFormat.Stack && entry.Details is not { Stack.Length: > 1 };
+        var hasStack = !hasRole || format == ResourceFormat.Both || (format == ResourceFormat.Default && entry.IsDynamicallyReserved);
+        return new()
+        {
+            Name = entry.Name,
+            Type = entry.Type,
+            Scalar = entry.Type == Values.ValueType.Scalar ? new ScalarMessage(entry.Milli / 1000.0) : null,
+            Ranges = RangeMessage.Of(entry.Ranges),
+            Set = [.. entry.Set.Span],
+            Role = hasRole ? entry.Role : null,
+            Reservation = hasRole && entry.IsDynamicallyReserved
+                ? ReservationMessage.Of(entry.Reservations[0]) with { Type = null, Role = null }
+                : null,
+            Reservations = hasStack ? ImmutableArray.CreateRange(entry.Reservations, ReservationMessage.Of) : [],
+            Disk = entry.Disk is { } disk ? DiskMessage.Of(disk) : null,
+            Shared = entry.IsShared ? new() : null,
+        };
     }
 
     /// <summary>The sum of the entries.</summary>
@@ -74,11 +85,14 @@ internal sealed record ResourceMessage
         if (messages is null)
             return Resources.Empty;
         var entries = new Resource[messages.Count];
+        HashSet<(string Role, string Id)>? volumes = null;
         for (var i = 0; i < entries.Length; i++)
         {
             if (messages[i].UnsupportedField() is { } field)
                 throw new MessageException($"the resource '{messages[i].Name}' has {field}, which is not supported: use it as offered");
-            entries[i] = messages[i].ToResource();
+            var entry = entries[i] = messages[i].ToResource();
+            if (entry.IsVolume && !(volumes ??= []).Add((entry.Role, entry.Disk!.Persistence!.Id)))
+                throw new MessageException($"Persistence ID '{entry.Disk.Persistence.Id}' is not unique: name each volume once");
         }
         try
         {
@@ -92,27 +106,36 @@ internal sealed record ResourceMessage
 
     public Resource ToResource()
     {
-        var role = (Reservations is [.., var holding] ? holding.Role : Role) ?? Resource.AnyRole;
-        return Type switch
+        var role = Role ?? Resource.AnyRole;
+        var entry = Type switch
         {
             Values.ValueType.Scalar => Resource.Scalar(Name, ScalarMessage.Milli(Scalar, Name), role),
             Values.ValueType.Ranges => Resource.OfRanges(Name, RangeMessage.Union(Ranges, Name), role),
             Values.ValueType.Set => Resource.OfSet(Name, ToSet(), role),
             _ => throw new MessageException($"the resource '{Name}' cannot be of type TEXT"),
         };
+        if (Reservation is not null || !Reservations.IsEmpty)
+            entry = entry.WithReservations(Stack(role));
+        return Disk is null && Shared is null ? entry : entry.WithDisk(Disk?.ToDisk(), Shared is not null);
+    }
+
+    private ImmutableArray<Reservation> Stack(string role)
+    {
+        var single = Reservation?.ToReservation(role, ReservationType.Dynamic);
+        ImmutableArray<Reservation> stack = Reservations.IsEmpty
+            ? [single!]
+            : [.. Reservations.Select(entry => entry.ToReservation(Resource.AnyRole, ReservationType.Static))];
+
+        // Some clients send every default, so the role * beside a stack counts as not given.
+        var agree = (single is null && role == Resource.AnyRole) || (stack is [var only] && only.Role == role && only == (single ?? only));
+        return agree ? stack : throw new MessageException(
+            $"the resource '{Name}' has a 'role' or 'reservation' that differs from its 'reservations': give only one of the two formats");
     }
 
     private string? UnsupportedField() => this switch
     {
-        { Disk: not null } => "'disk' (a persistent volume or a disk source)",
-        { Reservation: not null } => "'reservation' (a dynamic reservation)",
         { Revocable: not null } => "'revocable'",
-        { Shared: not null } => "'shared'",
         { ProviderId: not null } => "'provider_id'",
-        { Reservations.Length: > 1 } => "several 'reservations'",
-        { Reservations: [{ Type: ReservationType.Dynamic }] } => "'reservations.type' DYNAMIC",
-        { Reservations: [{ Principal.Length: > 0 }] } => "'reservations.principal'",
-        { Reservations: [{ Labels.IsEmpty: false }] } => "'reservations.labels'",
         _ => null,
     };
 
@@ -138,13 +161,29 @@ internal sealed record ReservationMessage
 
     [Id(2), Wire(Wraps = "labels")]
     public ImmutableArray<Label> Labels { get; init; } = [];
+
+    public static ReservationMessage Of(Reservation entry) =>
+        new() { Type = entry.Type, Role = entry.Role, Principal = entry.Principal, Labels = entry.Labels };
+
+    public Reservation ToReservation(string defaultRole, ReservationType defaultType) =>
+        new(string.IsNullOrEmpty(Role) ? defaultRole : Role, Principal is "" ? null : Principal)
+        {
+            Type = Type is null or ReservationType.Unknown ? defaultType : Type.Value,
+            Labels = Labels,
+        };
 }
 
-/// <summary>How they came to be somebody's (mesos.Resource.ReservationInfo.Type).</summary>
-[WireEnum]
-internal enum ReservationType
+/// <summary>How reservations are written. A stack of two or more can only be written as <c>reservations</c>.</summary>
+internal enum ResourceFormat
 {
-    Unknown = 0,
-    Static = 1,
-    Dynamic = 2,
+    /// <summary>As <see cref="Both"/> for a dynamic reservation, and otherwise as <see cref="Role"/>.</summary>
+    Default,
+
+    /// <summary><c>role</c> and <c>reservation</c>.</summary>
+    Role,
+
+    /// <summary><c>reservations</c>, for frameworks with RESERVATION_REFINEMENT.</summary>
+    Stack,
+
+    Both,
 }
