@@ -19,7 +19,7 @@ public sealed class LayerTests
         ["ReplicatedLog"] = [],
         ["Protocol"] = ["Hosting"],
         ["Grains.Interfaces"] = ["Hosting", "ZooKeeper"],
-        ["Hosting.Web"] = ["Grains.Interfaces"],
+        ["Hosting.Web"] = ["Grains.Interfaces", "Libprocess"],
         ["Rules"] = ["Grains.Interfaces"],
         ["Grains"] = ["Rules", "ReplicatedLog"],
         ["Silo"] = ["Grains", "Hosting.Web", "Libprocess"],
