@@ -61,14 +61,14 @@ internal static class CodecText
     public static string? Guard(FieldModel field, string dialect) => (field.V0, field.V1) switch
     {
         (0, _) => $"{dialect}.IsV1",
-        (_, 0) => $"!{dialect}.IsV1",
+        (_, 0) => $"{dialect}.IsV0",
         _ => null,
     };
 
     /// <summary>True if the field is to be written, as an expression; null if it always is.</summary>
     public static string? IsSet(FieldModel field, bool always) => (field.Kind, field.Default) switch
     {
-        _ when field.IsV1Optional => $"!writer.IsV1 || message.{field.Property} != {field.Default}",
+        _ when field.IsV1Optional => $"writer.IsV0 || message.{field.Property} != {field.Default}",
         _ when always => null,
         (FieldKind.Bytes, _) => $"!message.{field.Property}.IsEmpty",
         (FieldKind.String, "\"\"") => $"message.{field.Property}.Length > 0",

@@ -92,7 +92,7 @@ internal static class ProtobufText
 
     private static void ReadField(SourceWriter text, FieldModel field)
     {
-        var numbers = new[] { (field.V0, Guard: field.V0 == field.V1 ? "" : " && !reader.IsV1"), (field.V1, Guard: " && reader.IsV1") }
+        var numbers = new[] { (field.V0, Guard: field.V0 == field.V1 ? "" : " && reader.IsV0"), (field.V1, Guard: " && reader.IsV1") }
             .Where(number => number.Item1 != 0).Take(field.V0 == field.V1 ? 1 : 2);
         foreach (var (number, guard) in numbers)
         {

@@ -21,6 +21,8 @@ internal ref struct JsonMessageReader
 
     public bool IsV1 { get; }
 
+    public readonly bool IsV0 => !IsV1;
+
     /// <summary>Nothing may follow.</summary>
     public void End()
     {

@@ -26,6 +26,8 @@ internal sealed class JsonMessageWriter : IDisposable
 
     public bool IsV1 { get; private set; }
 
+    public bool IsV0 => !IsV1;
+
     /// <summary>What was written. Gone with the writer.</summary>
     public ReadOnlySpan<byte> Written
     {

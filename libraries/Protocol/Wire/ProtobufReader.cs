@@ -14,24 +14,27 @@ internal ref struct ProtobufReader
     private const int DepthMax = 100;
 
     private readonly ReadOnlySpan<byte> _bytes;
+    private readonly Dialect _dialect;
     private readonly int _depth;
     private int _position;
 
     public ProtobufReader(ReadOnlySpan<byte> bytes, Dialect dialect)
-        : this(bytes, dialect == Dialect.V1, 0)
+        : this(bytes, dialect, 0)
     {
     }
 
-    private ProtobufReader(ReadOnlySpan<byte> bytes, bool isV1, int depth)
+    private ProtobufReader(ReadOnlySpan<byte> bytes, Dialect dialect, int depth)
     {
         if (depth > DepthMax)
             throw new MessageException($"messages nest deeper than {DepthMax}");
         _bytes = bytes;
-        IsV1 = isV1;
+        _dialect = dialect;
         _depth = depth;
     }
 
-    public bool IsV1 { get; }
+    public readonly bool IsV0 => _dialect != Dialect.V1;
+
+    public readonly bool IsV1 => _dialect != Dialect.V0;
 
     /// <summary>The layout of the field that the reader stands on.</summary>
     public WireType Type { get; private set; }
@@ -126,7 +129,7 @@ internal ref struct ProtobufReader
     }
 
     /// <summary>A reader for a message inside of this one.</summary>
-    public readonly ProtobufReader Nested(ReadOnlySpan<byte> message) => new(message, IsV1, _depth + 1);
+    public readonly ProtobufReader Nested(ReadOnlySpan<byte> message) => new(message, _dialect, _depth + 1);
 
     private ReadOnlySpan<byte> Take(int size)
     {

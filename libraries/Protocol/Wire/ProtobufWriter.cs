@@ -14,7 +14,9 @@ internal sealed class ProtobufWriter(Dialect dialect) : IDisposable
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(FirstSize);
     private int _length;
 
-    public bool IsV1 { get; } = dialect == Dialect.V1;
+    public bool IsV0 { get; } = dialect != Dialect.V1;
+
+    public bool IsV1 { get; } = dialect != Dialect.V0;
 
     /// <summary>What was written. Gone with the writer.</summary>
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _length);
