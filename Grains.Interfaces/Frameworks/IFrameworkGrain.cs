@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Tasks;
@@ -66,6 +67,10 @@ public interface IFrameworkGrain : IGrainWithStringKey
     [Alias("Describe")]
     Task<FrameworkView?> Describe();
 
+    /// <summary>The latest answers to inverse offers, one for each agent.</summary>
+    [Alias("ReadInverseOfferAnswers")]
+    Task<ImmutableArray<InverseOfferAnswer>> ReadInverseOfferAnswers();
+
     /// <summary>
     /// The same in pages, all of one moment, so that a framework of any size can be read without a message or a document of its size; none if there is no such framework. The first page says
     /// what the framework is; then come its finished tasks, its offers, its tasks.
@@ -117,6 +122,10 @@ public sealed record SchedulerSubscription
     /// <summary>Not null: a silo subscribes for a scheduler that speaks HTTP.</summary>
     [Id(5)]
     public HttpScheduler? Http { get; init; }
+
+    /// <summary>False for clients that do not know the events about inverse offers, such as the SDK of 0.1.0.</summary>
+    [Id(20)]
+    public bool TakesInverseOffers { get; init; }
 }
 
 /// <summary>A scheduler that speaks HTTP, as its silo knows it.</summary>
@@ -189,4 +198,8 @@ public sealed record FrameworkView
     /// <summary>True if a scheduler is subscribed but has deactivated the framework.</summary>
     [Id(9)]
     public bool IsDeactivated { get; init; }
+
+    /// <summary>Inverse offers that wait for an answer.</summary>
+    [Id(20)]
+    public ImmutableArray<InverseOffer> InverseOffers { get => field.IsDefault ? [] : field; init; } = [];
 }

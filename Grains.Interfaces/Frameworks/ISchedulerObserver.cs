@@ -40,6 +40,14 @@ public abstract record SchedulerEvent
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerEvent.Rescinded")]
     public sealed record OfferRescinded([property: Id(0)] OfferId OfferId) : SchedulerEvent;
 
+    /// <summary>Agents that the framework uses are scheduled for maintenance. Accept or decline each inverse offer.</summary>
+    [GenerateSerializer, Immutable, Alias("mesos.SchedulerEvent.InverseOffers")]
+    public sealed record InverseOffersMade([property: Id(0)] ImmutableArray<InverseOffer> InverseOffers) : SchedulerEvent;
+
+    /// <summary>An inverse offer no longer needs an answer.</summary>
+    [GenerateSerializer, Immutable, Alias("mesos.SchedulerEvent.InverseOfferRescinded")]
+    public sealed record InverseOfferRescinded([property: Id(0)] OfferId InverseOfferId) : SchedulerEvent;
+
     /// <summary>A task changed; comes again after a reconnection until it is acknowledged.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerEvent.Update")]
     public sealed record TaskUpdated([property: Id(0)] StatusUpdate Update) : SchedulerEvent;
@@ -106,6 +114,13 @@ public abstract record SchedulerCall
     /// <summary>Tell what became of these operations on offers. Offers are for launches alone, so there is none that the masters know.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerCall.ReconcileOperations")]
     public sealed record ReconcileOperations([property: Id(0)] ImmutableArray<AskedOperation> Operations) : SchedulerCall;
+
+    /// <summary>Tell operators whether the framework can leave these agents in time. Unknown IDs are skipped.</summary>
+    [GenerateSerializer, Immutable, Alias("mesos.SchedulerCall.AnswerInverseOffers")]
+    public sealed record AnswerInverseOffers(
+        [property: Id(0)] ImmutableArray<OfferId> InverseOfferIds,
+        [property: Id(1)] bool IsAccepted,
+        [property: Id(2)] Filters Filters) : SchedulerCall;
 
     /// <summary>Forget all filters, and that offers were not wanted.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerCall.Revive")]

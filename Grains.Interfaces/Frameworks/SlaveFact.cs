@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
@@ -47,7 +48,12 @@ public abstract record SlaveFact
 
     /// <summary>Tasks of the framework that have ended on the slave and were acknowledged, oldest first: what the masters knew of them may be lost.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SlaveFact.History")]
-    public sealed record History([property: Id(0)] ImmutableArray<TaskSummary> Tasks) : SlaveFact;
+    public sealed record History([property: Id(0)] ImmutableArray<TaskSummary> Tasks) : SlaveFact
+    {
+        /// <summary>Travels in an empty history, which a 0.1.0 silo ignores. A new kind of fact would block the channel to it.</summary>
+        [Id(20)]
+        public UnavailabilityNotice? Maintenance { get; init; }
+    }
 
     /// <summary>The slave was removed from the cluster; its tasks are lost.</summary>
     /// <param name="Hostname">Where it was.</param>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
@@ -112,6 +113,10 @@ public sealed record AdmitAnswer
     /// <summary>Not null: the slave is another principal's, and nothing was done; says so.</summary>
     [Id(4)]
     public string? Forbidden { get; init; }
+
+    /// <summary>What the maintenance schedule says about a readmitted agent. Null if the cluster never had a schedule.</summary>
+    [Id(20)]
+    public MaintenanceNotice? Maintenance { get; init; }
 
     /// <summary>This answer.</summary>
     /// <exception cref="NotAuthorizedException">It has <see cref="Forbidden"/>.</exception>

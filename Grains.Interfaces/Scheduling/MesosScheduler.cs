@@ -110,6 +110,15 @@ public sealed class MesosScheduler : IAsyncDisposable
         _session.Accept([offer.Id], [], filters ?? Filters.Default);
     }
 
+    /// <summary>Tells operators that the framework can leave the agent before its maintenance. This kills no task.</summary>
+    /// <param name="offer">The inverse offer.</param>
+    /// <param name="filters">How long until the framework is asked again; 5 s by default.</param>
+    public void AcceptInverseOffer(InverseOffer offer, Filters? filters = null) => _session.Answer(offer, true, filters);
+
+    /// <summary>Tells operators that the framework may not be able to leave the agent in time. They can still take it down.</summary>
+    /// <inheritdoc cref="AcceptInverseOffer" path="/param"/>
+    public void DeclineInverseOffer(InverseOffer offer, Filters? filters = null) => _session.Answer(offer, false, filters);
+
     /// <summary>Ends a task: TERM, then KILL after a grace period. It is told by an update.</summary>
     /// <param name="task">Which.</param>
     /// <param name="policy">Counts in place of the task's own. A later call can shorten the grace period.</param>

@@ -62,6 +62,19 @@ internal sealed partial class SchedulerSession
         }
     }
 
+    public void Answer(InverseOffer offer, bool isAccepted, Filters? filters)
+    {
+        ArgumentNullException.ThrowIfNull(offer);
+        lock (_gate)
+        {
+            // Otherwise the inverse offer ended with an earlier session, and this one may be with a silo that cannot read the call.
+            if (_hasInverseOffers)
+            {
+                Add(new SchedulerCall.AnswerInverseOffers([offer.Id], isAccepted, filters ?? Filters.Default));
+            }
+        }
+    }
+
     public void Kill(TaskId task, KillPolicy? policy)
     {
         lock (_gate)

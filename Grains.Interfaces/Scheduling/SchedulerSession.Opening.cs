@@ -26,6 +26,8 @@ internal sealed partial class SchedulerSession
 
             _session = session;
             subscription = SchedulerSessionRules.Subscription(_ledger, Info, _id, isFirst: !_subscribedBefore);
+            subscription = subscription with { TakesInverseOffers = true };
+            _hasInverseOffers = false;
         }
 
         try

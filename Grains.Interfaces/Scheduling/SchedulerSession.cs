@@ -29,6 +29,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     private readonly Guid _id = Guid.NewGuid();
     private ClientSession<SchedulerCall>? _session;
     private bool _subscribedBefore;
+    private bool _hasInverseOffers;
     private volatile bool _tearingDown;
     private volatile bool _refused;
 
@@ -200,6 +201,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
                     TaskTrace.Note("scheduler.update", Info.Id!.Value, status.TaskId, status.State);
                 }
 
+                _hasInverseOffers |= happening is SchedulerEvent.InverseOffersMade;
                 _events.Writer.TryWrite(happening);
                 break;
         }

@@ -22,7 +22,8 @@ internal static class SchedulerSessionRules
     public static readonly TimeSpan SilenceTimeout = FrameworkPings.Interval * 1.5;
 
     /// <summary>Accepts and acknowledgements end with their session: its offers are gone, and unacknowledged updates come again.</summary>
-    public static bool OutlivesSession(SchedulerCall call) => call is not (SchedulerCall.Accept or SchedulerCall.Acknowledge);
+    public static bool OutlivesSession(SchedulerCall call) =>
+        call is not (SchedulerCall.AnswerInverseOffers or SchedulerCall.Accept or SchedulerCall.Acknowledge);
 
     public static SchedulerSubscription Subscription(SchedulerLedger ledger, FrameworkInfo info, Guid scheduler, bool isFirst) =>
         new() { Info = info, Unfinished = ledger.Unfinished(), FormerEnds = ledger.FormerEnds(), Scheduler = scheduler, First = isFirst };

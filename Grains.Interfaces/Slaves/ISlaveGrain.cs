@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
@@ -45,6 +46,10 @@ public interface ISlaveGrain : IGrainWithStringKey
     /// <summary>Takes back what is offered and not answered.</summary>
     [Alias("RescindOffers")]
     Task RescindOffers();
+
+    /// <summary>The maintenance schedule has changed for this agent's machine. Late and repeated notices are harmless.</summary>
+    [Alias("SetMaintenance")]
+    Task SetMaintenance(SlaveInfo info, MaintenanceNotice notice);
 
     /// <summary>All its tasks are to end, and nothing more is offered; null: not any more. One that has done so is removed if the order wants it. What is not known here yet is asked for by the next report of the ledger.</summary>
     [Alias("Drain")]

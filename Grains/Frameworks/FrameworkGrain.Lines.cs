@@ -92,6 +92,33 @@ public sealed partial class FrameworkGrain
         _effects.Clear();
         _gauges.Show(_state.State.Info is not null && _completed is null, _machine.Active, _scheduler is not null);
         Pace();
+        WatchInverseOffers();
+    }
+
+    /// <summary>The timer runs only while one of the framework's agents is scheduled for maintenance.</summary>
+    private void WatchInverseOffers()
+    {
+        _inverseOffers.SetActive(_machine.Active && _scheduler?.TakesInverseOffers == true);
+        if (_inverseOffers.IsEmpty)
+        {
+            _inverseOfferTimer?.Dispose();
+            _inverseOfferTimer = null;
+        }
+        else
+        {
+            _inverseOfferTimer ??= this.RegisterGrainTimer(RenewInverseOffers, _settings.AllocationInterval, _settings.AllocationInterval);
+        }
+    }
+
+    private Task RenewInverseOffers()
+    {
+        if (!_machine.IsBehind)
+        {
+            _inverseOffers.Tick(_time.GetUtcNow(), _effects.Events);
+            CarryOut();
+        }
+
+        return Task.CompletedTask;
     }
 
     /// <summary>A scheduler that catches up without a word is noticed at the next tick.</summary>
@@ -165,6 +192,7 @@ public sealed partial class FrameworkGrain
         _slaves.Close(slave);
         if (_lifecycle.RecordRefusal(slave, receipt, Now, _effects) == RefusalResult.SlaveLost)
         {
+            _inverseOffers.Remove(slave, _effects.Events);
             CarryOut();
         }
         else

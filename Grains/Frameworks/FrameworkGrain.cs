@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -33,6 +35,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly FrameworkGauges _gauges;
     private readonly LaunchTimes _launches;
     private readonly TokenBucket _allowance;
+    private readonly InverseOfferBook _inverseOffers;
+    private IGrainTimer? _inverseOfferTimer;
     private FrameworkMachine _machine = null!;
     private FrameworkLifecycle _lifecycle = null!;
     private SchedulerLine? _scheduler;
@@ -44,6 +48,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         RecordCodec codec,
         MasterDowntime downtime,
         MasterSettings settings,
+        MasterIdentity identity,
         AuthorizationService authorization,
         MasterInstruments instruments,
         TimeProvider time,
@@ -57,6 +62,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _time = time;
         _log = log;
         _slaves = new(MakeOutbox);
+        _inverseOffers = new InverseOfferBook(Id, identity.NewOfferId, settings.OfferTimeout);
         _gauges = new FrameworkGauges(instruments);
         _launches = new LaunchTimes(instruments.Latency.Launch, time);
         // Calls and their answers, beside the starts of tasks and the news of them.
@@ -120,6 +126,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
         var epoch = new Epoch(Guid.NewGuid(), _state.State.Epoch);
         _scheduler = new SchedulerLine(epoch, scheduler, SchedulerOutbox(epoch, scheduler), subscription.Http is not null);
+        _scheduler.TakesInverseOffers = subscription.TakesInverseOffers;
+        _inverseOffers.SetActive(false);
         var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
         _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
@@ -141,6 +149,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         {
             _instruments.Count(call);
             var result = _lifecycle.Submit(_state.State, call, Now, _effects);
+            _inverseOffers.Submit(call, _time.GetUtcNow());
             _allowance.Spend(result.Cost);
             hasNews |= result.ConcernsAllocator;
         }
@@ -200,6 +209,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
                 return Receipt.Gone;
         }
 
+        _inverseOffers.Report(slave, facts.Items.AsSpan(), _time.GetUtcNow(), _effects.Events);
         (SlaveId, FrameworkCall)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
         if (overrulings.Length > 0 && !await Overrule(overrulings))
@@ -219,6 +229,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     public Task<FrameworkReport?> ReportToAllocator() => Task.FromResult(_lifecycle.ReportToAllocator(_state.State));
 
     public Task<FrameworkView?> Describe() => Task.FromResult(_state.State.Info is { } info ? View(info) : null);
+
+    public Task<ImmutableArray<InverseOfferAnswer>> ReadInverseOfferAnswers() => Task.FromResult(_inverseOffers.Answers);
 
     public async IAsyncEnumerable<FrameworkPage> ReadPages(EndsMark? follow)
     {
@@ -251,6 +263,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     {
         RegisteredAt = _state.State.RegisteredAt,
         ReregisteredAt = _state.State.ReregisteredAt,
+        InverseOffers = _inverseOffers.Outstanding,
         IsDeactivated = _scheduler is not null && !_machine.Active,
     };
 
@@ -266,5 +279,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private sealed record SchedulerLine(Epoch Epoch, ISchedulerObserver Observer, Outbox<SchedulerEvent> Events, bool SpeaksHttp)
     {
         public Inbox Calls { get; } = new();
+
+        public bool TakesInverseOffers { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -37,6 +38,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
     private readonly SlaveHolders _holders = new();
     private readonly SlaveAdmissions _admissions;
     private RegistrarLogStore _store = null!;
+    private ScheduleNotifier _schedule = null!;
     private MasterInfo _master = null!;
     private (Registry? Of, ImmutableArray<SlaveInfo> Slaves) _view = (null, []);
     private bool _hasGivenUp;
@@ -96,12 +98,14 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         }
 
         _restoreGraceEnd = RecoveryClock + RestoreGrace;
+        _schedule = new ScheduleNotifier(() => _store.Current, _codec, GrainFactory, _time, _log);
         _registrarInstruments.Show(Measure);
         LogRecovered(_log, registry.Slaves.Count, registry.Removed.Count, _index.Frameworks.Length);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
+        _schedule.Stop();
         _registrarInstruments.Hide(Measure);
         // With the write, which could else come after the next activation has read the list.
         await Task.WhenAll(_store.DisposeAsync().AsTask(), _early.Write);
@@ -115,6 +119,11 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         if (SlaveValidation.Judge(info) is { } refusal)
         {
             return new AdmitAnswer { Refusal = refusal };
+        }
+
+        if (await IsMachineDown(info))
+        {
+            return new AdmitAnswer { Refusal = ScheduleRules.MachineDown };
         }
 
         var operation = new RegistryOperation.Admit(
@@ -219,6 +228,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
             }
 
             IncludeFrameworks(RecordTable.Empty.With(writes));
+            _schedule.RecordWrites(writes);
             return true;
         }
         catch (RegistrarAbortedException e)
@@ -289,8 +299,25 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         }
     }
 
-    private AdmitAnswer Complete(RegistryOperation operation, RegistryVerdict verdict) =>
-        _admissions.Complete(operation, verdict, _index.Frameworks, RecoveryClock);
+    private AdmitAnswer Complete(RegistryOperation operation, RegistryVerdict verdict)
+    {
+        var answer = _admissions.Complete(operation, verdict, _index.Frameworks, RecoveryClock);
+        return operation is RegistryOperation.Readmit readmit && answer.Refusal is null && _schedule.NoticeFor(readmit.Info) is { } notice
+            ? answer with { Maintenance = notice }
+            : answer;
+    }
+
+    private async Task<bool> IsMachineDown(SlaveInfo info)
+    {
+        if (_schedule.NoticeFor(info) is not { IsDown: true })
+        {
+            return false;
+        }
+
+        // A refusal ends the agent, so a quorum must confirm that this registrar still leads.
+        await ReadStore();
+        return _schedule.NoticeFor(info)!.IsDown;
+    }
 
     private RegistrarFigures Measure()
     {

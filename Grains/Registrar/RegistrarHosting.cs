@@ -1,3 +1,4 @@
+using MesosOrleans.Maintenance;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 
@@ -15,6 +16,7 @@ public static class RegistrarHosting
         services.Configure<ExceptionSerializationOptions>(exceptions => exceptions.SupportedNamespacePrefixes.Add(nameof(MesosOrleans)));
         services.AddSingleton<RegistryCodecStore>();
         services.AddSingleton<RecordCodec>();
+        services.AddSingleton<ScheduleStore>();
         services.AddSingleton<RegistryRecordsClient>();
         services.AddSingleton<RegistryMigration>();
         services.AddSingleton<MasterDowntime>();

@@ -161,6 +161,7 @@ public sealed partial class SlaveGrain
         try
         {
             var answer = (await Readmit(Machine!.Info, Machine.Epoch.Number)).UnlessForbidden();
+            ApplyMaintenance(Machine.Info, answer.Maintenance);
             if (_lifecycle.JudgeReaffirmation(answer) is { } removal)
             {
                 BeginRemoval(removal.Reason);

@@ -23,6 +23,7 @@ public sealed partial class SlaveGrain
     /// <param name="untilOffered">Facts are held until the allocator has answered, and no longer than an outbox holds anything.</param>
     private void CarryOut(bool untilOffered = false)
     {
+        _lifecycle.AnnounceMaintenance(_effects);
         if (_effects.Commands.Count > 0)
         {
             SendCommands();

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -100,6 +101,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         }
 
         var admitted = _lifecycle.BeginRegistration() ? (await Readmit(registration.Info, registration.Number)).UnlessForbidden() : null;
+        ApplyMaintenance(registration.Info, admitted?.Maintenance);
         switch (_lifecycle.JudgeRegistration(registration, admitted))
         {
             case RegistrationVerdict.Removed:
@@ -215,6 +217,12 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         return Task.CompletedTask;
     }
 
+    public Task SetMaintenance(SlaveInfo info, MaintenanceNotice notice)
+    {
+        ApplyMaintenance(info, notice);
+        return Task.CompletedTask;
+    }
+
     public Task Drain(SlaveDrain? drain)
     {
         Machine?.Drain(drain, _effects);
@@ -231,6 +239,23 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     public Task<SlaveView> Summarize() => Task.FromResult(
         Machine?.Summarize(_registeredAt, _reregisteredAt)
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
+
+    private void ApplyMaintenance(SlaveInfo info, MaintenanceNotice? notice)
+    {
+        if (notice is null)
+        {
+            return;
+        }
+
+        if (_lifecycle.SetMaintenance(info, notice, _effects) is { } removal)
+        {
+            BeginRemoval(removal.Reason);
+        }
+        else if (_agent is not null)
+        {
+            CarryOut();
+        }
+    }
 
     private sealed record AgentLine(Epoch Epoch, IAgentObserver Observer, Outbox<AgentCommand> Commands)
     {

@@ -44,6 +44,11 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public static readonly AclAction DrainAgents = new("drain_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction DeactivateAgents = new("deactivate_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction ReactivateAgents = new("reactivate_agents", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction GetSchedules = new("get_maintenance_schedules", Principals, "machines") { IsOptIn = true };
+    public static readonly AclAction UpdateSchedules = new("update_maintenance_schedules", Principals, "machines") { IsOptIn = true };
+    public static readonly AclAction GetMaintenanceStatuses = new("get_maintenance_statuses", Principals, "machines") { IsOptIn = true };
+    public static readonly AclAction StartMaintenances = new("start_maintenances", Principals, "machines") { IsOptIn = true };
+    public static readonly AclAction StopMaintenances = new("stop_maintenances", Principals, "machines") { IsOptIn = true };
     public static readonly AclAction UpdateWeights = new("update_weights", Principals, "roles") { IsOptIn = true };
     public static readonly AclAction SetLogLevel = new("set_log_level", Principals, "level") { IsOptIn = true };
     public static readonly AclAction AccessMesosLogs = new("access_mesos_logs", Principals, "logs") { IsOptIn = true };
@@ -58,6 +63,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         RegisterFrameworks, RunTasks, ShutdownFrameworks, KillTasks, GetEndpoints, ChangeEndpoints, AccessSandboxes, ChangeLog, HttpGet,
         HttpPut, RegisterAgents, MarkAgentsGone, DrainAgents, DeactivateAgents, ReactivateAgents, UpdateWeights, SetLogLevel,
         AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles,
+        GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
     ];
 
     /// <summary>The actions by which Mesos filters the cluster's state. A silo refuses the whole answer instead.</summary>
@@ -68,8 +74,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     [
         "reserve_resources", "unreserve_resources", "create_volumes", "destroy_volumes", "resize_volumes", "create_block_disks",
         "destroy_block_disks", "create_mount_disks", "destroy_mount_disks", "destroy_raw_disks", "get_quotas", "update_quotas",
-        "set_quotas", "remove_quotas", "get_maintenance_schedules", "update_maintenance_schedules", "get_maintenance_statuses",
-        "start_maintenances", "stop_maintenances",
+        "set_quotas", "remove_quotas",
 
         // In Mesos too, only an agent's own --acls decide these.
         "launch_nested_containers_as_user", "launch_nested_containers_under_parent_with_user", "launch_nested_container_sessions_as_user",
@@ -87,7 +92,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public bool IsOptIn { get; private init; }
 
     /// <summary>False if the objects have no names, so that a rule can only say ANY or NONE.</summary>
-    public bool HasNamedObjects => Object is not ("agents" or "level" or "logs" or "flags");
+    public bool HasNamedObjects => Object is not ("agents" or "machines" or "level" or "logs" or "flags");
 
     public bool IsHttp => this == HttpGet || this == HttpPut;
 

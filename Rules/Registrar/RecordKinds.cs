@@ -1,5 +1,6 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Maintenance;
 
 namespace MesosOrleans.Registrar;
 
@@ -27,6 +28,12 @@ public static class RecordKinds
 
     /// <summary>The version of the allocator's grain state that was last imported into the three kinds above.</summary>
     public static readonly RecordKind<long> OrdersImport = new("orders-import");
+
+    /// <summary>The maintenance schedule, by <c>hostname/ip</c>.</summary>
+    public static readonly RecordKind<ScheduledMachine> ScheduledMachine = new("scheduled-machine");
+
+    /// <summary>Rises with each change of the schedule, so that concurrent changes conflict. It is never deleted.</summary>
+    public static readonly RecordKind<long> ScheduleRevision = new("schedule-revision");
 
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");

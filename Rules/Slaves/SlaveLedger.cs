@@ -32,6 +32,9 @@ public sealed class SlaveLedger
 
     public int OfferCount => _offers.Count;
 
+    /// <summary>The frameworks that use or are offered something, once for each role.</summary>
+    public IEnumerable<FrameworkId> Holders => _held.Keys.Select(holder => holder.FrameworkId);
+
     /// <summary>
     /// The last report still says all that the allocator must know. So it does when an offer was used up by a task: who holds what has not changed.
     /// </summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -23,6 +24,8 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     private Epoch? _session;
     private bool _isMarkedGone;
     private bool _isUnregistered;
+    private bool _isMachineDown;
+    private SlaveUnavailability? _unavailability;
 
     public SlaveMachine? Machine { get; private set; }
 
@@ -219,6 +222,21 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         return new(MarkedGone);
     }
 
+    /// <summary>Applies what the maintenance schedule says. An agent on a DOWN machine is removed.</summary>
+    public RemovalOrder? SetMaintenance(SlaveInfo info, MaintenanceNotice notice, SlaveEffects effects)
+    {
+        if (IsLeaving || !(_unavailability ??= new()).Apply(notice, MachineFor(info), effects) || !notice.IsDown)
+        {
+            return null;
+        }
+
+        _isMachineDown = true;
+        return new(ScheduleRules.MachineDown);
+    }
+
+    /// <inheritdoc cref="SlaveUnavailability.Announce"/>
+    public void AnnounceMaintenance(SlaveEffects effects) => _unavailability?.Announce(Machine!, effects);
+
     /// <summary>Only the agent of the current session may remove its slave. A repeated call changes nothing.</summary>
     public (Receipt Receipt, RemovalOrder? Removal) Unregister(Epoch epoch)
     {
@@ -238,6 +256,7 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     {
         var reason = _isMarkedGone ? MarkedGone
             : _isUnregistered ? Unregistered
+            : _isMachineDown ? ScheduleRules.MachineDown
             : _session is null ? NotRegistered : "it did not answer pings";
         MarkRemoved($"Slave {id} was removed from the cluster: {reason}", frameworks, effects);
     }

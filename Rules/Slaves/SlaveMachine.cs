@@ -42,6 +42,11 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public int OfferCount => _ledger.OfferCount;
 
+    public IEnumerable<FrameworkId> Holders => _ledger.Holders;
+
+    /// <summary>The scheduled maintenance, which each offer shows.</summary>
+    public Unavailability? Unavailability { get; internal set; }
+
     public Resources Total => _ledger.Total;
 
     public Resources Used => _ledger.Used;
@@ -173,6 +178,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
                 Hostname = Info.Hostname,
                 Resources = request.Resources,
                 Attributes = Info.Attributes,
+                Unavailability = Unavailability,
                 ExecutorIds = _executors.Of(framework),
                 SlaveEpoch = Epoch,
                 Ip = Info.Ip,

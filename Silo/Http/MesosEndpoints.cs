@@ -6,6 +6,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Later;
+using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Silo.Http.Operators;
 using MesosOrleans.Silo.Http.Schedulers;
 using MesosOrleans.Silo.Telemetry;
@@ -28,6 +29,7 @@ internal static class MesosEndpoints
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
         services.AddSingleton<SessionCookie>();
         services.AddSingleton<AgentPasses>();
+        services.AddSingleton<ScheduleCalls>();
         services.AddSingleton<OperatorReads>();
         services.AddSingleton<OperatorWrites>();
         services.AddSingleton<OperatorStreams>();
@@ -60,6 +62,7 @@ internal static class MesosEndpoints
         app.MapState();
         app.MapLater();
         app.MapTasks();
+        app.MapSchedule();
         app.MapRoles();
         app.MapStats();
         app.MapRegistry();

@@ -31,6 +31,16 @@ internal static class JsonRequest
         }
     }
 
+    /// <summary>Parses a body that is not a single message, or whose field names must be checked.</summary>
+    /// <exception cref="JsonException">The body is not JSON, or cannot be decoded.</exception>
+    public static JsonDocument Parse(ReadOnlySpan<byte> body, string? contentType)
+    {
+        body = ToUtf8(body, CharsetOf(contentType ?? ""));
+        return !Utf8.IsValid(body) ? throw new JsonException("the body is not valid Unicode; send UTF-8")
+            : body.Length > CommentedBytesMax ? JsonDocument.Parse(body.ToArray(), Lenient)
+            : JsonDocument.Parse(CommentedText.BlankCommentLines(Encoding.UTF8.GetString(body)), Lenient);
+    }
+
     private static string? CharsetOf(string contentType) =>
         contentType.Contains(';', StringComparison.Ordinal) && MediaTypeHeaderValue.TryParse(contentType, out var type)
             ? type.CharSet?.Trim('"').ToUpperInvariant()

@@ -29,6 +29,9 @@ internal static class SiloRoutes
         ["/master/tasks"] = HttpAccess.Read,
         ["/master/roles.json"] = HttpAccess.Read,
         ["/master/roles"] = HttpAccess.Read,
+        // A POST also needs a principal that may make changes.
+        ["/master/maintenance/schedule"] = HttpAccess.Read,
+        ["/master/maintenance/status"] = HttpAccess.Read,
         ["/master/flags"] = HttpAccess.Read,
         ["/master/stats.json"] = HttpAccess.Read,
         ["/registrar(1)/registry"] = HttpAccess.Read,
@@ -62,6 +65,8 @@ internal static class SiloRoutes
 
         ["/master/shutdown"] = HttpAccess.Known,
         ["/master/teardown"] = HttpAccess.Known,
+        ["/master/machine/down"] = HttpAccess.Known,
+        ["/master/machine/up"] = HttpAccess.Known,
         ["/master/session"] = HttpAccess.Known,
         ["/registrar(1)/replicas"] = HttpAccess.Known,
     });

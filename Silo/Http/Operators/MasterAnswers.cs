@@ -65,6 +65,7 @@ internal static class MasterAnswers
             ReregisteredTime = framework.ReregisteredAt == framework.RegisteredAt ? null : Since1970(framework.ReregisteredAt),
             UnregisteredTime = Since1970(framework.UnregisteredAt),
             Offers = framework.Offers,
+            InverseOffers = [.. framework.InverseOffers.Select(InverseOfferMessage.Of)],
             AllocatedResources = allocated,
             OfferedResources = offered,
         };

@@ -2,6 +2,7 @@ using System.Text;
 using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.Operators;
 using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
@@ -32,6 +33,8 @@ internal static class OperatorEndpoint
                     { Type: MasterCallType.DrainAgent } => writes.Drain(http, call.DrainAgent!),
                     { Type: MasterCallType.DeactivateAgent } => writes.SetActive(http, call.DeactivateAgent!.SlaveId, false),
                     { Type: MasterCallType.ReactivateAgent } => writes.SetActive(http, call.ReactivateAgent!.SlaveId, true),
+                    { Type: >= MasterCallType.GetMaintenanceStatus and <= MasterCallType.StopMaintenance } =>
+                        http.RequestServices.GetRequiredService<ScheduleCalls>().Answer(http, call, format),
                     { Type: MasterCallType.Subscribe } => streams.Subscribe(http, format),
                     _ => Read(http, reads, call.Type!.Value, format),
                 });

@@ -5,13 +5,13 @@ using MesosOrleans.Registrar;
 
 namespace MesosOrleans.Silo.Http.Operators;
 
-/// <summary>What operators may ask of the cluster. Of what there is none here, as maintenance, the answer says so.</summary>
+/// <summary>What operators may ask of the cluster.</summary>
 internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
 {
     /// <summary>False: it is no question, or one that is not understood.</summary>
     public static bool Knows(MasterCallType type) => type is MasterCallType.GetState or MasterCallType.GetAgents or MasterCallType.GetFrameworks or MasterCallType.GetExecutors
         or MasterCallType.GetTasks or MasterCallType.GetRoles or MasterCallType.GetWeights or MasterCallType.GetMaster or MasterCallType.GetOperations
-        or MasterCallType.GetMaintenanceStatus or MasterCallType.GetMaintenanceSchedule or MasterCallType.GetQuota;
+        or MasterCallType.GetQuota;
 
     /// <summary>The answer to a known question; null while nobody leads.</summary>
     public async Task<MasterResponse?> Answer(MasterCallType type, CancellationToken cancelled) =>
@@ -32,8 +32,6 @@ internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
         MasterCallType.GetWeights => new() { Type = MasterResponseType.GetWeights, GetWeights = MasterAnswers.Weights(await cluster.ReadWeights(cancelled)) },
         MasterCallType.GetMaster => new() { Type = MasterResponseType.GetMaster, GetMaster = MasterAnswers.Master(registry.Master, silo) },
         MasterCallType.GetOperations => new() { Type = MasterResponseType.GetOperations, GetOperations = BarePart.Instance },
-        MasterCallType.GetMaintenanceStatus => new() { Type = MasterResponseType.GetMaintenanceStatus, GetMaintenanceStatus = new StatusPart(BarePart.Instance) },
-        MasterCallType.GetMaintenanceSchedule => new() { Type = MasterResponseType.GetMaintenanceSchedule, GetMaintenanceSchedule = new SchedulePart(BarePart.Instance) },
         MasterCallType.GetQuota => new() { Type = MasterResponseType.GetQuota, GetQuota = new StatusPart(BarePart.Instance) },
         _ => throw new ArgumentOutOfRangeException(nameof(type), type, "no question about the cluster"),
     };

@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -114,9 +115,16 @@ internal sealed partial class OperatorWrites(IGrainFactory grains, IHttpCallers 
             return;
         }
 
-        if (await grains.Registrar().Find(call.SlaveId) is null)
+        if (await grains.Registrar().Find(call.SlaveId) is not { } agent)
         {
             await ApiCall.Refuse(http, StatusCodes.Status400BadRequest, UnknownSlave);
+            return;
+        }
+
+        if (await http.RequestServices.GetRequiredService<ScheduleStore>().IsScheduled(agent))
+        {
+            await ApiCall.Refuse(http, StatusCodes.Status400BadRequest,
+                $"Agent {call.SlaveId} is part of a maintenance schedule; take its machine out of the schedule, or use 'mesos drain'");
             return;
         }
 

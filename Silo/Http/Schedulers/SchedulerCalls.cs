@@ -24,11 +24,13 @@ internal static class SchedulerCalls
         return roles.IsEmpty ? [] : [new SchedulerCall.Suppress { Roles = roles }];
     }
 
-    /// <summary>In order; none for what speaks of something that nobody has: inverse offers, and updates of operations that would have to be acknowledged.</summary>
+    /// <summary>In order; none for what speaks of something that nobody has: updates of operations that would have to be acknowledged.</summary>
     public static ImmutableArray<SchedulerCall> Of(SchedulerCallMessage call) => call.Type switch
     {
         SchedulerCallType.Accept => Accept(call.Accept!),
         SchedulerCallType.Decline => Decline(call.Decline!.OfferIds, call.Decline.Filters),
+        SchedulerCallType.AcceptInverseOffers => [Answer(call.AcceptInverseOffers!, isAccepted: true)],
+        SchedulerCallType.DeclineInverseOffers => [Answer(call.DeclineInverseOffers!, isAccepted: false)],
         SchedulerCallType.Revive => [new SchedulerCall.Revive { Roles = call.Revive?.Roles ?? [] }],
         SchedulerCallType.Suppress => [new SchedulerCall.Suppress { Roles = call.Suppress?.Roles ?? [] }],
         SchedulerCallType.Kill => [new SchedulerCall.Kill(call.Kill!.TaskId, call.Kill.SlaveId, call.Kill.KillPolicy)],
@@ -56,6 +58,9 @@ internal static class SchedulerCalls
         var capped = Capped(filters);
         return [.. offers.Select(offer => new SchedulerCall.Accept([offer], [], capped))];
     }
+
+    private static SchedulerCall.AnswerInverseOffers Answer(InverseOfferAnswerMessage answer, bool isAccepted) =>
+        new(answer.InverseOfferIds, isAccepted, Capped(answer.Filters));
 
     private static Filters Capped(Filters? filters) =>
         filters is null ? Filters.Default : filters.RefuseSeconds > RefuseSecondsMax ? new Filters { RefuseSeconds = RefuseSecondsMax } : filters;

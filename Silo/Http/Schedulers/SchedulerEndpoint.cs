@@ -55,7 +55,8 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         try
         {
             var subscription = new SchedulerSubscription { Info = info, Scheduler = Guid.NewGuid(), First = true, Http = new HttpScheduler(http.Principal()) };
-            session = await stream.Open(subscription, self, SchedulerEvents.Subscribed(id, silo, HeartbeatInterval));
+            session = await stream.Open(
+                subscription with { TakesInverseOffers = true }, self, SchedulerEvents.Subscribed(id, silo, HeartbeatInterval));
             if (session is { } epoch)
                 await Stream(http, stream, id, epoch, SchedulerCalls.Suppress(subscribe));
             else
@@ -162,6 +163,10 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
 
         if (call.UpdateFramework is { } update && call.Type is SchedulerCallType.UpdateFramework)
             return await Update(http, update, framework, session, own);
+
+        // A grain on a 0.1.0 silo cannot read these calls, and in the stream's queue they would hold up all later ones.
+        if (call.Type is SchedulerCallType.AcceptInverseOffers or SchedulerCallType.DeclineInverseOffers)
+            own = null;
 
         var receipt = call.Type is SchedulerCallType.Teardown
             ? await grains.Framework(framework).Teardown(session)

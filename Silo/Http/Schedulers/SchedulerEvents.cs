@@ -43,6 +43,13 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
     {
         SchedulerEvent.OffersMade e => new() { Type = SchedulerEventType.Offers, Offers = new OffersMessage { Offers = [.. e.Offers.Select(Of)] } },
         SchedulerEvent.OfferRescinded e => new() { Type = SchedulerEventType.Rescind, Rescind = new RescindMessage(e.OfferId) },
+        SchedulerEvent.InverseOffersMade e => new()
+        {
+            Type = SchedulerEventType.InverseOffers,
+            InverseOffers = new InverseOffersMessage { InverseOffers = [.. e.InverseOffers.Select(Of)] },
+        },
+        SchedulerEvent.InverseOfferRescinded e =>
+            new() { Type = SchedulerEventType.RescindInverseOffer, RescindInverseOffer = new(e.InverseOfferId) },
         SchedulerEvent.TaskUpdated e => new() { Type = SchedulerEventType.Update, Update = new UpdateMessage(Of(e.Update)) },
         SchedulerEvent.MessageReceived e => new() { Type = SchedulerEventType.Message, Message = new ExecutorDataMessage(e.SlaveId, e.ExecutorId, e.Data) },
         SchedulerEvent.ExecutorLost e => new()
@@ -66,6 +73,12 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
         _ => throw new ArgumentOutOfRangeException(nameof(happening), happening, "not an event of a framework grain"),
     };
 
+    private UrlMessage UrlOf(string? hostname, string? ip, int port) =>
+        new(scheme, new AddressMessage { Hostname = hostname, Ip = ip ?? hostname, Port = port }) { Path = "/slave(1)" };
+
+    private InverseOfferMessage Of(InverseOffer offer) =>
+        InverseOfferMessage.Of(offer) with { Url = UrlOf(offer.Machine.Hostname, offer.Machine.Ip, offer.Port) };
+
     private OfferMessage Of(Offer offer)
     {
         var allocation = _hasRoles ? new AllocationMessage(offer.Role) : null;
@@ -75,7 +88,8 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
             FrameworkId = offer.FrameworkId,
             SlaveId = offer.SlaveId,
             Hostname = offer.Hostname,
-            Url = new UrlMessage(scheme, new AddressMessage { Hostname = offer.Hostname, Ip = offer.Ip ?? offer.Hostname, Port = offer.Port }) { Path = "/slave(1)" },
+            Url = UrlOf(offer.Hostname, offer.Ip, offer.Port),
+            Unavailability = offer.Unavailability,
             Resources = Of(offer.Resources, allocation),
             Attributes = offer.Attributes,
             ExecutorIds = offer.ExecutorIds,

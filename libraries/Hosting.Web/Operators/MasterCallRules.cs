@@ -38,6 +38,7 @@ internal static class MasterCallRules
     public static HttpAccess AccessTo(MasterCallType type) => type switch
     {
         MasterCallType.SetLoggingLevel => HttpAccess.Change,
+        MasterCallType.UpdateMaintenanceSchedule or MasterCallType.StartMaintenance or MasterCallType.StopMaintenance => HttpAccess.Known,
         MasterCallType.Teardown or MasterCallType.MarkAgentGone or MasterCallType.UpdateWeights or MasterCallType.DrainAgent or MasterCallType.DeactivateAgent or MasterCallType.ReactivateAgent => HttpAccess.Known,
         _ => HttpAccess.Read,
     };

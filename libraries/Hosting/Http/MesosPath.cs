@@ -69,6 +69,7 @@ public sealed class MesosPath
             [Help, ..] => parts.Length,
             [_, Api, _, var api, ..] when Apis.Contains(api) => 4,
             [_, Api, ..] => 3,
+            ["master", "maintenance" or "machine" or "machines", ..] => 3,
             _ => 2,
         }));
     }

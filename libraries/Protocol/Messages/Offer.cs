@@ -36,6 +36,10 @@ public sealed record Offer
     [Id(6)]
     public ImmutableArray<ExecutorId> ExecutorIds { get; init; } = [];
 
+    /// <summary>The maintenance that is scheduled for the agent's machine, if any.</summary>
+    [Id(9)]
+    public Unavailability? Unavailability { get; init; }
+
     /// <summary>The slave's session that it belongs to; an accept carries it back. Ours, not of Mesos.</summary>
     [Id(100)]
     public Sessions.Epoch SlaveEpoch { get; init; }

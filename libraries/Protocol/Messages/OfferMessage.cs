@@ -33,6 +33,9 @@ internal sealed record OfferMessage
     [Id(6)]
     public ImmutableArray<ExecutorId> ExecutorIds { get; init; } = [];
 
+    [Id(9)]
+    public Unavailability? Unavailability { get; init; }
+
     [Id(10)]
     public AllocationMessage? AllocationInfo { get; init; }
 }

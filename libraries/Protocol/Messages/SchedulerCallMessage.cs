@@ -24,10 +24,10 @@ internal sealed record SchedulerCallMessage
     public DeclineMessage? Decline { get; init; }
 
     [Id(13)]
-    public UnreadMessage? AcceptInverseOffers { get; init; }
+    public InverseOfferAnswerMessage? AcceptInverseOffers { get; init; }
 
     [Id(14)]
-    public UnreadMessage? DeclineInverseOffers { get; init; }
+    public InverseOfferAnswerMessage? DeclineInverseOffers { get; init; }
 
     [Id(15)]
     public RolesMessage? Revive { get; init; }
@@ -158,6 +158,16 @@ internal sealed record DeclineMessage
 {
     [Id(1)]
     public ImmutableArray<OfferId> OfferIds { get; init; } = [];
+
+    [Id(2)]
+    public Filters? Filters { get; init; }
+}
+
+[Message]
+internal sealed record InverseOfferAnswerMessage
+{
+    [Id(1)]
+    public ImmutableArray<OfferId> InverseOfferIds { get; init; } = [];
 
     [Id(2)]
     public Filters? Filters { get; init; }

@@ -31,6 +31,12 @@ internal sealed record SchedulerEventMessage
     [Id(8)]
     public ErrorMessage? Error { get; init; }
 
+    [Id(9)]
+    public InverseOffersMessage? InverseOffers { get; init; }
+
+    [Id(10)]
+    public RescindInverseOfferMessage? RescindInverseOffer { get; init; }
+
     [Id(11)]
     public OperationNewsMessage? UpdateOperationStatus { get; init; }
 
@@ -38,7 +44,7 @@ internal sealed record SchedulerEventMessage
     public static SchedulerEventMessage Heartbeat { get; } = new() { Type = SchedulerEventType.Heartbeat };
 }
 
-/// <summary>Kinds of events (mesos.v1.scheduler.Event.Type); there are no inverse offers here.</summary>
+/// <summary>Kinds of events (mesos.v1.scheduler.Event.Type).</summary>
 [WireEnum]
 internal enum SchedulerEventType
 {
@@ -51,6 +57,8 @@ internal enum SchedulerEventType
     Failure = 6,
     Error = 7,
     Heartbeat = 8,
+    InverseOffers = 9,
+    RescindInverseOffer = 10,
     UpdateOperationStatus = 11,
 }
 
@@ -73,6 +81,16 @@ internal sealed record OffersMessage
 
 [Message]
 internal sealed record RescindMessage([property: Id(1)] OfferId OfferId);
+
+[Message]
+internal sealed record InverseOffersMessage
+{
+    [Id(1)]
+    public ImmutableArray<InverseOfferMessage> InverseOffers { get; init; } = [];
+}
+
+[Message]
+internal sealed record RescindInverseOfferMessage([property: Id(1)] OfferId InverseOfferId);
 
 [Message]
 internal sealed record UpdateMessage([property: Id(1)] TaskStatusMessage Status);

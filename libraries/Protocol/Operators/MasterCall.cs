@@ -44,13 +44,13 @@ internal sealed record MasterCall : IProcessCall
     public BarePart? ShrinkVolume { get; init; }
 
     [Id(11)]
-    public BarePart? UpdateMaintenanceSchedule { get; init; }
+    public SchedulePart? UpdateMaintenanceSchedule { get; init; }
 
     [Id(12)]
-    public BarePart? StartMaintenance { get; init; }
+    public MachinesPart? StartMaintenance { get; init; }
 
     [Id(13)]
-    public BarePart? StopMaintenance { get; init; }
+    public MachinesPart? StopMaintenance { get; init; }
 
     [Id(21)]
     public DrainAgentCall? DrainAgent { get; init; }

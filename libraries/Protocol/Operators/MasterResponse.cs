@@ -40,7 +40,7 @@ internal sealed record MasterResponse
     public MasterPart? GetMaster { get; init; }
 
     [Id(17)]
-    public StatusPart? GetMaintenanceStatus { get; init; }
+    public MaintenanceStatusPart? GetMaintenanceStatus { get; init; }
 
     [Id(18)]
     public SchedulePart? GetMaintenanceSchedule { get; init; }
@@ -129,6 +129,9 @@ internal sealed record FrameworkPart([property: Id(1)] FrameworkInfo FrameworkIn
 
     [Id(7)]
     public ImmutableArray<Offer> Offers { get; init; } = [];
+
+    [Id(8)]
+    public ImmutableArray<InverseOfferMessage> InverseOffers { get; init; } = [];
 
     [Id(9)]
     public Resources AllocatedResources { get; init; } = Resources.Empty;
@@ -250,7 +253,3 @@ internal sealed record MasterPart
 /// <summary>Maintenance or quotas: there are none.</summary>
 [Message]
 internal sealed record StatusPart([property: Id(1)] BarePart Status);
-
-/// <summary>Windows of maintenance: there are none.</summary>
-[Message]
-internal sealed record SchedulePart([property: Id(1)] BarePart Schedule);
