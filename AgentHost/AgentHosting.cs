@@ -13,6 +13,7 @@ using MesosOrleans.AgentHost.Http.Executors;
 using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
@@ -54,7 +55,7 @@ internal static class AgentHosting
             return end.Code;
         }
         catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or IsolatorException or ContainerizerException or CredentialsException
-            or TlsException)
+            or TlsException or VolumeException)
         {
             await Console.Error.WriteLineAsync($"{flags.Set.Name}: {e.Message}");
             return CannotStart;
@@ -95,6 +96,7 @@ internal static class AgentHosting
             .AddFetcher(flags, workDirectory)
             .AddSingleton<IHealthChecker, HealthCheckService>()
             .AddSandboxCollector(flags, workDirectory)
+            .AddVolumes(workDirectory, identity.Info.Resources)
             .AddContainerizers(flags, workDirectory)
             .AddSingleton(socket)
             .AddSingleton<ExecutorEndpoint>()

@@ -19,4 +19,7 @@ internal sealed record AgentIdentity(
 {
     /// <summary>The <c>ip:port</c> that executors use. Behind NAT, the advertised one may not be reachable from this machine.</summary>
     public string LocalEndpoint { get; init; } = "";
+
+    /// <summary>The resources of <see cref="Info"/> with the dynamic reservations and volumes.</summary>
+    public Values.Resources Total { get; init; } = Info.Resources;
 }

@@ -3,8 +3,10 @@ using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Recovery;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -16,7 +18,7 @@ namespace MesosOrleans.AgentHost;
 /// </summary>
 internal sealed partial class AgentService(
     AgentIdentity identity, AgentMaster master, RecoveryService recovery, ExecutorService executors, EffectsService effects, AgentEnd end,
-    IHostApplicationLifetime lifetime, TimeProvider time, ILoggerFactory logging) : BackgroundService
+    IHostApplicationLifetime lifetime, TimeProvider time, ILoggerFactory logging, VolumeStore volumes) : BackgroundService
 {
     private readonly ILogger _log = logging.CreateLogger<AgentService>();
     private AgentSession? _session;
@@ -34,7 +36,10 @@ internal sealed partial class AgentService(
     private static readonly TimeSpan UnregisterTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>With the slave's ID as soon as it is admitted.</summary>
-    public AgentIdentity Identity => identity with { Info = Info };
+    public AgentIdentity Identity => identity with { Info = Info, Total = volumes.Total };
+
+    /// <summary>Operations that are pending or not acknowledged.</summary>
+    public IEnumerable<OperationRecord> Operations => volumes.Checkpoint.Operations;
 
     /// <summary>How long it runs, and whether it has found masters.</summary>
     public AgentStanding Standing => new(time.GetUtcNow() - identity.StartedAt, _session is not null, recovery.Errors);
@@ -131,7 +136,10 @@ internal sealed partial class AgentService(
         }
 
         await using var connection = await connecting;
-        await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration());
+        await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration())
+        {
+            ResourceStore = volumes,
+        };
         _session = session;
         effects.Reports = new SessionReports(session);
         _ = Announce(session.Registered);

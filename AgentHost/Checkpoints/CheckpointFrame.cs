@@ -14,6 +14,7 @@ internal enum CheckpointKind : byte
     Update = 6,
     Acknowledgement = 7,
     JournalEntry = 8,
+    Resources = 9,
 }
 
 /// <summary>What stands at some place of a file.</summary>

@@ -44,6 +44,9 @@ internal sealed record ContainerSpec
     /// <summary>What the framework asks of the container itself, for isolators that know it; null for nothing.</summary>
     public ContainerInfo? Container { get; init; }
 
+    /// <summary>What a container with an image must mount, so that the sandbox's links to persistent volumes work inside it.</summary>
+    public ImmutableArray<Volume> PersistentVolumes { get; init; } = [];
+
     /// <summary>The image that the command asks for, as Mesos 0.19 has it; null for none.</summary>
     public CommandContainerInfo? CommandContainer { get; init; }
 

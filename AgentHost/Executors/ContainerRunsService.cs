@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Threading.Channels;
 using MesosOrleans.AgentHost.Containerizers;
@@ -6,6 +7,7 @@ using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.AgentHost.Telemetry;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tracing;
 using MesosOrleans.Values;
@@ -21,6 +23,9 @@ internal interface IContainerEvents
     /// <summary>It runs.</summary>
     void Started(IContainer container);
 
+    /// <summary>It has the volumes of new tasks, unless there is a failure.</summary>
+    void Attached(AgentAction.Attach attach, string? failure);
+
     /// <summary>It has ended, or was never started. The last word.</summary>
     /// <returns>Ends when that is on the disk.</returns>
     Task Ended(ContainerId container, ContainerTermination end, string? errors);
@@ -31,7 +36,8 @@ internal interface IContainerEvents
 /// its life, also before its start.
 /// </summary>
 internal sealed partial class ContainerRunsService(
-    IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log) : IDisposable
+    IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
+    VolumeAttachments volumes) : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
@@ -63,12 +69,37 @@ internal sealed partial class ContainerRunsService(
         _workers = Task.WhenAll(Enumerable.Range(0, containerizer.ParallelLaunches).Select(_ => Task.Run(Work)));
     }
 
-    public void Start(SandboxPath sandbox, ContainerSpec spec)
+    public void Start(SandboxPath sandbox, ContainerSpec spec, ImmutableArray<VolumeUse> uses)
     {
-        var run = new Run(spec.Id) { Sandbox = sandbox, Spec = spec };
+        var run = new Run(spec.Id) { Sandbox = sandbox, Spec = spec, Claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses) };
         _runs.TryAdd(spec.Id, run);
         _starts.Writer.TryWrite(run);
     }
+
+    /// <summary>Gives a container more volumes once it runs. If it ends first, its end settles the tasks.</summary>
+    public async Task AttachVolumes(AgentAction.Attach attach, string? user)
+    {
+        var id = attach.Executor.Container;
+        var claims = volumes.Claim(attach.Executor.Sandbox, attach.Volumes);
+        if (!_runs.TryGetValue(id, out var run) || await run.Running.Task is not { } container)
+        {
+            volumes.Detach(id);
+            return;
+        }
+
+        try
+        {
+            var mounts = await volumes.Attach(claims, ContainerUserClient.Account(user), CancellationToken.None);
+            VolumeLinks.VerifyVisible(mounts, container);
+            _events.Attached(attach, null);
+        }
+        catch (Exception e) when (e is VolumeException or ContainerizerException or IOException or UnauthorizedAccessException)
+        {
+            _events.Attached(attach, $"The task could not be started: {e.Message}");
+        }
+    }
+
+    public void DetachVolumes(ContainerId id, TaskId task) => volumes.Detach(id, task);
 
     /// <summary>Reports a failed launch for a container that is never started.</summary>
     public void Refuse(ContainerId id, string message) =>
@@ -133,7 +164,11 @@ internal sealed partial class ContainerRunsService(
                 Link(run, socket.Link(run.Sandbox!.Directory));
             }
 
-            var container = await Launch(run.Spec, either.Token);
+            var spec = run.Claims.IsEmpty ? run.Spec : run.Spec with
+            {
+                PersistentVolumes = await volumes.Attach(run.Claims, ContainerUserClient.Account(run.Spec.User), either.Token),
+            };
+            var container = await Launch(spec, either.Token);
             if (run.Begun(container))
             {
                 _events.Started(container);
@@ -202,6 +237,8 @@ internal sealed partial class ContainerRunsService(
     private Task End(Run run, ContainerTermination end, string? errors)
     {
         _runs.TryRemove(run.Id, out _);
+        run.Running.TrySetResult(null);
+        volumes.Detach(run.Id);
         var written = _events.Ended(run.Id, end, errors);
         run.Dispose();
         return written;
@@ -239,6 +276,11 @@ internal sealed partial class ContainerRunsService(
 
         public ContainerSpec? Spec { get; init; }
 
+        public ImmutableArray<VolumeClaim> Claims { get; init; } = [];
+
+        /// <summary>Ends with null if the container never starts.</summary>
+        public TaskCompletionSource<IContainer?> Running { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public CancellationTokenSource Cancel { get; } = new();
 
         public IContainer? Container { get; private set; }
@@ -249,6 +291,7 @@ internal sealed partial class ContainerRunsService(
             lock (_gate)
             {
                 Container = container;
+                Running.TrySetResult(container);
                 if (_isKilled)
                 {
                     container.Kill(_grace);

@@ -67,7 +67,7 @@ internal sealed record ContainerSettings
             Uris = command.Uris,
             Directory = executor.Sandbox.Directory,
             Environment = TaskEnvironment.Of(this, executor, start.Task),
-            User = TaskUser.Of(executor.Framework.Info, command, SwitchUser, AgentUser),
+            User = UserOf(executor),
             Resources = start.Resources,
             Container = executor.IsCommand ? start.Task.Container : executor.Info.Container,
             CommandContainer = command.Container,
@@ -77,6 +77,9 @@ internal sealed record ContainerSettings
             RecoveryTimeout = RecoveryTimeout,
         };
     }
+
+    /// <summary>Null for the agent's own user.</summary>
+    public string? UserOf(AgentExecutor executor) => TaskUser.Of(executor.Framework.Info, executor.Info.Command, SwitchUser, AgentUser);
 
     private ExternalRequest ExternalOf(AgentExecutor executor, TaskInfo task) => new()
     {
@@ -113,7 +116,7 @@ internal sealed record ContainerSettings
             Directory = executor.Sandbox.Directory,
             Place = executor.Info.Type is ExecutorType.Default ? GroupPlace.Of(task.Id) : ".",
             Environment = TaskEnvironment.OfCheck(this, executor, task.Info),
-            User = TaskUser.Of(executor.Framework.Info, executor.Info.Command, SwitchUser, AgentUser),
+            User = UserOf(executor),
         };
     }
 

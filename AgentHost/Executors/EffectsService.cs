@@ -96,6 +96,12 @@ internal sealed partial class EffectsService(
             case AgentAction.Resize resize:
                 containers.Resize(resize.Container, resize.Resources);
                 break;
+            case AgentAction.Attach attach:
+                _ = containers.AttachVolumes(attach, settings.UserOf(attach.Executor));
+                break;
+            case AgentAction.Detach detach:
+                containers.DetachVolumes(detach.Container, detach.Task);
+                break;
             case AgentAction.Send send:
                 send.Connection.Send(send.Event);
                 break;
@@ -158,7 +164,7 @@ internal sealed partial class EffectsService(
 
         collector.Unschedule(executor.Sandbox.Directory);
         var run = new RunKey(executor.Framework.Id, executor.Id, executor.Container);
-        containers.Start(executor.Sandbox, settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run)));
+        containers.Start(executor.Sandbox, settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run)), start.Volumes);
     }
 
     [LoggerMessage(210, LogLevel.Warning, "Task {TaskId}: 'user' and 'uris' of a check's command have no effect; set them on the task")]

@@ -143,6 +143,9 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     void IContainerEvents.Started(IContainer container) => Step((machine, now, effects) => machine.Started(container.Id, now, effects, container.Pid));
 
+    void IContainerEvents.Attached(AgentAction.Attach attach, string? failure) =>
+        Step((machine, now, effects) => machine.Attached(attach, failure, now, effects));
+
     Task IContainerEvents.Ended(ContainerId container, ContainerTermination end, string? errors) => Step((machine, now, effects) =>
     {
         machine.Ended(container, end, errors, now, effects);

@@ -44,8 +44,8 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
         json.WriteStrings("capabilities", LaterJson.AgentCapabilities);
         json.WriteAttributes(info.Attributes);
         json.WriteResources("resources", info.Resources);
-        json.WriteByReservation("", info.Resources, json.WriteResources);
-        json.WriteByReservation("_full", info.Resources, json.WriteFullResources);
+        json.WriteByReservation("", agent.Total, json.WriteResources);
+        json.WriteByReservation("_full", agent.Total, json.WriteFullResources);
         json.WriteByReservation("_allocated", _allocated, json.WriteResources);
         json.WriteStrings("resource_providers", []);
         foreach (var (name, count) in _counts)

@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -19,7 +20,8 @@ internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId
 /// </summary>
 internal sealed partial class RecoveryService(
     CheckpointStore checkpoints, IContainerizer containerizer, ContainerRunsService containers, ContainerSettings settings,
-    ExecutorService executors, IGarbageCollector collector, RecoverySettings recovery, ILogger<RecoveryService> log)
+    ExecutorService executors, IGarbageCollector collector, RecoverySettings recovery, ILogger<RecoveryService> log,
+    VolumeAttachments volumes)
 {
     // Of a run that is only to end nothing else is known.
     private static readonly ExecutorInfo Nobody = new() { ExecutorId = new ExecutorId(""), Command = new CommandInfo { Value = "" } };
@@ -80,6 +82,7 @@ internal sealed partial class RecoveryService(
 
         var found = await containerizer.Recover([.. anew.Leftovers.Select(SpecOf)], cancel);
         await End(found.Values, cancel);
+        volumes.Recover([]);
         checkpoints.ForgetSlave(null);
         checkpoints.RemoveSlaves(except: null);
         collector.Inherit();
@@ -96,6 +99,7 @@ internal sealed partial class RecoveryService(
         var found = await containerizer.Recover(known, cancel);
         await End(over.Leftovers.Select(run => found.GetValueOrDefault(run.Container)).OfType<IContainer>(), cancel);
         Keep(over);
+        volumes.Recover([.. VolumesInUse(over, found)]);
         Restore(over, found);
         foreach (var run in over.Leftovers)
         {
@@ -105,6 +109,16 @@ internal sealed partial class RecoveryService(
         checkpoints.RemoveSlaves(except: over.Slave.Id);
         collector.Inherit();
     }
+
+    private IEnumerable<(SandboxPath, VolumeUse)> VolumesInUse(
+        RecoveryPlan.TakeOver over, IReadOnlyDictionary<ContainerId, IContainer> found) =>
+        from framework in over.Frameworks
+        from executor in framework.Executors
+        where found.ContainsKey(executor.Container)
+        let layout = new VolumeLayout(settings.WorkDirectory)
+        let live = executor.Tasks.Where(task => !task.IsDone && !task.Updates.Any(update => update.Status.State.IsTerminal()))
+        from use in live.SelectMany(task => layout.UsesOf(task.Info)).Concat(layout.UsesOf(executor.Info))
+        select (SandboxOf(over.Slave.Id!.Value, framework.Info.Id!.Value, executor), use);
 
     /// <summary>What the machine is about to know it gives to the collector itself, when it has ended.</summary>
     private void Keep(RecoveryPlan.TakeOver over)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Checkpoints;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -25,7 +26,17 @@ internal abstract record AgentAction
     /// <param name="Executor">Its container, sandbox and infos do not change.</param>
     /// <param name="Task">The first task that it is for.</param>
     /// <param name="Resources">What it may use at first.</param>
-    internal sealed record Start(AgentExecutor Executor, TaskInfo Task, Resources Resources) : AgentAction;
+    internal sealed record Start(AgentExecutor Executor, TaskInfo Task, Resources Resources) : AgentAction
+    {
+        /// <summary>The persistent volumes of the executor, the task and the rest of its group.</summary>
+        public ImmutableArray<VolumeUse> Volumes { get; init; } = [];
+    }
+
+    /// <summary>Give an existing container the volumes of new tasks, and then call <see cref="AgentMachine.Attached"/>.</summary>
+    internal sealed record Attach(AgentExecutor Executor, AgentTask[] Tasks, ImmutableArray<VolumeUse> Volumes) : AgentAction;
+
+    /// <summary>Take the volumes of an ended task from its executor.</summary>
+    internal sealed record Detach(ContainerId Container, TaskId Task) : AgentAction;
 
     /// <summary>End a container, or its start.</summary>
     /// <param name="Container">Perhaps one that has ended.</param>

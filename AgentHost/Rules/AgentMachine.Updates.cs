@@ -292,6 +292,11 @@ internal sealed partial class AgentMachine
         {
             EndChecks(task, effects);
             executor.MoveToEnded(task);
+            if (!executor.IsCommand && !task.Info.Resources.Volumes.IsEmpty)
+            {
+                effects.Actions.Add(new AgentAction.Detach(executor.Container, task.Id));
+            }
+
             Resize(executor, effects);
         }
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
 
@@ -64,9 +65,23 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
     /// <summary>Tasks that fit come together: one, or those of a group, which one executor gets at once.</summary>
     public void Launch(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
     {
+        ImmutableArray<VolumeUse> volumes = [];
         foreach (var task in tasks)
         {
-            Launch(info, task, now, effects);
+            volumes = volumes.AddRange(Layout.UsesOf(task));
+        }
+
+        var existing = !volumes.IsEmpty && tasks[0].Executor is { } named ? Find(info.Id!.Value, named.ExecutorId) : null;
+        foreach (var task in tasks)
+        {
+            Launch(info, task, volumes, now, effects);
+        }
+
+        if (existing is { IsCommand: false, TakesTasks: true, Framework.IsTerminating: false })
+        {
+            var waiting = Array.ConvertAll(tasks.ToArray(), task => existing.Find(task.TaskId)!);
+            Array.ForEach(waiting, task => task.AwaitsVolumes = true);
+            effects.Actions.Add(new AgentAction.Attach(existing, waiting, volumes));
         }
 
         if (tasks[0].Executor is { } executor && Find(info.Id!.Value, executor.ExecutorId) is { } holder)
@@ -75,8 +90,30 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         }
     }
 
+    /// <summary>The tasks' volumes are in the sandbox, unless there is a failure.</summary>
+    public void Attached(AgentAction.Attach attach, string? failure, DateTimeOffset now, AgentEffects effects)
+    {
+        if (!attach.Executor.TakesTasks)
+        {
+            return;
+        }
+
+        foreach (var task in attach.Tasks)
+        {
+            task.AwaitsVolumes = false;
+            if (failure is not null)
+            {
+                Change(attach.Executor, task, TaskState.Failed, failure, TaskStatusReason.ContainerLaunchFailed, now, effects);
+            }
+        }
+
+        Deliver(attach.Executor, effects);
+    }
+
+    private VolumeLayout Layout => new(rules.WorkDirectory);
+
     /// <summary>A task that fits comes (rules 11.2, 11.3).</summary>
-    private void Launch(FrameworkInfo info, TaskInfo task, DateTimeOffset now, AgentEffects effects)
+    private void Launch(FrameworkInfo info, TaskInfo task, ImmutableArray<VolumeUse> volumes, DateTimeOffset now, AgentEffects effects)
     {
         if (_frameworks.GetValueOrDefault(info.Id!.Value) is { IsTerminating: true })
         {
@@ -97,7 +134,8 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
 
             executor = Add(framework, task, effects);
             Enqueue(executor, task, effects);
-            effects.Actions.Add(new AgentAction.Start(executor, task, executor.Resources));
+            volumes = volumes.AddRange(Layout.UsesOf(executor.Info));
+            effects.Actions.Add(new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes });
         }
         else if (executor.IsCommand)
         {
@@ -266,13 +304,13 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
             return;
         }
 
-        AgentTask[] tasks = [.. executor.Queued.Values];
-        executor.Queued.Clear();
+        AgentTask[] tasks = [.. executor.Queued.Values.Where(task => !task.AwaitsVolumes)];
         for (var (i, next) = (0, 0); i < tasks.Length; i = next)
         {
             var group = tasks[i].Info.Group;
             do
             {
+                executor.Queued.Remove(tasks[next].Id);
                 executor.Launched.Add(tasks[next].Id, tasks[next]);
                 next++;
             }

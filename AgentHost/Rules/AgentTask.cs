@@ -25,6 +25,9 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
 
     public bool HasEnded => State.IsTerminal();
 
+    /// <summary>The executor must not get the task yet, because its volumes or those of its group are not in the sandbox.</summary>
+    public bool AwaitsVolumes { get; set; }
+
     /// <summary>Somebody wants it to end.</summary>
     public bool KillWanted { get; set; }
 

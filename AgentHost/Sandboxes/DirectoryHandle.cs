@@ -33,6 +33,7 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
     private const int CurrentDirectory = -100, AtNoFollow = 0x100, Exclusive = 0x80, PathOnly = 0x200000;
     private const int NotFound = 2, Exists = 17, NotDirectory = 20, IsDirectory = 21, IsLink = 40;
     private const int OwnerReadWrite = 0x180, AllPermissions = 0x1FF;
+    private const int AtRemoveDirectory = 0x200, NotEmpty = 39, OwnerAll = 0x1C0, PathMax = 4096;
     private const int DirentNameOffset = 19;
 
     private readonly SafeFileHandle _handle;
@@ -86,6 +87,26 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
         var result = unlinkat(Descriptor, name.ToCString(), 0);
         return Marshal.GetLastPInvokeError() == NotFound || Check(result, name, IsDirectory);
     }
+
+    public void MoveHere(DirectoryHandle from, RawName existing, RawName name) =>
+        Check(renameat(from.Descriptor, existing.ToCString(), Descriptor, name.ToCString()), existing);
+
+    /// <summary>Returns false if the directory is not empty.</summary>
+    public bool TryRemoveDirectory(RawName name) => Check(unlinkat(Descriptor, name.ToCString(), AtRemoveDirectory), name, NotEmpty);
+
+    /// <summary>Returns null if the name is not a symbolic link.</summary>
+    public string? ReadLink(RawName name)
+    {
+        Span<byte> target = stackalloc byte[PathMax];
+        var length = (int)readlinkat(Descriptor, name.ToCString(), target, target.Length);
+        return length < 0 ? null : Encoding.UTF8.GetString(target[..length]);
+    }
+
+    /// <summary>Does nothing if the system refuses.</summary>
+    public void GrantOwnerAccess(RawName name) => _ = fchmodat(Descriptor, name.ToCString(), OwnerAll, AtNoFollow);
+
+    /// <summary>Makes the directory's entries survive a power loss.</summary>
+    public void Flush() => Check(fsync(Descriptor), RawName.Of("."));
 
     public void SetMode(UnixFileMode mode) => File.SetUnixFileMode(_handle, mode);
 
@@ -167,4 +188,13 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int closedir(nint stream);
+
+    [LibraryImport("libc")]
+    private static partial nint readlinkat(int directory, ReadOnlySpan<byte> name, Span<byte> target, nint size);
+
+    [LibraryImport("libc")]
+    private static partial int fchmodat(int directory, ReadOnlySpan<byte> name, int mode, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fsync(int descriptor);
 }

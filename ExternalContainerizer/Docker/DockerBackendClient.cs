@@ -32,7 +32,12 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         {
             // Who runs as the task's user owns the sandbox.
             if (!plan.GainsNoPrivileges && (plan.User ?? image.Config?.User) is { Length: > 0 } user)
-                SandboxAccess.Admit(plan.Directory, AccountText.Find(user.Split(':')[0], await _engine.ReadFile(name, "/etc/passwd", cancellation), "").User.Uid);
+            {
+                var uid = AccountText.Find(user.Split(':')[0], await _engine.ReadFile(name, "/etc/passwd", cancellation), "").User.Uid;
+                SandboxAccess.Admit(plan.Directory, uid);
+                VolumeOwnership.Give(plan, uid);
+            }
+
             cancellation.ThrowIfCancellationRequested();
             await Asked(() => _engine.Start(name, cancellation), $"container '{plan.Id}' cannot be started");
         }

@@ -37,6 +37,9 @@ internal sealed record HostConfig
 {
     public ImmutableArray<string>? Binds { get; init; }
 
+    /// <summary>For paths with a colon, which <see cref="Binds"/> cannot express.</summary>
+    public ImmutableArray<HostMount>? Mounts { get; init; }
+
     public string? NetworkMode { get; init; }
 
     public ImmutableSortedDictionary<string, ImmutableArray<PortBinding>>? PortBindings { get; init; }
@@ -79,6 +82,8 @@ internal sealed record HostConfig
 
 /// <summary>An empty object, as the API has it for the members of a set.</summary>
 internal sealed record NoValue;
+
+internal sealed record HostMount(string Type, string Source, string Target, bool ReadOnly);
 
 internal sealed record PortBinding(string HostIp, string HostPort);
 

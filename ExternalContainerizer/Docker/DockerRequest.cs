@@ -29,6 +29,7 @@ internal static class DockerRequest
         var words = Words(plan, image);
         var ports = plan.Ports.Length > 0 || plan.Network is "host" or "none" ? plan.Ports : Paired(plan.OwnPorts, image);
         ImmutableArray<string> entry = self is null ? ["/bin/sh", "-c", ByShell, "enter"] : [Entry, Host.EnterProgram.Command];
+        var withColon = plan.Volumes.RemoveAll(volume => volume.Source?.Contains(':', StringComparison.Ordinal) != true);
         return new CreateRequest
         {
             Image = plan.Image.Reference
@@ -46,9 +47,13 @@ internal static class DockerRequest
             {
                 Binds =
                 [
-                    .. plan.Volumes.Where(volume => volume.Source is not null).Select(volume => $"{volume.Source}:{volume.Target}:{(volume.IsReadOnly ? "ro" : "rw")}"),
+                    .. plan.Volumes.RemoveRange(withColon).Where(volume => volume.Source is not null)
+                        .Select(volume => $"{volume.Source}:{volume.Target}:{(volume.IsReadOnly ? "ro" : "rw")}"),
                     .. self is null ? [] : new[] { $"{self}:{Entry}:ro" },
                 ],
+                Mounts = withColon.IsEmpty
+                    ? null
+                    : [.. withColon.Select(volume => new HostMount("bind", volume.Source!, volume.Target, volume.IsReadOnly))],
                 NetworkMode = plan.Network,
                 PortBindings = ports.Length == 0 ? null : ports.GroupBy(KeyOf).ToImmutableSortedDictionary(
                     port => port.Key, port => port.Select(p => new PortBinding(p.HostAddress, Text(p.HostPort))).ToImmutableArray(), StringComparer.Ordinal),

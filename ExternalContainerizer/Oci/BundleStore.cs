@@ -27,6 +27,7 @@ internal static partial class BundleStore
             Mount(bundle);
             var (user, home) = AccountText.Find(plan.User ?? image.User, TextOf(root, "etc/passwd"), TextOf(root, "etc/group"));
             SandboxAccess.Admit(plan.Directory, user.Uid);
+            VolumeOwnership.Give(plan, user.Uid);
             var spec = OciSpecRules.Of(plan, new OciSurroundings
             {
                 Image = image,

@@ -42,6 +42,9 @@ internal sealed record ContainerPlan
 
     public ImmutableArray<VolumeMount> Volumes { get; init; } = [];
 
+    /// <summary>Paths on this machine of the persistent volumes that the container's user is to own.</summary>
+    public ImmutableArray<string> OwnedVolumes { get; init; } = [];
+
     /// <summary><c>host</c>, <c>none</c>, <c>bridge</c> or what else a backend knows; null for the backend's own choice.</summary>
     public string? Network { get; init; }
 

@@ -46,6 +46,7 @@ internal static class LaunchRules
             Network = launch.TaskInfo is null ? "host" : null,
             OwnPorts = PortsOf(resources),
             Volumes = [new VolumeMount(launch.Directory, ContainerPlan.Sandbox)],
+            OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id)),
             Limits = ContainerLimits.Of(resources, settings.CpuQuota),
             Labels = ContainerLabels.Of(launch, settings.WorkDirectory),
         };
@@ -60,6 +61,12 @@ internal static class LaunchRules
         id.Value.Length is > 0 and <= IdLengthMax && char.IsAsciiLetterOrDigit(id.Value[0]) && id.Value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? id.Value
             : throw new ContainerizerException($"container ID '{id.Value}': expected 1 to {IdLengthMax} letters, digits, '-', '_' and '.', beginning with a letter or digit");
+
+    private static ImmutableArray<string> OwnedVolumes(ContainerInfo? container, string links) =>
+    [
+        .. (container?.Volumes ?? []).Where(volume => volume.Mode == VolumeMode.Rw).Select(volume => volume.HostPath ?? "")
+            .Where(path => Path.GetDirectoryName(path) == links && path.EndsWith(VolumeLink.OwnerSuffix, StringComparison.Ordinal)),
+    ];
 
     private static ImageName ImageOf(CommandInfo command, ContainerInfo? container, Settings settings)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Slaves;
@@ -19,7 +20,21 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
     private readonly Queue<StatusUpdate> _due = new();
 
     /// <summary>By the tasks that have not ended and the executors that have not exited.</summary>
-    public Resources Used { get; private set; }
+    public Resources Used
+    {
+        get;
+        private set
+        {
+            field = value;
+            Operations?.Observe(value);
+        }
+    }
+
+    /// <summary>Null for an agent that keeps no reservations.</summary>
+    internal AgentOperations? Operations { get; private set; }
+
+    /// <summary>Adds the stored reservations and volumes. Call it after <see cref="Restore"/>.</summary>
+    internal void Open(IResourceStore store, TimeProvider time) => Operations = new AgentOperations(total, Used, store, time);
 
     /// <summary>Tasks that are not forgotten.</summary>
     public int Count => _tasks.Count;
@@ -204,7 +219,9 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
     };
 
     /// <summary>What the masters are shown: no update that is withheld, and each task as the updates before those have left it.</summary>
-    public AgentRegistration Registration(SlaveInfo info) => _tasks.Count == 0 && _executors.IsEmpty ? new() { Info = info } : new()
+    public AgentRegistration Registration(SlaveInfo info) => Operations?.Describe(Workload(info)) ?? Workload(info);
+
+    private AgentRegistration Workload(SlaveInfo info) => _tasks.Count == 0 && _executors.IsEmpty ? new() { Info = info } : new()
     {
         Info = info,
         Tasks = [.. _tasks.Values.Select(entry => entry.Told)],
@@ -236,7 +253,8 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
         }
 
         var needed = newExecutor is null ? task.Resources : task.Resources + newExecutor.Resources;
-        return total.Contains(Used + needed) ? null : $"The task needs {needed}, but {total - Used} of {total} is free on its slave";
+        var all = Operations?.Total ?? total;
+        return all.Contains(Used + needed) ? null : $"The task needs {needed}, but {all - Used} of {all} is free on its slave";
     }
 
     private void Add(FrameworkInfo framework, ExecutorInfo executor)

@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Tracing;
 
@@ -31,6 +32,10 @@ public sealed partial class AgentSession
                     Carry(command);
                 }
             });
+            if (_ledger.Operations is { IsDirty: true })
+            {
+                RetryLater();
+            }
         }
 
         return Receipt.Taken;
@@ -59,6 +64,26 @@ public sealed partial class AgentSession
         return session is not null && await session.Has(epoch) ? session : null;
     }
 
+    /// <summary>Under the lock. Without a session the next registration shows the outcome.</summary>
+    private void Complete(OperationRecord record, TimeSpan delay = default)
+    {
+        if (record.State != OperationState.Pending)
+        {
+            _session?.Outgoing.Add(new AgentFact.OperationEnded(record, _ledger.Operations!.Total));
+            return;
+        }
+
+        _ = Task.Run(async () =>
+        {
+            await Task.Delay(delay, _time);
+            await ResourceStore!.Erase(record.Operation.Resources);
+            lock (_gate)
+            {
+                Complete(_ledger.Operations!.EndErasure(record), RetryLook);
+            }
+        });
+    }
+
     private void Carry(AgentCommand command)
     {
         using var span = command is AgentCommand.Launch launch
@@ -68,6 +93,9 @@ public sealed partial class AgentSession
         {
             case AgentCommandResult.Acknowledged:
                 TellDue();
+                break;
+            case AgentCommandResult.OperationApplied applied:
+                Complete(applied.Record);
                 break;
             case AgentCommandResult.LaunchRefused refused:
                 foreach (var task in refused.Tasks)

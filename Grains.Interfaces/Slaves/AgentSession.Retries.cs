@@ -12,9 +12,17 @@ public sealed partial class AgentSession
     /// <summary>Under the lock.</summary>
     private void RetryLater()
     {
-        if (!_willRetry && _session is not null && _ledger.HasUnacknowledged())
+        if (!_willRetry && _session is not null && (_ledger.Operations is { IsDirty: true } || _ledger.HasUnacknowledged()))
         {
             _willRetry = _retries.Change(RetryLook, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void FlushUsage()
+    {
+        if (_ledger.Operations is { IsDirty: true } operations)
+        {
+            operations.Flush();
         }
     }
 
@@ -31,6 +39,7 @@ public sealed partial class AgentSession
                 }
             }
 
+            FlushUsage();
             _willRetry = false;
             RetryLater();
         }

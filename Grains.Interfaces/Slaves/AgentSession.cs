@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Tracing;
 using Microsoft.Extensions.Logging;
@@ -75,6 +76,21 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
 
     /// <summary>With its ID as soon as the slave is admitted.</summary>
     public SlaveInfo Info => _info;
+
+    /// <summary>With a store, the agent takes reservations and volumes.</summary>
+    internal IResourceStore? ResourceStore
+    {
+        get;
+        init
+        {
+            field = value ?? throw new ArgumentNullException(nameof(value));
+            _ledger.Open(value, _time);
+            foreach (var pending in value.Checkpoint.Pending)
+            {
+                Complete(pending);
+            }
+        }
+    }
 
     /// <summary>Ends when the slave has registered for the first time.</summary>
     public Task Registered => _registered.Task;
@@ -151,6 +167,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
             }
 
             _session?.Outgoing.Add(new AgentFact.ExecutorExited(framework, executor, status));
+            RetryLater();
             return true;
         }
     }
@@ -188,6 +205,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
             _session?.End();
             _session = null;
             _retries.Dispose();
+            FlushUsage();
         }
 
         return ValueTask.CompletedTask;

@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 
 namespace MesosOrleans.Slaves;
 
@@ -19,6 +20,9 @@ internal abstract record AgentCommandResult
     {
         public static readonly Acknowledged Instance = new();
     }
+
+    /// <summary>Report the outcome. If the operation is pending, erase its volumes first.</summary>
+    public sealed record OperationApplied(OperationRecord Record) : AgentCommandResult;
 
     /// <summary>Report the tasks as lost, and then the exit of an executor that the masters count but that never started.</summary>
     public sealed record LaunchRefused(FrameworkId Framework, IReadOnlyList<TaskInfo> Tasks, string Message, AgentFact.ExecutorExited? Exit)
@@ -65,6 +69,11 @@ internal static class AgentSessionRules
                 }
 
                 work.ShutdownFramework(gone.FrameworkId);
+                break;
+            case AgentCommand.ApplyOperation apply when ledger.Operations?.Apply(apply.Record) is { } record:
+                return new AgentCommandResult.OperationApplied(record);
+            case AgentCommand.AcknowledgeOperation known:
+                ledger.Operations?.Acknowledge(known.Uuid);
                 break;
             case AgentCommand.Message message:
                 work.Message(message.FrameworkId, message.ExecutorId, message.Data);

@@ -16,6 +16,16 @@ internal static class LaunchRequest
             Task = request.Task is { } given ? given with { Command = Revealed(given.Command!) } : null,
             Executor = request.Executor with { Command = Revealed(request.Executor.Command) },
         };
+        if (!spec.PersistentVolumes.IsEmpty)
+        {
+            var container = spec.Container ?? new ContainerInfo { Type = ContainerType.Mesos };
+            var own = container.Volumes.Select(volume => IsInReadOnlyVolume(volume, spec) ? volume with { Mode = VolumeMode.Ro } : volume);
+            container = container with { Volumes = [.. own, .. spec.PersistentVolumes] };
+            request = request.Task is null
+                ? request with { Executor = request.Executor with { Container = container } }
+                : request with { Task = request.Task with { Container = container } };
+        }
+
         return new ContainerizerLaunch
         {
             ContainerId = spec.Id,
@@ -27,6 +37,15 @@ internal static class LaunchRequest
             SlavePid = request.SlavePid,
             Checkpoint = spec.Checkpoint,
         };
+    }
+
+    // A container runtime would make a second mount of a read-only persistent volume writable.
+    private static bool IsInReadOnlyVolume(Volume mount, ContainerSpec spec)
+    {
+        return mount.SourcePath is { } source && spec.Resources.Volumes.List.Any(entry =>
+            entry.Disk!.Volume is { Mode: VolumeMode.Ro } at && Full(source).StartsWith(Full(at.ContainerPath), StringComparison.Ordinal));
+
+        string Full(string path) => Path.GetFullPath(path + "/", spec.Directory);
     }
 
     /// <summary>Mesos 0.19 knows no secrets, only values.</summary>

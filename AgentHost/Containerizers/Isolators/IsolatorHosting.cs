@@ -51,7 +51,8 @@ internal static class IsolatorHosting
         "posix/cpu" => new PosixCpuIsolator(processes),
         "posix/mem" => new PosixMemIsolator(processes),
         "posix/disk" => new PosixDiskIsolator(
-            flags.Get(IsolationFlags.ContainerDiskWatchInterval), flags.Get(IsolationFlags.EnforceContainerDiskQuota), time),
+            flags.Get(IsolationFlags.ContainerDiskWatchInterval), flags.Get(IsolationFlags.EnforceContainerDiskQuota), time,
+            new Volumes.VolumeLayout(Path.GetFullPath(flags.Get(AgentFlags.WorkDir)))),
         "cgroups/cpu" => new CgroupCpuIsolator(layout!, flags.Get(IsolationFlags.CgroupsEnableCfs)),
         "cgroups/mem" => new CgroupMemIsolator(
             layout!, new OomWatchService(), new SpareCgroupsService(layout!, time), LimitsSwap(flags, layout!)),

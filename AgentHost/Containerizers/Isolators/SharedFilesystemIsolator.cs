@@ -36,6 +36,8 @@ internal sealed class SharedFilesystemIsolator : IIsolator
     /// <summary>With the rights of the directory that it takes the place of: a /tmp stays one for everybody.</summary>
     private static void CreateLike(string model, string directory)
     {
+        // A directory that exists already is a persistent volume, or lies in one, and keeps its rights.
+        if (Directory.Exists(directory)) return;
         Directory.CreateDirectory(directory);
         if (OperatingSystem.IsLinux())
         {

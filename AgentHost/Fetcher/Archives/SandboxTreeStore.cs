@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Volumes;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 
@@ -112,7 +113,9 @@ internal sealed class SandboxTreeStore(string root, FetchBudget budget)
             current = Enter(above, name, path);
         }
 
-        return current;
+        if (!VolumeLinks.IsLink(current, path.Parts[^1])) return current;
+        current.Dispose();
+        throw new FetchException($"'{path.Text}' would take the place of a persistent volume; choose another container_path");
     }
 
     private DirectoryHandle Enter(DirectoryHandle parent, RawName name, ArchivePath path)

@@ -18,7 +18,10 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
 
     public EmulatedAgent(MasterConnection connection, int number, Resources resources, TimeProvider? time = null)
     {
-        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this, time);
+        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this, time)
+        {
+            ResourceStore = new MemoryResourceStore(),
+        };
         _running = _session.Run(_stop.Token);
     }
 

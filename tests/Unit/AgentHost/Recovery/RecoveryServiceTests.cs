@@ -42,7 +42,9 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
             AgentUser = Environment.UserName,
         };
         _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), "boot");
-        _runs = new ContainerRunsService(_containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance);
+        _runs = new ContainerRunsService(
+            _containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance,
+            Volumes.VolumeScene.AttachmentsIn(_directory));
         _checks = new TaskChecksService(_checker);
         _effects = new EffectsService(_checkpoints, _runs, _checks, _settings, new KeptSandboxes(), TimeProvider.System, NullLogger<EffectsService>.Instance) { Slave = () => AnAgent.Slave };
         _executors = new ExecutorService(new AgentRules { WorkDirectory = _directory }, _runs, _checks, _effects, TimeProvider.System);
@@ -135,7 +137,8 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         _running = _executors.Run(_over.Token);
         var recovery = new RecoveryService(
             _checkpoints, _containers, _runs, _settings, _executors, new KeptSandboxes(), new RecoverySettings(Strict: true, Cleanup: false, "boot"),
-            NullLogger<RecoveryService>.Instance);
+            NullLogger<RecoveryService>.Instance,
+            Volumes.VolumeScene.AttachmentsIn(_directory));
         Assert.IsType<RecoveryPlan.TakeOver>(await recovery.Recover(AnAgent.Slave with { Id = null }, _ => { }, TestContext.Current.CancellationToken));
     }
 

@@ -1,0 +1,71 @@
+using System.Runtime.InteropServices;
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Values;
+using Microsoft.Win32.SafeHandles;
+
+namespace MesosOrleans.AgentHost.Volumes;
+
+/// <summary>
+/// Checks the PATH and MOUNT disks of <c>--resources</c>, and locks them against other agents. DESTROY empties a whole directory, so no
+/// directory may belong to two disks.
+/// </summary>
+internal sealed partial class DiskRoots : IDisposable
+{
+    private const int ExclusiveWithoutWaiting = 2 | 4, WouldBlock = 11;
+
+    // The agent deletes files in these directories by itself.
+    private static readonly string[] AgentDirectories = ["slaves", "meta", "gc", "fetcher-cache", "volumes"];
+
+    private readonly List<SafeFileHandle> _locks = [];
+
+    /// <exception cref="VolumeException">A disk cannot be used.</exception>
+    public DiskRoots(VolumeLayout layout, Resources configured)
+    {
+        if (!configured.HasDetails) return;
+        var work = Mounts.RealPath(layout.RootOf(null));
+        var disks = configured.List.Select(entry => entry.Disk?.Source).OfType<DiskSource>()
+            .Select(source => (Source: source, Root: Mounts.RealPath(layout.RootOf(source)))).ToArray();
+        foreach (var (source, root) in disks.Distinct())
+        {
+            var isMount = source.Type == DiskSourceType.Mount;
+            var problem = isMount && Contains(root, work) ? "contains --work_dir, which DESTROY would delete; use the type PATH"
+                : AgentDirectories.Any(name => Contains(Path.Combine(work, name), root))
+                    ? "lies in a directory that the agent cleans up; choose another root"
+                : disks.Count(other => Contains(root, other.Root) && (isMount || other.Source != source)) > (isMount ? 1 : 0)
+                    ? "overlaps another disk; give each disk a directory of its own"
+                : isMount && !Mounts.IsMountPoint(root) ? "is not a mount point; mount the disk first, or use the type PATH"
+                : Lock(root);
+            if (problem is not null)
+            {
+                Dispose();
+                throw new VolumeException($"--resources: the {(isMount ? "MOUNT" : "PATH")} disk '{source.Root}' {problem}");
+            }
+        }
+    }
+
+    public void Dispose() => _locks.ForEach(handle => handle.Dispose());
+
+    private static bool Contains(string outer, string inner) =>
+        (inner + "/").StartsWith(outer.TrimEnd('/') + "/", StringComparison.Ordinal);
+
+    private string? Lock(string root)
+    {
+        try
+        {
+            Directory.CreateDirectory(root);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"cannot be created: {e.Message}";
+        }
+
+        _locks.Add(FileNative.Open(root, FileNative.Directory | FileNative.CloseOnExec, 0));
+        // Some network file systems cannot lock a directory, and are used without the lock.
+        return flock(_locks[^1], ExclusiveWithoutWaiting) != 0 && Marshal.GetLastPInvokeError() == WouldBlock
+            ? "is in use by another agent; give each agent its own, for example with a relative root"
+            : null;
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int flock(SafeFileHandle file, int operation);
+}

@@ -1,0 +1,76 @@
+using System.Runtime.InteropServices;
+using MesosOrleans.AgentHost.Sandboxes;
+
+namespace MesosOrleans.AgentHost.Volumes;
+
+/// <summary>The system calls for mount points and read-only views.</summary>
+internal static partial class Mounts
+{
+    private const nuint ReadOnly = 1, NoSetId = 2, NoDevices = 4, Remount = 32, Bind = 4096;
+    private const int Detach = 2, NoFollow = 8;
+
+    /// <summary>Resolves the links in the part of a full path that exists.</summary>
+    public static string RealPath(string path)
+    {
+        using var handle = FileNative.Open(path, FileNative.Directory | FileNative.CloseOnExec, 0);
+        return handle.IsInvalid
+            ? Path.Combine(RealPath(Path.GetDirectoryName(path)!), Path.GetFileName(path))
+            : new FileInfo(FileNative.PathOf(handle)).LinkTarget!;
+    }
+
+    /// <param name="path">A full path.</param>
+    /// <param name="pid">The process whose mount namespace counts, or null for the agent.</param>
+    public static bool IsMountPoint(string path, int? pid = null)
+    {
+        const int MountPointColumn = 4;
+        var escaped = string.Concat(RealPath(path).Select(c =>
+            c is ' ' or '\t' or '\n' or '\\' ? "\\" + Convert.ToString(c, 8).PadLeft(3, '0') : c.ToString()));
+        return File.ReadLines(pid is null ? "/proc/self/mountinfo" : $"/proc/{pid}/mountinfo")
+            .Any(line => line.Split(' ')[MountPointColumn] == escaped);
+    }
+
+    /// <summary>Shows a directory read-only at a new path.</summary>
+    public static void BindReadOnly(string source, string target)
+    {
+        // A remount does not propagate to other mount namespaces, but a bind of a read-only mount arrives read-only.
+        var staging = target + ".staging";
+        try
+        {
+            Mount(source, Directory.CreateDirectory(staging).FullName, Bind);
+            Mount(source, staging, Remount | Bind | ReadOnly | NoSetId | NoDevices);
+            Mount(staging, Directory.CreateDirectory(target).FullName, Bind);
+        }
+        finally
+        {
+            Remove(staging);
+        }
+    }
+
+    /// <summary>Removes a symbolic link or a mount point, and nothing that it leads to.</summary>
+    public static void Remove(string path)
+    {
+        if (FileStatusStore.Of(path)?.Kind == FileKind.Directory)
+        {
+            _ = umount2(path, Detach | NoFollow);
+            Directory.Delete(path);
+        }
+        else
+        {
+            File.Delete(path);
+        }
+    }
+
+    private static void Mount(string source, string target, nuint flags)
+    {
+        if (mount(source, target, 0, flags, 0) != 0)
+        {
+            throw new IOException($"mode RO needs an agent that may mount ({Marshal.GetLastPInvokeErrorMessage()}); run it as root");
+        }
+    }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int mount(string source, string target, nint type, nuint flags, nint data);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int umount2(string target, int flags);
+}

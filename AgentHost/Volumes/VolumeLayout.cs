@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.AgentHost.Volumes;
+
+/// <summary>Where volumes keep their data (Mesos 1.11 <c>src/slave/paths.cpp</c>), and where they appear in a sandbox.</summary>
+internal readonly record struct VolumeLayout(string WorkDirectory)
+{
+    /// <summary>A relative root lies in the work directory.</summary>
+    public string RootOf(DiskSource? disk) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(disk?.Root ?? ".", WorkDirectory));
+
+    /// <summary>A slash in the role becomes a space, so that no volume lies inside another.</summary>
+    /// <exception cref="IOException">The role or the ID is not a file name. The masters refuse such a volume too.</exception>
+    public string DirectoryOf(Resource volume) => volume.Disk!.Source is { Type: DiskSourceType.Mount } mount
+        ? RootOf(mount)
+        : Path.Combine(
+            RootOf(volume.Disk.Source), "volumes", "roles", Checked(volume.Role.Replace('/', ' ')), Checked(volume.Disk.Persistence!.Id));
+
+    /// <summary>The volumes of the executor itself.</summary>
+    public ImmutableArray<VolumeUse> UsesOf(ExecutorInfo executor) => UsesOf(executor.Resources, null, "");
+
+    /// <summary>The volumes of a task. The default executor gives each task a directory of its own.</summary>
+    public ImmutableArray<VolumeUse> UsesOf(TaskInfo task) => !task.Resources.HasDetails
+        ? []
+        : UsesOf(task.Resources, task.TaskId, task.Executor?.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : "");
+
+    private ImmutableArray<VolumeUse> UsesOf(Resources resources, TaskId? task, string below)
+    {
+        ImmutableArray<VolumeUse> uses = [];
+        foreach (var volume in resources.Volumes.Others)
+        {
+            var path = Path.Combine(below, volume.Disk!.Volume?.ContainerPath ?? "");
+            var place = Path.IsPathRooted(path) ? path : string.Join('/', path.Split('/').Where(name => name is not ("" or ".")));
+            uses = uses.Add(new VolumeUse(volume.Disk.Persistence!.Id, DirectoryOf(volume), place)
+            {
+                Task = task,
+                IsReadOnly = volume.Disk.Volume?.Mode == VolumeMode.Ro,
+                IsShared = volume.IsShared,
+            });
+        }
+
+        return uses;
+    }
+
+    private static string Checked(string name) => name is "" or "." or ".." || name.AsSpan().ContainsAny('/', '\0')
+        ? throw new IOException($"'{name}' cannot be the name of a volume's directory")
+        : name;
+}

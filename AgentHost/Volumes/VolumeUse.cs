@@ -1,0 +1,20 @@
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Volumes;
+
+/// <summary>A persistent volume as one task or executor asks for it.</summary>
+/// <param name="Id">The persistence ID.</param>
+/// <param name="Directory">Holds the data.</param>
+/// <param name="Place">Where the volume appears, relative to the executor's sandbox.</param>
+internal sealed record VolumeUse(string Id, string Directory, string Place)
+{
+    /// <summary>Null if the volume is the executor's own.</summary>
+    public TaskId? Task { get; init; }
+
+    public bool IsReadOnly { get; init; }
+
+    public bool IsShared { get; init; }
+}
+
+/// <summary>Disks or volumes cannot be used. The message says why and what to do.</summary>
+internal sealed class VolumeException(string message, Exception? inner = null) : Exception(message, inner);
