@@ -126,6 +126,14 @@ public sealed record SchedulerSubscription
     /// <summary>False for clients that do not know the events about inverse offers, such as the SDK of 0.1.0.</summary>
     [Id(20)]
     public bool TakesInverseOffers { get; init; }
+
+    /// <summary>True if the scheduler understands dynamic reservations, volumes and the statuses of operations.</summary>
+    [Id(30)]
+    public bool TakesOperations { get; init; }
+
+    /// <summary>Operations whose outcome the scheduler has not heard. Those that no slave has are dropped.</summary>
+    [Id(31)]
+    public ImmutableArray<AskedOperation> PendingOperations { get; init; } = [];
 }
 
 /// <summary>A scheduler that speaks HTTP, as its silo knows it.</summary>
@@ -153,6 +161,10 @@ public sealed record SubscribeAnswer
     /// <summary>Not null: refused for good, and why (Mesos's FrameworkErrorMessage).</summary>
     [Id(1)]
     public string? Error { get; init; }
+
+    /// <summary>False from a 0.1.0 silo, which would skip the operations of an accept.</summary>
+    [Id(30)]
+    public bool TakesOperations { get; init; }
 }
 
 /// <summary>What people see of a framework.</summary>

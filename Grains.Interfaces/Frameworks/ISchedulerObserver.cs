@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
 
@@ -69,6 +70,10 @@ public abstract record SchedulerEvent
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerEvent.SlaveLost")]
     public sealed record SlaveLost([property: Id(0)] SlaveId SlaveId) : SchedulerEvent;
 
+    /// <summary>The state of an operation that has an ID. A status with a UUID comes again until it is acknowledged.</summary>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerEvent.OperationUpdated")]
+    public sealed record OperationUpdated([property: Id(0)] OperationStatus Status) : SchedulerEvent;
+
     /// <summary>Nobody knows an operation that was asked for.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerEvent.OperationUnknown")]
     public sealed record OperationUnknown([property: Id(0)] AskedOperation Operation) : SchedulerEvent;
@@ -96,6 +101,10 @@ public abstract record SchedulerCall
         /// <summary>For each of the tasks whose ID others had before: their ends, the newest last. A framework grain that is new has not heard of them.</summary>
         [Id(3)]
         public ImmutableArray<FormerEnd> FormerEnds { get => field.IsDefault ? [] : field; init; } = [];
+
+        /// <summary>The operations other than launches, in order.</summary>
+        [Id(30)]
+        public ImmutableArray<PlacedOperation> Operations { get => field.IsDefault ? [] : field; init; } = [];
     }
 
     /// <summary>End a task. The slave, if known, can answer for tasks that the framework grain does not know. A policy counts in place of the task's own.</summary>
@@ -111,7 +120,7 @@ public abstract record SchedulerCall
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerCall.Reconcile")]
     public sealed record Reconcile([property: Id(0)] ImmutableArray<TaskStatus> Tasks) : SchedulerCall;
 
-    /// <summary>Tell what became of these operations on offers. Offers are for launches alone, so there is none that the masters know.</summary>
+    /// <summary>Tell what became of these operations; none given: of all that are pending or unacknowledged.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerCall.ReconcileOperations")]
     public sealed record ReconcileOperations([property: Id(0)] ImmutableArray<AskedOperation> Operations) : SchedulerCall;
 
@@ -121,6 +130,10 @@ public abstract record SchedulerCall
         [property: Id(0)] ImmutableArray<OfferId> InverseOfferIds,
         [property: Id(1)] bool IsAccepted,
         [property: Id(2)] Filters Filters) : SchedulerCall;
+
+    /// <summary>The outcome of an operation has arrived and was dealt with.</summary>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerCall.AcknowledgeOperation")]
+    public sealed record AcknowledgeOperation([property: Id(0)] OperationId OperationId, [property: Id(1)] Guid Uuid) : SchedulerCall;
 
     /// <summary>Forget all filters, and that offers were not wanted.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SchedulerCall.Revive")]

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
 
@@ -44,7 +45,15 @@ public abstract record SlaveFact
         /// <summary>Number of the newest epoch of the framework that the slave had seen when it listed: its word may wait for long until the framework takes it.</summary>
         [Id(3)]
         public long Seen { get; init; }
+
+        /// <summary>The framework's operations that have an ID and are pending or unacknowledged.</summary>
+        [Id(30)]
+        public ImmutableArray<OperationRecord> Operations { get => field.IsDefault ? [] : field; init; } = [];
     }
+
+    /// <summary>The slave has refused an operation, or its agent has reported the outcome.</summary>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SlaveFact.OperationUpdated")]
+    public sealed record OperationUpdated([property: Id(0)] OperationRecord Record) : SlaveFact;
 
     /// <summary>Tasks of the framework that have ended on the slave and were acknowledged, oldest first: what the masters knew of them may be lost.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.SlaveFact.History")]

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
@@ -83,6 +84,10 @@ public sealed class MesosScheduler : IAsyncDisposable
             {
                 Acknowledge(update);
             }
+            else if (_options.AutoAcknowledge && happening is SchedulerEvent.OperationUpdated { Status: var status })
+            {
+                AcknowledgeOperation(status);
+            }
         }
     }
 
@@ -100,6 +105,39 @@ public sealed class MesosScheduler : IAsyncDisposable
         var role = all.FirstOrDefault()?.Role;
         _session.Accept([.. all.Select(offer => offer.Id)], [.. tasks.Select(task => task with { Role = role })], filters ?? Filters.Default);
     }
+
+    /// <summary>
+    /// Applies operations to an offer in order, and waits for their outcomes. A refused operation does not stop the others.
+    /// It may be awaited inside the loop over <see cref="Events"/>.
+    /// </summary>
+    /// <returns>A status for each operation that is not a launch, in order. The statuses need no acknowledgement.</returns>
+    /// <exception cref="ArgumentException">A launch has an ID, or an ID belongs to a pending operation.</exception>
+    /// <exception cref="NotSupportedException">The framework is served by a 0.1.0 silo.</exception>
+    public Task<ImmutableArray<OperationStatus>> Apply(Offer offer, params IEnumerable<OfferOperation> operations) =>
+        Apply([offer], operations);
+
+    /// <summary>As above, with several offers of one slave. Cancelling ends the wait, but not the operations.</summary>
+    public async Task<ImmutableArray<OperationStatus>> Apply(
+        IEnumerable<Offer> offers, IEnumerable<OfferOperation> operations, Filters? filters = null, CancellationToken cancel = default)
+    {
+        var named = operations.Select(one => one.IsLaunch ? one : one with { Id = one.Id ?? new OperationId(Guid.NewGuid().ToString()) });
+        return [.. await Task.WhenAll(_session.Accept([.. offers], named, filters ?? Filters.Default, areAwaited: true)).WaitAsync(cancel)];
+    }
+
+    /// <summary>Applies operations without waiting. Those with an ID are answered by <see cref="SchedulerEvent.OperationUpdated"/>.</summary>
+    public void AcceptOperations(IEnumerable<Offer> offers, IEnumerable<OfferOperation> operations, Filters? filters = null) =>
+        _session.Accept([.. offers], operations, filters ?? Filters.Default, areAwaited: false);
+
+    /// <summary>Stops the repeats of a status. Needed only without <see cref="SchedulerOptions.AutoAcknowledge"/>.</summary>
+    public void AcknowledgeOperation(OperationStatus status)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        _session.Acknowledge(status);
+    }
+
+    /// <summary>Asks for the state of operations, or of all pending and unacknowledged ones if none is named.</summary>
+    public void ReconcileOperations(params IEnumerable<AskedOperation> operations) =>
+        _session.Add(new SchedulerCall.ReconcileOperations([.. operations]));
 
     /// <summary>Gives an offer back.</summary>
     /// <param name="offer">Which.</param>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 
 namespace MesosOrleans.Scheduling;
 
@@ -22,16 +23,51 @@ internal sealed partial class SchedulerSession
         }
     }
 
-    public void Accept(ImmutableArray<OfferId> offers, ImmutableArray<TaskInfo> tasks, Filters filters)
+    public Task<OperationStatus>[] Accept(Offer[] offers, IEnumerable<OfferOperation> all, Filters filters, bool areAwaited)
+    {
+        var first = offers.FirstOrDefault() ?? throw new ArgumentException("Operations need at least one offer.", nameof(offers));
+        var (tasks, operations) = PlacedOperation.Split(all);
+        if (operations.Any(placed => placed.Operation.IsLaunch))
+        {
+            throw new ArgumentException("A launch cannot have an operation ID, because its tasks report their own status.");
+        }
+
+        lock (_gate)
+        {
+            if (_mastersLackOperations && !operations.IsEmpty)
+            {
+                throw new NotSupportedException("A silo does not support reservations and volumes. Upgrade all silos first.");
+            }
+
+            OperationId[] ids = [.. operations.Select(placed => placed.Operation.Id).OfType<OperationId>()];
+            var outcomes = _operations.Add(ids, first.SlaveId, areAwaited);
+            Accept([.. offers.Select(offer => offer.Id)], [.. tasks.Select(task => task with { Role = first.Role })], filters, operations);
+            return outcomes;
+        }
+    }
+
+    public void Acknowledge(OperationStatus status)
+    {
+        if (status.Uuid is { } uuid)
+        {
+            Add(new SchedulerCall.AcknowledgeOperation(status.OperationId, uuid));
+        }
+    }
+
+    public void Accept(
+        ImmutableArray<OfferId> offers, ImmutableArray<TaskInfo> tasks, Filters filters, ImmutableArray<PlacedOperation> operations = default)
     {
         lock (_gate)
         {
             var fresh = ImmutableArray.CreateBuilder<TaskInfo>(tasks.Length);
-            foreach (var task in tasks)
+            List<int>? kept = operations.IsDefaultOrEmpty ? null : [];
+            for (var index = 0; index < tasks.Length; index++)
             {
+                var task = tasks[index];
                 if (_ledger.Launch(Info.Id!.Value, task))
                 {
                     fresh.Add(task);
+                    kept?.Add(index);
                     _launches.Begin(Info.Id.Value, task.TaskId);
                 }
                 else
@@ -41,7 +77,11 @@ internal sealed partial class SchedulerSession
             }
 
             var launched = fresh.DrainToImmutable();
-            Add(new SchedulerCall.Accept(offers, launched, filters) { FormerEnds = _ledger.FormerEnds(launched) });
+            Add(new SchedulerCall.Accept(offers, launched, filters)
+            {
+                FormerEnds = _ledger.FormerEnds(launched),
+                Operations = PlacedOperation.Among(operations, kept),
+            });
         }
     }
 

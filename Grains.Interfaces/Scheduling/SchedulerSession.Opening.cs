@@ -26,6 +26,7 @@ internal sealed partial class SchedulerSession
 
             _session = session;
             subscription = SchedulerSessionRules.Subscription(_ledger, Info, _id, isFirst: !_subscribedBefore);
+            subscription = subscription with { PendingOperations = _operations.All };
             subscription = subscription with { TakesInverseOffers = true };
             _hasInverseOffers = false;
         }
@@ -48,6 +49,7 @@ internal sealed partial class SchedulerSession
                 // First of all events of the session: those that wait for the epoch come after it.
                 _events.Writer.TryWrite(new SchedulerEvent.Subscribed(Info.Id!.Value, _subscribedBefore));
                 _subscribedBefore = true;
+                _mastersLackOperations = !answer.TakesOperations;
             }
 
             session.Opened(answer.Epoch);

@@ -22,6 +22,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     private readonly Channel<SchedulerEvent> _events = Channel.CreateUnbounded<SchedulerEvent>();
 
     private readonly SchedulerLedger _ledger = new();
+    private readonly PendingOperations _operations = new();
     private readonly LaunchSpans _launches = new("scheduler.launch");
     private readonly Lock _gate = new();
     private readonly Queue<SchedulerCall> _early = new();
@@ -29,6 +30,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     private readonly Guid _id = Guid.NewGuid();
     private ClientSession<SchedulerCall>? _session;
     private bool _subscribedBefore;
+    private bool _mastersLackOperations;
     private bool _hasInverseOffers;
     private volatile bool _tearingDown;
     private volatile bool _refused;
@@ -176,6 +178,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
         lock (_gate)
         {
             _session?.End();
+            _operations.End("The scheduler was disposed");
         }
     }
 
@@ -190,6 +193,9 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
                     Acknowledge(update);
                 }
 
+                break;
+            case SchedulerEvent.OperationUpdated { Status: var outcome } when _operations.Complete(outcome):
+                Acknowledge(outcome);
                 break;
             case SchedulerEvent.Error error:
                 End(error.Message);
@@ -209,6 +215,11 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
 
     private void End(string message)
     {
+        lock (_gate)
+        {
+            _operations.End(message);
+        }
+
         _events.Writer.TryWrite(new SchedulerEvent.Error(message));
         _events.Writer.TryComplete();
     }

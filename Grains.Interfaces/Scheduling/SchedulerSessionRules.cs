@@ -26,7 +26,15 @@ internal static class SchedulerSessionRules
         call is not (SchedulerCall.AnswerInverseOffers or SchedulerCall.Accept or SchedulerCall.Acknowledge);
 
     public static SchedulerSubscription Subscription(SchedulerLedger ledger, FrameworkInfo info, Guid scheduler, bool isFirst) =>
-        new() { Info = info, Unfinished = ledger.Unfinished(), FormerEnds = ledger.FormerEnds(), Scheduler = scheduler, First = isFirst };
+        new()
+        {
+            Info = info,
+            Unfinished = ledger.Unfinished(),
+            FormerEnds = ledger.FormerEnds(),
+            Scheduler = scheduler,
+            First = isFirst,
+            TakesOperations = true,
+        };
 
     public static UpdateAction Receive(SchedulerLedger ledger, StatusUpdate update) =>
         ledger.Take(update) ? UpdateAction.Deliver : ledger.IsHanded(update.Uuid) ? UpdateAction.Ignore : UpdateAction.Acknowledge;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Wire;
 
@@ -39,6 +40,10 @@ public abstract record FrameworkCall
         /// <summary>The newest end that was heard of each ID that is used again: the agent may have repeated it before it learnt that, and it is not the new task's.</summary>
         [Id(5)]
         public ImmutableArray<FormerEnd> FormerEnds { get => field.IsDefault ? [] : field; init; } = [];
+
+        /// <summary>The operations other than launches, in order.</summary>
+        [Id(30)]
+        public ImmutableArray<PlacedOperation> Operations { get => field.IsDefault ? [] : field; init; } = [];
     }
 
     /// <summary>End a task, in its own way if none is given.</summary>
@@ -65,4 +70,8 @@ public abstract record FrameworkCall
     /// <summary>End an executor, and with it its tasks.</summary>
     [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.FrameworkCall.ShutdownExecutor")]
     public sealed record ShutdownExecutor([property: Id(0)] ExecutorId ExecutorId) : FrameworkCall;
+
+    /// <summary>The scheduler has the outcome of this operation.</summary>
+    [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.FrameworkCall.AcknowledgeOperation")]
+    public sealed record AcknowledgeOperation([property: Id(0)] Guid Uuid) : FrameworkCall;
 }

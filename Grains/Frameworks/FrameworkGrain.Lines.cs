@@ -70,6 +70,12 @@ public sealed partial class FrameworkGrain
             _instruments.TaskEnds.Count(end, _state.State.Info?.Has(FrameworkCapabilityType.PartitionAware) == true);
         }
 
+        _instruments.Operations.CountEnded(_effects.InvalidOperations);
+        foreach (var reason in _effects.RefusedOperations)
+        {
+            LogOperationRefused(_log, Id.Value, reason);
+        }
+
         foreach (var task in _effects.Forgotten)
         {
             _instruments.Moved(task.State, null);

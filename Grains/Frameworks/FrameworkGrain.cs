@@ -81,6 +81,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
+        _machine.Operations.Allows = (action, target) => _authorization.Allows(action, Principal, target);
         _lifecycle = new FrameworkLifecycle(Id, _machine);
         await _state.Load();
         this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(FrameworkPings.Interval, FrameworkPings.Interval) { KeepAlive = true });
@@ -133,7 +134,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
         CarryOut();
         _allocator.Raise();
-        return new SubscribeAnswer { Epoch = epoch };
+        return new SubscribeAnswer { Epoch = epoch, TakesOperations = true };
     }
 
     public async Task<Receipt> Submit(Epoch epoch, Batch<SchedulerCall> calls)

@@ -27,6 +27,8 @@ internal static class LaterMetricNames
     /// <summary>The key of one series of an instrument whose tags are part of the key; null for other series.</summary>
     public static string? KeyOf(string instrument, IReadOnlyDictionary<string, object?> tags) => instrument switch
     {
+        "master.open_operations" or "master.operation_ends" when tags.TryGetValue("type", out var type) =>
+            $"master/operations/{type}/{tags["state"]}",
         "master.task_ends" when tags.TryGetValue("state", out var state) => $"master/{state}/{tags["source"]}/{tags["reason"]}",
         "allocator.dominant_share" when tags.TryGetValue("role", out var role) => $"allocator/mesos/roles/{role}/shares/dominant",
         "allocator.offer_filters" when tags.TryGetValue("role", out var role) => $"allocator/mesos/offer_filters/roles/{role}/active",
@@ -58,6 +60,7 @@ internal static class LaterMetricNames
             var total = shown["master/gpus_total"] = values.GetValueOrDefault("master/resources_total/gpus");
             var used = shown["master/gpus_used"] = values.GetValueOrDefault("master/resources_used/gpus");
             shown["master/gpus_percent"] = total > 0 ? used / total : 0;
+            OperationInstruments.Derive(values, shown);
         }
     }
 }

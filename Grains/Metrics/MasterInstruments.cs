@@ -93,6 +93,7 @@ public sealed class MasterInstruments
         UnhealthyRemovals = Count("slave_removals/reason_unhealthy", "Slaves that were removed because their agent did not answer.");
         UnregisteredRemovals = Count("slave_removals/reason_unregistered", "Slaves that were removed at their agent's request.");
         Allocator = new AllocatorInstruments(meter);
+        Operations = new OperationInstruments(meter);
         TaskEnds = new TaskEndInstruments(meter);
         _killing = Hold("tasks_killing", "Running tasks that are being killed.");
         _declineOffers = CountCalls("decline_offers", "offers are declined");
@@ -222,6 +223,8 @@ public sealed class MasterInstruments
 
     internal AllocatorInstruments Allocator { get; }
 
+    internal OperationInstruments Operations { get; }
+
     internal TaskEndInstruments TaskEnds { get; }
 
     /// <summary>A scheduler's call has come.</summary>
@@ -232,7 +235,7 @@ public sealed class MasterInstruments
             case SchedulerCall.Accept accept:
                 LaunchTasks.Add(1);
                 StagedTasks.Add(accept.Tasks.Length);
-                _declineOffers.AddAny(accept.Tasks.IsEmpty ? 1 : 0);
+                _declineOffers.AddAny(accept.Tasks.IsEmpty && accept.Operations.IsEmpty ? 1 : 0);
                 break;
             case SchedulerCall.Suppress:
                 _suppressOffers.Add(1);

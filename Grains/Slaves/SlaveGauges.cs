@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using MesosOrleans.Metrics;
+using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Slaves;
@@ -15,6 +16,7 @@ public sealed class SlaveGauges(MasterInstruments instruments)
     private Resources _total;
     private Resources _used;
     private Resources _offered;
+    private OperationRecord[] _operations = [];
 
     public void Show(bool registered, bool connected, int offers, Resources total, Resources used, Resources offered)
     {
@@ -40,8 +42,22 @@ public sealed class SlaveGauges(MasterInstruments instruments)
         }
     }
 
+    public void ShowOperations(IReadOnlyList<OperationRecord> records)
+    {
+        if (records.Count > 0 || _operations.Length > 0)
+        {
+            instruments.Operations.CountOpen(_operations, -1);
+            _operations = [.. records.Where(record => !record.HasOutcome)];
+            instruments.Operations.CountOpen(_operations, 1);
+        }
+    }
+
     /// <summary>The grain is no more.</summary>
-    public void Clear() => Show(false, false, 0, Resources.Empty, default, default);
+    public void Clear()
+    {
+        Show(false, false, 0, Resources.Empty, default, default);
+        ShowOperations([]);
+    }
 
     private static void Move(UpDownCounter<long> gauge, ref int before, int now)
     {

@@ -54,12 +54,16 @@ public sealed partial class SlaveGrain
             _frameworks.Close(framework);
         }
 
+        _instruments.Operations.CountEnded(_effects.EndedOperations);
+        _operators?.Complete(_effects.EndedOperations);
         _effects.Clear();
         if (Machine is null)
         {
             return;
         }
 
+        Machine.Operations.ObserveUse(_time.GetUtcNow());
+        _gauges.ShowOperations(Machine.Operations.Records);
         _gauges.Show(
             _registeredAt is not null && _lifecycle.RemovalMessage is null,
             Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used, Machine.Offered);

@@ -5,6 +5,7 @@ using MesosOrleans.Frameworks;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using Microsoft.Extensions.Logging;
 
@@ -13,7 +14,7 @@ namespace MesosOrleans.Slaves;
 /// <summary>Hosts one <see cref="SlaveMachine"/>: carries what follows from its steps to the agent, the frameworks, the allocator and the registrar.</summary>
 /// <remarks>Orleans need not watch it for idleness: it has to probe its agent however little is said.</remarks>
 [GrainType("slave"), KeepAlive]
-public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
+public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGrain, IOwned
 {
     private readonly MasterSettings _settings;
     private readonly MasterInstruments _instruments;
@@ -34,6 +35,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
     private IGrainTimer? _offerTimer;
     private SlaveLifecycle _lifecycle = null!;
     private AgentLine? _agent;
+    private OperationWaiters? _operators;
     private DateTimeOffset? _registeredAt;
     private DateTimeOffset? _reregisteredAt;
     private string? _owner;
@@ -208,6 +210,14 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, IOwned
         var report = ReportLedger();
         CarryOut();
         return report;
+    }
+
+    public Task<OperationRefusal?> Apply(OfferOperation operation)
+    {
+        var record = new OperationRecord(Guid.NewGuid(), null, operation);
+        var refusal = _lifecycle.Apply(record, Now, _effects);
+        CarryOut();
+        return refusal is null ? (_operators ??= new(_time)).Wait(record.Uuid) : Task.FromResult<OperationRefusal?>(refusal);
     }
 
     public Task RescindOffers()

@@ -39,6 +39,12 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
 
     public static readonly AclAction HttpPut = new("http_put", Http, "urls");
 
+    public static readonly AclAction ReserveResources = new("reserve_resources", Principals, "roles");
+    public static readonly AclAction UnreserveResources = new("unreserve_resources", Principals, "reserver_principals");
+    public static readonly AclAction CreateVolumes = new("create_volumes", Principals, "roles");
+    public static readonly AclAction DestroyVolumes = new("destroy_volumes", Principals, "creator_principals");
+    public static readonly AclAction ResizeVolumes = new("resize_volumes", Principals, "roles");
+
     public static readonly AclAction RegisterAgents = new("register_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction MarkAgentsGone = new("mark_agents_gone", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction DrainAgents = new("drain_agents", Principals, "agents") { IsOptIn = true };
@@ -64,6 +70,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         HttpPut, RegisterAgents, MarkAgentsGone, DrainAgents, DeactivateAgents, ReactivateAgents, UpdateWeights, SetLogLevel,
         AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles,
         GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
+        ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes,
     ];
 
     /// <summary>The actions by which Mesos filters the cluster's state. A silo refuses the whole answer instead.</summary>
@@ -72,7 +79,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     /// <summary>Actions of Mesos 1.x that a silo never performs. A feature that adds one must move it to <see cref="All"/>.</summary>
     public static ImmutableArray<string> Absent { get; } =
     [
-        "reserve_resources", "unreserve_resources", "create_volumes", "destroy_volumes", "resize_volumes", "create_block_disks",
+        "create_block_disks",
         "destroy_block_disks", "create_mount_disks", "destroy_mount_disks", "destroy_raw_disks", "get_quotas", "update_quotas",
         "set_quotas", "remove_quotas",
 

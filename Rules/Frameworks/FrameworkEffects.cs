@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Frameworks;
@@ -26,8 +27,16 @@ public sealed class FrameworkEffects
     /// <summary>New terminal statuses, also those of refused tasks, which have no entry in <see cref="Moves"/>.</summary>
     public List<TaskStatus> Ends { get; } = [];
 
+    /// <summary>Why operations without an ID were refused or have failed. Their scheduler is not told.</summary>
+    public List<string> RefusedOperations { get; } = [];
+
+    /// <summary>All operations that the masters have refused, for the metrics.</summary>
+    public List<OperationRecord> InvalidOperations { get; } = [];
+
     public void Clear()
     {
+        RefusedOperations.Clear();
+        InvalidOperations.Clear();
         Ends.Clear();
         Forgotten.Clear();
         Events.Clear();

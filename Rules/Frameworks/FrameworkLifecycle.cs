@@ -51,6 +51,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         }
 
         machine.Subscribe(epoch.Number, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Contains(slave), now, effects);
+        machine.Operations.Subscribe(subscription, effects);
         KnowsItsSlaves = true;
     }
 
@@ -77,6 +78,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         }
 
         var (unacknowledged, events) = (machine.UnacknowledgedCount, effects.Events.Count);
+        machine.Operations.Caller = (state.Info!, state.Principal ?? state.Info!.Principal);
         machine.Submit(call, now, effects);
         // Acknowledgements do not count against the rate limit: there is at most one for each update.
         return new(
@@ -141,7 +143,14 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
     }
 
     public FrameworkReport? ReportToAllocator(FrameworkState state) => state is { Info: { } info, Ending: false }
-        ? new() { FrameworkId = id, Roles = machine.Wishes(info), Checkpoint = info.Checkpoint, Epoch = state.Epoch }
+        ? new()
+        {
+            FrameworkId = id,
+            Roles = machine.Wishes(info),
+            Checkpoint = info.Checkpoint,
+            Epoch = state.Epoch,
+            Features = machine.Operations.Features(info),
+        }
         : null;
 
     private bool IsInherited(FrameworkState state) => state.Info is not null && !KnowsItsSlaves;

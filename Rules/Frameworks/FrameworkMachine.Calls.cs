@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Frameworks;
@@ -31,7 +32,10 @@ public sealed partial class FrameworkMachine
                 Reconcile(reconcile.Tasks, now, effects);
                 break;
             case SchedulerCall.ReconcileOperations reconcile:
-                effects.Events.AddRange(reconcile.Operations.Select(operation => new SchedulerEvent.OperationUnknown(operation)));
+                Operations.Reconcile(reconcile.Operations, StateOfUnknownOperation, effects);
+                break;
+            case SchedulerCall.AcknowledgeOperation heard:
+                Operations.Acknowledge(heard, effects);
                 break;
             case SchedulerCall.Deactivate:
                 Deactivate(effects);
@@ -44,6 +48,14 @@ public sealed partial class FrameworkMachine
                 break;
         }
     }
+
+    private OperationState StateOfUnknownOperation(SlaveId? named) => named switch
+    {
+        { } slave when _removedByOperator.Contains(slave) => OperationState.GoneByOperator,
+        { } slave when _unlisted.Contains(slave) => OperationState.Recovering,
+        null when _unlisted.Count > 0 => OperationState.Recovering,
+        _ => OperationState.Unknown,
+    };
 
     private void Accept(SchedulerCall.Accept accept, double now, FrameworkEffects effects)
     {
@@ -77,6 +89,7 @@ public sealed partial class FrameworkMachine
                 Return(offer, effects);
             }
 
+            Operations.Accept(accept.Operations, offers, error.Replace("Task launched", "Sent", StringComparison.Ordinal), effects);
             foreach (var task in accept.Tasks)
             {
                 Refuse(task, error, TaskStatusReason.InvalidOffers, now, effects);
@@ -94,15 +107,18 @@ public sealed partial class FrameworkMachine
         var sound = ImmutableArray.CreateBuilder<TaskInfo>(accept.Tasks.Length);
         var formerEnds = ImmutableArray.CreateBuilder<FormerEnd>();
         (TaskId? Group, (string Message, TaskStatusReason Reason)? Refusal) last = default;
-        foreach (var said in accept.Tasks)
+        var operations = Operations.Accept(accept.Operations, offers, null, effects);
+        List<int>? kept = operations.IsEmpty ? null : [];
+        for (var index = 0; index < accept.Tasks.Length; index++)
         {
+            var said = accept.Tasks[index];
             var task = said with { Role = role, Executor = said.Executor is { } executor ? executor with { FrameworkId = executor.FrameworkId ?? id, Role = role } : null };
             if (task.Group is null || task.Group != last.Group)
             {
                 last = (task.Group, task.Group is { } group ? RefusalOf(group, accept.Tasks, slave) : RefusalOf(task, slave));
             }
 
-            if (last.Refusal is { } refusal)
+            if ((FrameworkOperations.LaunchRefusal(accept.Operations, index) ?? last.Refusal) is { } refusal)
             {
                 Refuse(task, refusal.Message, refusal.Reason, now, effects);
                 continue;
@@ -116,11 +132,12 @@ public sealed partial class FrameworkMachine
             // Recorded before the slave gets it (design, "Offers and launches").
             Add(TaskSummary.Of(id, task), offers[0].SlaveEpoch, effects);
             sound.Add(task);
+            kept?.Add(index);
         }
 
         effects.Calls.Add((slave, new FrameworkCall.Accept(
             offers[0].SlaveEpoch, [.. offers.Select(offer => offer.Id)], sound.ToImmutable(), accept.Filters, Revives)
-        { FormerEnds = formerEnds.ToImmutable() }));
+        { FormerEnds = formerEnds.ToImmutable(), Operations = PlacedOperation.Among(operations, kept) }));
     }
 
     private (string Message, TaskStatusReason Reason)? RefusalOf(TaskInfo task, SlaveId slave) =>

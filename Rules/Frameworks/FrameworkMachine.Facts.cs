@@ -50,6 +50,10 @@ public sealed partial class FrameworkMachine
                     break;
                 case SlaveFact.TasksListed listed when Counts(slave, listed, ref asks):
                     List(slave, listed, now, effects);
+                    Operations.List(slave, listed, effects);
+                    break;
+                case SlaveFact.OperationUpdated operation:
+                    Operations.Update(slave, operation.Record, effects);
                     break;
                 case SlaveFact.History history:
                     Recall(history.Tasks);

@@ -18,6 +18,7 @@ public sealed partial class FrameworkMachine
             Lose(entry, message, RemovalOf(slave), now, effects);
         }
 
+        Operations.SlaveLost(slave, _removedByOperator.Contains(slave), effects);
         AnswerAsked(slave, ("Reconciliation: Slave is unknown/removed", TaskStatusReason.TaskUnknown), now, effects);
     }
 

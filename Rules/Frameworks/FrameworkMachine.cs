@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -36,6 +37,8 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
 
     /// <summary>How its tasks ended, for those who follow it.</summary>
     public EndLog Ends { get; } = new(newUuid());
+
+    public FrameworkOperations Operations { get; } = new(id, newUuid);
 
     /// <summary>True while a scheduler is subscribed.</summary>
     public bool Active { get; private set; }

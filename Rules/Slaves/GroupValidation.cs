@@ -25,7 +25,7 @@ public static class GroupValidation
                 return $"Task '{task.TaskId}' is invalid: {refusal}";
             }
 
-            left -= running is null ? task.Resources + executor.Resources : task.Resources;
+            left -= (running is null ? task.Resources + executor.Resources : task.Resources).NonShared;
             running ??= executor;
         }
 

@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Slaves;
@@ -82,7 +83,7 @@ public static class LaunchValidation
 
     private static string? Unsound(Resources resources) =>
         !resources.IsCanonical ? "entries that are out of order, or there twice"
-        : resources == resources.Allocatable ? null
+        : resources == resources.Allocatable ? OperationValidation.ValidateMounts(resources)
         : (resources - resources.Allocatable).Entries[0].ToString();
 }
 

@@ -1,5 +1,6 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 
 namespace MesosOrleans.Slaves;
 
@@ -15,8 +16,12 @@ public sealed class SlaveEffects
     /// <summary>Frameworks that have nothing here any more.</summary>
     public List<FrameworkId> Ended { get; } = [];
 
+    /// <summary>Operations that are no longer pending, for the metrics and for operators who wait.</summary>
+    public List<OperationRecord> EndedOperations { get; } = [];
+
     public void Clear()
     {
+        EndedOperations.Clear();
         Commands.Clear();
         Facts.Clear();
         Ended.Clear();

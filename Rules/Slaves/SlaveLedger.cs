@@ -16,6 +16,8 @@ public sealed class SlaveLedger
     private readonly Dictionary<FrameworkRole, Resources> _held = [];
     private readonly List<Refusal> _refusals = [];
     private ImmutableArray<FrameworkShare> _told = [];
+    private Resources _shared;
+    private Func<Resource, bool>? _isWithheld;
     private long _toldVersion;
     private bool _hasNews = true;
 
@@ -25,7 +27,11 @@ public sealed class SlaveLedger
 
     public Resources Offered { get; private set; }
 
-    public Resources Available => Total - Used - Offered;
+    /// <summary>A shared volume is available however often it is used or offered.</summary>
+    public Resources Available => _shared.IsEmpty ? Total - Used - Offered : Total - _shared - Used - Offered + _shared;
+
+    /// <summary>The part of <see cref="Available"/> that is not offered while operations are pending.</summary>
+    public Resources Withheld => _isWithheld is null ? default : Available.Allocatable.Where(_isWithheld);
 
     /// <summary>Rises with each change and each report.</summary>
     public long Version { get; private set; }
@@ -58,15 +64,30 @@ public sealed class SlaveLedger
         _offers.Clear();
         _held.Clear();
         _refusals.Clear();
-        Total = total;
+        SetTotal(total);
         Used = Offered = default;
+    }
+
+    /// <summary>An operation has converted resources that were neither used nor offered.</summary>
+    public void SetTotal(Resources total)
+    {
+        (Total, _shared) = (total, total.Shared);
         Touch();
     }
+
+    /// <summary>Keeps the matching entries out of new offers; null ends that.</summary>
+    public void Withhold(Func<Resource, bool>? matches)
+    {
+        _hasNews |= matches != _isWithheld;
+        _isWithheld = matches;
+    }
+
+    public Resources ResourcesOf(OfferId id) => _offers[id].Resources;
 
     /// <summary>Reserves an offer. False if that is not available.</summary>
     public bool TryOffer(OfferId id, FrameworkRole holder, Resources offered)
     {
-        if (offered.IsEmpty || !Available.Contains(offered))
+        if (offered.IsEmpty || !(Available - Withheld).Contains(offered))
         {
             return false;
         }
@@ -157,6 +178,7 @@ public sealed class SlaveLedger
             Active = active,
             Checkpoint = checkpoint,
             Total = Total,
+            Withheld = Withheld,
             Shares = _told,
             Refusals = [.. _refusals],
         };

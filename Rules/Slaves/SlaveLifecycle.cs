@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 
 namespace MesosOrleans.Slaves;
@@ -155,6 +156,11 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         return new(judgement.Verdict == CallsVerdict.Take ? Receipt.Taken : Receipt.Busy, HasEffects: true, lostMessages);
     }
 
+    /// <summary>Applies an operator's valid operation. Null: its outcome will be in <see cref="SlaveEffects.EndedOperations"/>.</summary>
+    public OperationRefusal? Apply(OperationRecord record, double now, SlaveEffects effects) => Machine is { Connected: true } && !IsLeaving
+        ? Machine.Operations.Apply(record, now, effects)
+        : new(RefusalKind.Unavailable, "The agent is not connected. Try again when it has registered");
+
     public LedgerReport ReportLedger() => Machine?.ReportLedger() ?? new() { SlaveId = id, Activation = activation, Version = 0 };
 
     /// <summary>Runs once in each ping period. Only one question to the registrar is under way at a time.</summary>
@@ -189,7 +195,8 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
             (false, false) => ProbeAction.AwaitAgent,
             (false, true) => ProbeAction.None,
         };
-        return new(action, disconnects, health.Reminds);
+        var retried = Machine is { Connected: true } && Machine.Operations.Retry(effects);
+        return new(action, disconnects, health.Reminds) { Retried = retried };
     }
 
     /// <summary>Takes the registrar's answer to <see cref="ProbeAction.AwaitAgent"/>.</summary>

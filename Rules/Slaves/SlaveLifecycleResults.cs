@@ -57,7 +57,10 @@ public enum AwaitResult
 /// <param name="Reminded">Report the ledger again: the allocator's copy may come from a replaced activation.</param>
 public readonly record struct ProbePlan(ProbeAction Action, bool Disconnected = false, bool Reminded = false)
 {
-    public bool HasEffects => Disconnected || Reminded;
+    public bool HasEffects => Retried || Disconnected || Reminded;
+
+    /// <summary>Outcomes of operations were repeated.</summary>
+    public bool Retried { get; init; }
 }
 
 /// <param name="Receipt">The answer to the framework.</param>

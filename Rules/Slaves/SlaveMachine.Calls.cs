@@ -24,6 +24,9 @@ public sealed partial class SlaveMachine
             case FrameworkCall.Acknowledge acknowledge:
                 Acknowledge(id, acknowledge, effects);
                 break;
+            case FrameworkCall.AcknowledgeOperation heard:
+                Operations.Acknowledge(id, heard.Uuid, effects);
+                break;
             case FrameworkCall.ListTasks list:
                 foreach (var (offer, _) in list.KeepsOffers ? [] : _ledger.Offers(id))
                 {

@@ -18,6 +18,9 @@ public sealed partial class SlaveMachine
                 case AgentFact.Updated { Update: var update }:
                     Update(update, effects);
                     break;
+                case AgentFact.OperationEnded ended:
+                    Operations.End(ended, effects);
+                    break;
                 case AgentFact.Message message:
                     effects.Facts.Add((message.FrameworkId, new SlaveFact.Message(message.ExecutorId, message.Data)));
                     break;

@@ -25,8 +25,17 @@ public sealed partial class SlaveMachine
         }
 
         var tasks = accept.Tasks.AsSpan();
-        while (!tasks.IsEmpty)
+        var operations = accept.Operations.AsSpan();
+        Resources converted = default;
+        while (!tasks.IsEmpty || !operations.IsEmpty)
         {
+            if (operations is [var next, ..] && (tasks.IsEmpty || next.TasksBefore <= accept.Tasks.Length - tasks.Length))
+            {
+                converted += Operations.Accept(new(next.Uuid, id, next.Operation), error, ref left, now, effects);
+                operations = operations[1..];
+                continue;
+            }
+
             var together = 1;
             while (together < tasks.Length && tasks[0].Group is { } group && tasks[together].Group == group)
             {
@@ -39,7 +48,8 @@ public sealed partial class SlaveMachine
 
         if (error is null && holder is { } refusing && accept.Filters is { } filters)
         {
-            _ledger.Refuse(refusing, left, filters.RefuseSeconds, accept.Revives);
+            // What an operation has made comes back without a filter.
+            _ledger.Refuse(refusing, converted.IsEmpty ? left : left - left.Intersect(converted), filters.RefuseSeconds, accept.Revives);
         }
     }
 
@@ -74,7 +84,7 @@ public sealed partial class SlaveMachine
 
         foreach (var task in tasks)
         {
-            left -= task.Resources;
+            left -= task.Resources.NonShared;
             _ledger.Use(FrameworkRole.Of(id, task.Role), task.Resources);
             _tasks.Add(TaskSummary.Of(id, task), FormerEndOf(accept, task.TaskId));
         }
@@ -82,7 +92,7 @@ public sealed partial class SlaveMachine
         var startsExecutor = first.Executor is not null && running is null;
         if (startsExecutor)
         {
-            left -= first.Executor!.Resources;
+            left -= first.Executor!.Resources.NonShared;
             _ledger.Use(FrameworkRole.Of(id, first.Executor.Role), first.Executor.Resources);
             _executors.Add(first.Executor);
         }

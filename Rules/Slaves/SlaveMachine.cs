@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Values;
 
@@ -53,6 +54,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public Resources Offered => _ledger.Offered;
 
+    public SlaveOperations Operations => field ??= new(_ledger);
+
     /// <summary>
     /// The agent shows what it holds. Frameworks are told once it is heard in this session (<see cref="Hear"/>): a registration that was long under way, to a silo that stood still, is not its last, and
     /// what it shows is no longer so. A new slave has no tasks to tell of, and is heard at once: if its registration was late, its agent refuses what is launched with its offers.
@@ -70,7 +73,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Connected = false;
         _witness.Clear();
         _tasks.Clear();
-        _ledger.Reset(Info.Resources);
+        _ledger.Reset(registration.Total ?? Info.Resources);
+        Operations.Register(registration, effects);
         ShowExecutors(registration.Executors, effects);
         foreach (var shown in registration.Tasks)
         {
@@ -155,6 +159,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         _executors.Clear();
         _earlyKills.Clear();
         _ledger.Reset(Resources.Empty);
+        Operations.Abandon(byOperator, effects);
     }
 
     /// <summary>The allocator proposes; what the ledger has not is left out.</summary>
@@ -248,6 +253,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         }
 
         ShowIfEmpty();
+        Operations.Acknowledge(framework, null, effects);
         effects.Commands.Add(new AgentCommand.ShutdownFramework(framework));
         effects.Ended.Add(framework);
     }
@@ -269,6 +275,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Used = _ledger.Used,
         Offered = _ledger.Offered,
         HasExecutors = !_executors.IsEmpty,
+        ConvertedTotal = Total.HasDetails ? Total : null,
+        Reservations = Operations.Usage,
+        Operations = [.. Operations.Records],
     };
 
     /// <summary>Takes back all offers that were not answered.</summary>
@@ -285,7 +294,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     {
         var entries = _tasks.Of(framework);
         return new SlaveFact.TasksListed(
-            Epoch, [.. entries.Select(entry => entry.Task)], [.. entries.SelectMany(entry => entry.Pending)]);
+            Epoch, [.. entries.Select(entry => entry.Task)], [.. entries.SelectMany(entry => entry.Pending)])
+        { Operations = Operations.Of(framework) };
     }
 
     private Dictionary<(FrameworkId, TaskId), KillPolicy?> KillsAsked()

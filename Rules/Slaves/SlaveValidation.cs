@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 using ValueType = MesosOrleans.Values.ValueType;
 
@@ -34,6 +35,17 @@ public static class SlaveValidation
             return refusal;
         }
 
+        if (registration.Total is { } total && !IsConversionOf(registration.Info.Resources, total))
+        {
+            return $"Slave has reservations or volumes that do not add up to its resources, {registration.Info.Resources}";
+        }
+
+        if (registration.Operations.Any(record => OperationValidation.Validate(record.Operation, null) is not null)
+            || registration.Usage.Any(use => !use.Resource.IsCanonical))
+        {
+            return "Slave has an invalid record of an operation or a reservation";
+        }
+
         foreach (var task in registration.Tasks)
         {
             if (Unsound(task.Resources) is { } entry)
@@ -53,7 +65,11 @@ public static class SlaveValidation
         return null;
     }
 
-    private static string? Unsound(Resources resources)
+    /// <summary>True if operations can have made <paramref name="total"/> from <paramref name="resources"/>.</summary>
+    internal static bool IsConversionOf(Resources resources, Resources total) =>
+        Unsound(total) is null && total.Flatten() == resources.Flatten();
+
+    internal static string? Unsound(Resources resources)
     {
         if (!resources.IsCanonical)
         {

@@ -8,6 +8,7 @@ using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Later;
 using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Silo.Http.Operators;
+using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Silo.Http.Schedulers;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Silo.Web;
@@ -27,6 +28,7 @@ internal static class MesosEndpoints
         services.AddSingleton(new StreamMemory(StreamMemory.HeldMax));
         services.AddSingleton<SchedulerEndpoint>();
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
+        services.AddSingleton<OperatorOperations>();
         services.AddSingleton<SessionCookie>();
         services.AddSingleton<AgentPasses>();
         services.AddSingleton<ScheduleCalls>();
@@ -56,6 +58,7 @@ internal static class MesosEndpoints
         app.MapRedirect();
         app.MapObserve();
         app.MapShutdown();
+        app.MapOperations();
         app.Map(SchedulerEndpoint.Path, app.Services.GetRequiredService<SchedulerEndpoint>().Answer).WithHelp(
             SchedulerEndpoint.Path, "The scheduler API of Mesos 1.x, by POST: frameworks of any language subscribe here, and are told by a stream of events.");
         app.MapSessions();

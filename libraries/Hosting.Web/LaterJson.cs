@@ -9,7 +9,8 @@ namespace MesosOrleans.Http.Later;
 /// <summary>The parts that the silo's and the agent's documents of Mesos 1.x share (Mesos 1.11 <c>src/common/http.cpp</c>).</summary>
 internal static class LaterJson
 {
-    public static readonly ImmutableArray<string> AgentCapabilities = ["MULTI_ROLE", "AGENT_DRAINING"];
+    public static readonly ImmutableArray<string> AgentCapabilities =
+        ["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT", "RESIZE_VOLUME", "AGENT_OPERATION_FEEDBACK", "AGENT_DRAINING"];
 
     public static void WriteStrings(this Utf8JsonWriter json, string name, IEnumerable<string> values) =>
         json.WriteArray(name, values, value => json.WriteStringValue(value));

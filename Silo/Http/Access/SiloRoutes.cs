@@ -25,6 +25,7 @@ internal static class SiloRoutes
         ["/master/state-summary"] = HttpAccess.Read,
         ["/master/frameworks"] = HttpAccess.Read,
         ["/master/slaves"] = HttpAccess.Read,
+        ["/master/reservations"] = HttpAccess.Read,
         ["/master/tasks.json"] = HttpAccess.Read,
         ["/master/tasks"] = HttpAccess.Read,
         ["/master/roles.json"] = HttpAccess.Read,
@@ -63,6 +64,10 @@ internal static class SiloRoutes
 
         ["/master/api/v1/scheduler"] = HttpAccess.Framework,
 
+        ["/master/reserve"] = HttpAccess.Known,
+        ["/master/unreserve"] = HttpAccess.Known,
+        ["/master/create-volumes"] = HttpAccess.Known,
+        ["/master/destroy-volumes"] = HttpAccess.Known,
         ["/master/shutdown"] = HttpAccess.Known,
         ["/master/teardown"] = HttpAccess.Known,
         ["/master/machine/down"] = HttpAccess.Known,

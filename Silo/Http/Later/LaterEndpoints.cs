@@ -21,6 +21,7 @@ internal static class LaterEndpoints
         Map(app, "state-summary", "Slaves and frameworks with how many tasks of each state they have.", Summary);
         Map(app, "frameworks", "The frameworks with their tasks and offers as Mesos 1.x shows them.", Frameworks, RegistryFilter.Framework);
         Map(app, "slaves", "The slaves as Mesos 1.x shows them.", Slaves, RegistryFilter.Slave);
+        Map(app, "reservations", "Dynamic reservations and volumes, with their makers and use.", Reservations, RegistryFilter.Slave);
     }
 
     private static void Map(WebApplication app, string route, string summary, Func<Document, Task> write, RegistryFilter? filter = null)
@@ -62,6 +63,14 @@ internal static class LaterEndpoints
     {
         document.Json.WriteStartObject();
         return WriteSlaves(document, isFull: true);
+    }
+
+    private static async Task Reservations(Document document)
+    {
+        document.Json.WriteStartObject();
+        document.Json.WriteStartArray("reservations");
+        await document.Frameworks.Each(document.Head.Slaves, slave => ReservationRows.Write(document.Json, slave));
+        document.Json.WriteEndArray();
     }
 
     private static async Task Summary(Document document)

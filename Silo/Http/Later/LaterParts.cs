@@ -37,7 +37,7 @@ internal static class LaterParts
         json.WriteResources("resources", info.Resources);
         json.WriteResources("used_resources", slave.Used);
         json.WriteResources("offered_resources", slave.Offered);
-        json.WriteByReservation("", info.Resources, json.WriteResources);
+        json.WriteByReservation("", slave.Total, json.WriteResources);
         if (slave.Drain is { } drain)
         {
             json.WriteMessage("drain_info", DrainPartCodec.Instance, MasterAnswers.Agent(slave).DrainInfo);

@@ -69,7 +69,7 @@ public static class LaterState
         json.BeginSlave(slave);
         if (isFull)
         {
-            json.WriteByReservation("_full", slave.Info.Resources, json.WriteFullResources);
+            json.WriteByReservation("_full", slave.Total, json.WriteFullResources);
             json.WriteFullResources("used_resources_full", slave.Used);
             json.WriteFullResources("offered_resources_full", slave.Offered);
         }

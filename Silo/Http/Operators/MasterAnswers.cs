@@ -83,7 +83,7 @@ internal static class MasterAnswers
         Pid = StateDocuments.PidOf(slave.Info),
         RegisteredTime = Since1970(slave.RegisteredAt),
         ReregisteredTime = Since1970(slave.ReregisteredAt),
-        TotalResources = slave.Info.Resources,
+        TotalResources = slave.Total,
         AllocatedResources = slave.Used,
         OfferedResources = slave.Offered,
         Deactivated = slave.IsDeactivated,

@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.Operators;
 using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Maintenance;
+using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
@@ -27,6 +28,8 @@ internal static class OperatorEndpoint
                 await (call switch
                 {
                     { OfProcess: { } type } => process.Answer(http, type, call, format),
+                    _ when MasterCallRules.IsOperation(call.Type) =>
+                        http.RequestServices.GetRequiredService<OperatorOperations>().Answer(http, call),
                     { Type: MasterCallType.Teardown } => writes.Teardown(http, call.Teardown!.FrameworkId),
                     { Type: MasterCallType.MarkAgentGone } => writes.MarkGone(http, call.MarkAgentGone!.SlaveId),
                     { Type: MasterCallType.UpdateWeights } => writes.SetWeights(http, call.UpdateWeights!.WeightInfos),

@@ -31,7 +31,12 @@ internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
         MasterCallType.GetRoles => new() { Type = MasterResponseType.GetRoles, GetRoles = MasterAnswers.Roles(await RolesEndpoint.Read(cluster, cancelled)) },
         MasterCallType.GetWeights => new() { Type = MasterResponseType.GetWeights, GetWeights = MasterAnswers.Weights(await cluster.ReadWeights(cancelled)) },
         MasterCallType.GetMaster => new() { Type = MasterResponseType.GetMaster, GetMaster = MasterAnswers.Master(registry.Master, silo) },
-        MasterCallType.GetOperations => new() { Type = MasterResponseType.GetOperations, GetOperations = BarePart.Instance },
+        MasterCallType.GetOperations => new()
+        {
+            Type = MasterResponseType.GetOperations,
+            GetOperations = new([.. (await cluster.SummarizeSlaves(registry, cancelled))
+                .SelectMany(slave => slave.Operations, (slave, record) => record.ToPart(slave.Info.Id))]),
+        },
         MasterCallType.GetQuota => new() { Type = MasterResponseType.GetQuota, GetQuota = new StatusPart(BarePart.Instance) },
         _ => throw new ArgumentOutOfRangeException(nameof(type), type, "no question about the cluster"),
     };

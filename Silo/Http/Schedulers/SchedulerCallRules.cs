@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using System.Text;
 using MesosOrleans.Protocol;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Http.Schedulers;
 
@@ -69,20 +69,16 @@ internal static class SchedulerCallRules
     /// <summary>What cannot be done is refused with the whole call, before an offer is used up for it.</summary>
     private static string? Objection(AcceptMessage accept)
     {
-        foreach (var operation in accept.Operations)
+        try
         {
-            if (operation.Type is not (OperationType.Launch or OperationType.LaunchGroup))
-            {
-                return $"'accept.operations' has one of type {(operation.Type is { } type ? Encoding.UTF8.GetString(OperationTypeNames.Of(type, v1: true)) : "that is unknown")}: here offers are for LAUNCH and LAUNCH_GROUP alone; roles and volumes are given by the agents' flags";
-            }
-
-            if (operation is { Type: OperationType.Launch, Launch: null })
-                return Expecting("accept.operations.launch");
-            if (operation is { Type: OperationType.LaunchGroup, LaunchGroup: null })
-                return Expecting("accept.operations.launch_group");
+            foreach (var operation in accept.Operations.Where(operation => operation is not { Type: OperationType.Launch, Launch: not null }))
+                _ = operation.ToOperation();
+            return null;
         }
-
-        return null;
+        catch (MessageException e)
+        {
+            return e.Message;
+        }
     }
 
     private static string? Objection(ImmutableArray<byte> uuid) => uuid.Length == UuidBytes ? null : $"Not a valid UUID: expected {UuidBytes} bytes and not {uuid.Length}";

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 
 namespace MesosOrleans.Http.Schedulers;
 
@@ -38,6 +39,8 @@ internal static class SchedulerCalls
         SchedulerCallType.Acknowledge => [new SchedulerCall.Acknowledge(call.Acknowledge!.TaskId, call.Acknowledge.SlaveId, new Guid(call.Acknowledge.Uuid.AsSpan(), bigEndian: true))],
         SchedulerCallType.Reconcile => [new SchedulerCall.Reconcile(
             [.. call.Reconcile!.Tasks.Select(task => new TaskStatus { TaskId = task.TaskId, SlaveId = task.SlaveId, State = TaskState.Staging })])],
+        SchedulerCallType.AcknowledgeOperationStatus => [new SchedulerCall.AcknowledgeOperation(
+            call.AcknowledgeOperationStatus!.OperationId, new Guid(call.AcknowledgeOperationStatus.Uuid.AsSpan(), bigEndian: true))],
         SchedulerCallType.ReconcileOperations => [new SchedulerCall.ReconcileOperations(call.ReconcileOperations!.Operations)],
         SchedulerCallType.Message => [new SchedulerCall.Message(call.Message!.SlaveId, call.Message.ExecutorId, call.Message.Data)],
         SchedulerCallType.Request => [new SchedulerCall.Request(call.Request!.Requests)],
@@ -46,11 +49,13 @@ internal static class SchedulerCalls
 
     private static ImmutableArray<SchedulerCall> Accept(AcceptMessage accept)
     {
-        ImmutableArray<TaskInfo> tasks = accept.Operations is [{ Type: OperationType.Launch } only] ? only.Launch!.TaskInfos : [.. accept.Operations.SelectMany(TasksOf)];
-        return tasks.IsEmpty ? Decline(accept.OfferIds, accept.Filters) : [new SchedulerCall.Accept(accept.OfferIds, tasks, Capped(accept.Filters))];
+        var (tasks, operations) = accept.Operations is [{ Type: OperationType.Launch, Id: null } only]
+            ? (only.Launch!.TaskInfos, [])
+            : PlacedOperation.Split(accept.Operations.Select(operation => operation.ToOperation()));
+        return tasks.IsEmpty && operations.IsEmpty
+            ? Decline(accept.OfferIds, accept.Filters)
+            : [new SchedulerCall.Accept(accept.OfferIds, tasks, Capped(accept.Filters)) { Operations = operations }];
     }
-
-    private static IEnumerable<TaskInfo> TasksOf(OperationMessage operation) => operation.Type is OperationType.LaunchGroup ? operation.LaunchGroup!.Tasks() : operation.Launch!.TaskInfos;
 
     /// <summary>One call each: offers that are declined together need not be of one slave.</summary>
     private static ImmutableArray<SchedulerCall> Decline(ImmutableArray<OfferId> offers, Filters? filters)

@@ -58,6 +58,11 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
             Failure = new FailureMessage { SlaveId = e.SlaveId, ExecutorId = e.ExecutorId, Status = e.Status },
         },
         SchedulerEvent.SlaveLost e => new() { Type = SchedulerEventType.Failure, Failure = new FailureMessage { SlaveId = e.SlaveId } },
+        SchedulerEvent.OperationUpdated e => new()
+        {
+            Type = SchedulerEventType.UpdateOperationStatus,
+            UpdateOperationStatus = new(OperationStatusMessage.Of(e.Status) with { ConvertedResources = Of(e.Status.Converted, null) }),
+        },
         SchedulerEvent.OperationUnknown e => new()
         {
             Type = SchedulerEventType.UpdateOperationStatus,

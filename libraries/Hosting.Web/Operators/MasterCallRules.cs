@@ -34,9 +34,13 @@ internal static class MasterCallRules
     /// <inheritdoc cref="CallRules{TCall, TType}.Objection"/>
     public static string? Objection(MasterCall call) => Rules.Objection(call);
 
+    public static bool IsOperation(MasterCallType? type) => type is MasterCallType.ReserveResources or MasterCallType.UnreserveResources
+        or MasterCallType.CreateVolumes or MasterCallType.DestroyVolumes or MasterCallType.GrowVolume or MasterCallType.ShrinkVolume;
+
     /// <summary>As of the endpoint that does the same: <c>/logging/toggle</c>, <c>/master/shutdown</c>. What changes the cluster wants a principal always.</summary>
     public static HttpAccess AccessTo(MasterCallType type) => type switch
     {
+        _ when IsOperation(type) => HttpAccess.Known,
         MasterCallType.SetLoggingLevel => HttpAccess.Change,
         MasterCallType.UpdateMaintenanceSchedule or MasterCallType.StartMaintenance or MasterCallType.StopMaintenance => HttpAccess.Known,
         MasterCallType.Teardown or MasterCallType.MarkAgentGone or MasterCallType.UpdateWeights or MasterCallType.DrainAgent or MasterCallType.DeactivateAgent or MasterCallType.ReactivateAgent => HttpAccess.Known,

@@ -33,6 +33,8 @@ public sealed record OfferOperation
     [Id(5)]
     public ImmutableArray<TaskInfo> Tasks { get; init; } = [];
 
+    internal bool IsLaunch => Type is OperationType.Launch or OperationType.LaunchGroup;
+
     /// <summary>The type as Mesos spells it, such as GROW_VOLUME.</summary>
     internal string TypeName => Enum.IsDefined(Type) ? Encoding.UTF8.GetString(OperationTypeNames.Of(Type, v1: true)) : "UNKNOWN";
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.Values;
 using MesosOrleans.Wire;
 
@@ -25,9 +26,29 @@ internal sealed record OperationStatusMessage
     [Id(3)]
     public string? Message { get; init; }
 
+    [Id(4)]
+    public ImmutableArray<ResourceMessage> ConvertedResources { get; init; } = [];
+
+    [Id(5)]
+    public UuidMessage? Uuid { get; init; }
+
     [Id(6)]
     public SlaveId? SlaveId { get; init; }
+
+    public static OperationStatusMessage Of(OperationStatus status) => new()
+    {
+        OperationId = status.OperationId.Value is "" ? null : status.OperationId,
+        State = status.State,
+        Message = status.Message,
+        ConvertedResources = ResourceMessage.Of(status.Converted),
+        Uuid = status.Uuid is { } uuid ? new(uuid) : null,
+        SlaveId = status.SlaveId,
+    };
 }
+
+/// <summary>mesos.v1.UUID.</summary>
+[Message]
+internal sealed record UuidMessage([property: Id(1)] Guid Value);
 
 /// <summary>The state of an operation that has an ID.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.OperationStatus")]

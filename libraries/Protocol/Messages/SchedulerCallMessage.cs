@@ -124,20 +124,6 @@ internal sealed record AcceptMessage
     public Filters? Filters { get; init; }
 }
 
-/// <summary>What shall be done with offers (mesos.v1.Offer.Operation).</summary>
-[Message]
-internal sealed record OperationMessage
-{
-    [Id(1)]
-    public OperationType? Type { get; init; }
-
-    [Id(2)]
-    public LaunchTasksMessage? Launch { get; init; }
-
-    [Id(7)]
-    public LaunchTaskGroupMessage? LaunchGroup { get; init; }
-}
-
 [Message]
 internal sealed record LaunchTasksMessage
 {

@@ -26,22 +26,22 @@ internal sealed record MasterCall : IProcessCall
     public WeightsPart? UpdateWeights { get; init; }
 
     [Id(7)]
-    public BarePart? ReserveResources { get; init; }
+    public ReserveResourcesCall? ReserveResources { get; init; }
 
     [Id(8)]
-    public BarePart? UnreserveResources { get; init; }
+    public UnreserveResourcesCall? UnreserveResources { get; init; }
 
     [Id(9)]
-    public BarePart? CreateVolumes { get; init; }
+    public VolumesCall? CreateVolumes { get; init; }
 
     [Id(10)]
-    public BarePart? DestroyVolumes { get; init; }
+    public VolumesCall? DestroyVolumes { get; init; }
 
     [Id(18)]
-    public BarePart? GrowVolume { get; init; }
+    public GrowVolumeCall? GrowVolume { get; init; }
 
     [Id(19)]
-    public BarePart? ShrinkVolume { get; init; }
+    public ShrinkVolumeCall? ShrinkVolume { get; init; }
 
     [Id(11)]
     public SchedulePart? UpdateMaintenanceSchedule { get; init; }

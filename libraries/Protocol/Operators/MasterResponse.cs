@@ -25,7 +25,7 @@ internal sealed record MasterResponse
     public ExecutorsPart? GetExecutors { get; init; }
 
     [Id(20)]
-    public BarePart? GetOperations { get; init; }
+    public OperationsPart? GetOperations { get; init; }
 
     [Id(13)]
     public TasksPart? GetTasks { get; init; }

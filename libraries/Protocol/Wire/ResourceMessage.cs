@@ -88,9 +88,7 @@ internal sealed record ResourceMessage
         HashSet<(string Role, string Id)>? volumes = null;
         for (var i = 0; i < entries.Length; i++)
         {
-            if (messages[i].UnsupportedField() is { } field)
-                throw new MessageException($"the resource '{messages[i].Name}' has {field}, which is not supported: use it as offered");
-            var entry = entries[i] = messages[i].ToResource();
+            var entry = entries[i] = messages[i].ToSupportedResource();
             if (entry.IsVolume && !(volumes ??= []).Add((entry.Role, entry.Disk!.Persistence!.Id)))
                 throw new MessageException($"Persistence ID '{entry.Disk.Persistence.Id}' is not unique: name each volume once");
         }
@@ -103,6 +101,10 @@ internal sealed record ResourceMessage
             throw new MessageException(e.Message, e);
         }
     }
+
+    public Resource ToSupportedResource() => UnsupportedField() is { } field
+        ? throw new MessageException($"the resource '{Name}' has {field}, which is not supported: use it as offered")
+        : ToResource();
 
     public Resource ToResource()
     {

@@ -1,0 +1,20 @@
+namespace MesosOrleans.Reservations;
+
+/// <summary>Why an operation was not applied, or is not known to be.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.OperationRefusal")]
+public sealed record OperationRefusal([property: Id(0)] RefusalKind Kind, [property: Id(1)] string Message);
+
+public enum RefusalKind
+{
+    Invalid,
+    Forbidden,
+
+    /// <summary>The agent does not have the resources, or tasks use them.</summary>
+    Conflict,
+
+    /// <summary>The agent cannot apply the operation now. Nothing has changed, so the caller may try again.</summary>
+    Unavailable,
+
+    /// <summary>The agent has not answered in time, and may still apply the operation.</summary>
+    Unconfirmed,
+}
