@@ -120,7 +120,7 @@ internal sealed partial class AgentService(
                 return;
         }
 
-        var former = plan as RecoveryPlan.TakeOver;
+        var former = (plan as RecoveryPlan.TakeOver)?.Registration() ?? (plan as RecoveryPlan.Anew)?.Rebooted;
         executors.Open(() => Info);
         executors.Step((machine, now, _) => machine.AwaitExecutors(now));
         var connecting = master.Connection.Value.WaitAsync(stop);
@@ -136,7 +136,7 @@ internal sealed partial class AgentService(
         }
 
         await using var connection = await connecting;
-        await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former?.Registration())
+        await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former)
         {
             ResourceStore = volumes,
         };

@@ -10,7 +10,10 @@ namespace MesosOrleans;
 /// </summary>
 public sealed record HistoryLimits(int Frameworks = 50, int Tasks = FrameworkMachine.CompletedMax)
 {
-    public FrameworkView Trim(FrameworkView view) => view with { CompletedTasks = Last(view.CompletedTasks, Tasks) };
+    public int UnreachableTasks { get; init; } = 1000;
+
+    public FrameworkView Trim(FrameworkView view) =>
+        view with { CompletedTasks = Last(view.CompletedTasks, Tasks), UnreachableTasks = Last(view.UnreachableTasks, UnreachableTasks) };
 
     public RegistryView Trim(RegistryView view) => view with { Completed = [.. Last(view.Completed, Frameworks).Select(Trim)] };
 

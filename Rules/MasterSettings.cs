@@ -1,3 +1,5 @@
+using MesosOrleans.Partitions;
+
 namespace MesosOrleans;
 
 /// <summary>What an operator decides about the masters; the flags of the silo, checked.</summary>
@@ -19,6 +21,8 @@ public sealed record MasterSettings
 
     /// <summary>After it an offer that was not answered is rescinded; null: never.</summary>
     public TimeSpan? OfferTimeout { get; init; }
+
+    public PartitionSettings Partitions { get; init; } = new();
 
     public HistoryLimits History { get; init; } = new();
 

@@ -5,6 +5,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Http;
 using MesosOrleans.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Silo.Gateway;
@@ -33,6 +34,7 @@ internal static class SiloHosting
         services.AddSingleton(SlottedTime.Shared);
         services.AddSingleton(Settings(flags));
         services.AddSingleton<PoolClient>();
+        services.AddSingleton<PartitionSupport>();
         services.AddSingleton(new Turnstile(static () => ThreadPool.PendingWorkItemCount, SlottedTime.Shared));
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();
@@ -165,7 +167,17 @@ internal static class SiloHosting
             RootSubmissions = flags.Get(SiloFlags.RootSubmissions),
             MaxOpenPerClient = flags.Get(ProcessFlags.MaxOpenPerClient),
             Roles = (roles.IsEmpty ? weights.Keys : roles).Append("*").Distinct().ToDictionary(role => role, role => weights.GetValueOrDefault(role, 1)),
-            History = new HistoryLimits(flags.Get(SiloFlags.MaxCompletedFrameworks), flags.Get(SiloFlags.MaxCompletedTasksPerFramework)),
+            History = new HistoryLimits(flags.Get(SiloFlags.MaxCompletedFrameworks), flags.Get(SiloFlags.MaxCompletedTasksPerFramework))
+            {
+                UnreachableTasks = flags.Get(PartitionFlags.MaxUnreachableTasks),
+            },
+            Partitions = new PartitionSettings
+            {
+                RemovalInterval = flags.Get(PartitionFlags.RemovalRateLimit),
+                PruneInterval = flags.Get(PartitionFlags.GcInterval),
+                MaxAge = flags.Get(PartitionFlags.MaxAgentAge),
+                MaxCount = flags.Get(PartitionFlags.MaxAgentCount),
+            },
             ImplicitRoles = roles.IsEmpty,
         };
     }

@@ -6,7 +6,7 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 
 /// <summary>
 /// Files of checkpoints, changed so that a reader sees the old content or the new one, whole, whenever this process is stopped. What is to outlive the machine's own end is flushed to the disk; most need not: an agent that
-/// finds another boot ID begins as a new slave, whatever else it finds (rule 13.4).
+/// finds another boot ID recovers no tasks, whatever else it finds (rule 13.4).
 /// </summary>
 internal static partial class CheckpointFileStore
 {

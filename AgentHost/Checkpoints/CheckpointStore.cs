@@ -48,6 +48,9 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
         }
     }
 
+    /// <summary>Deletes everything of a slave but its info.</summary>
+    public void RemoveFrameworks(SlaveId slave) => CheckpointFileStore.Remove(Path.Combine(layout.Slave(slave), "frameworks"));
+
     /// <summary>Deletes a run of which nothing runs any more, and its executor and framework if it was all that is left of them.</summary>
     /// <param name="directory">Full path of the run.</param>
     public void RemoveRun(string directory)

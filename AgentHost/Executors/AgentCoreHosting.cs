@@ -30,7 +30,10 @@ internal static class AgentCoreHosting
             {
                 Secrets = given.GetRequiredService<ExecutorSecrets>(),
             })
-            .AddSingleton(new RecoverySettings(flags.Get(AgentFlags.Strict), flags.Get(AgentFlags.Recover) == "cleanup", bootId))
+            .AddSingleton(new RecoverySettings(flags.Get(AgentFlags.Strict), flags.Get(AgentFlags.Recover) == "cleanup", bootId)
+            {
+                IsAdditive = flags.Get(AgentFlags.ReconfigurationPolicy) == "additive",
+            })
             .AddSingleton(new CheckpointStore(new CheckpointLayout(workDirectory), bootId))
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()

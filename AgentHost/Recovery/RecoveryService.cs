@@ -13,7 +13,10 @@ namespace MesosOrleans.AgentHost.Recovery;
 /// <param name="Strict"><c>--strict</c>.</param>
 /// <param name="Cleanup"><c>--recover=cleanup</c>.</param>
 /// <param name="BootId">Of the machine.</param>
-internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId);
+internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId)
+{
+    public bool IsAdditive { get; init; }
+}
 
 /// <summary>
 /// The first thing that an agent does: reads what a former process left, and carries the plan out. Afterwards every container of this work directory is either known to the machine or gone (invariant 6).
@@ -48,7 +51,7 @@ internal sealed partial class RecoveryService(
             LogError(log, error);
         }
 
-        var plan = RecoveryPlan.Of(state, info, recovery.BootId, recovery.Strict, recovery.Cleanup);
+        var plan = RecoveryPlan.Of(state, info, recovery.BootId, recovery.Strict, recovery.Cleanup, recovery.IsAdditive);
         switch (plan)
         {
             case RecoveryPlan.Anew anew:
@@ -83,8 +86,17 @@ internal sealed partial class RecoveryService(
         var found = await containerizer.Recover([.. anew.Leftovers.Select(SpecOf)], cancel);
         await End(found.Values, cancel);
         volumes.Recover([]);
-        checkpoints.ForgetSlave(null);
-        checkpoints.RemoveSlaves(except: null);
+        if (anew.Rebooted?.Info.Id is { } former)
+        {
+            // The ID stays on disk, in case the agent restarts before the masters answer.
+            checkpoints.RemoveFrameworks(former);
+        }
+        else
+        {
+            checkpoints.ForgetSlave(null);
+        }
+
+        checkpoints.RemoveSlaves(except: anew.Rebooted?.Info.Id);
         collector.Inherit();
     }
 
@@ -202,7 +214,7 @@ internal sealed partial class RecoveryService(
     [LoggerMessage(300, LogLevel.Information, "Recovered slave {SlaveId}: {Frameworks} frameworks, {Tasks} tasks, in {Milliseconds} ms")]
     private static partial void LogRecovered(ILogger log, string slaveId, int frameworks, int tasks, long milliseconds);
 
-    [LoggerMessage(301, LogLevel.Information, "Starts as a new slave: {Reason}; {Runs} runs of the former one end")]
+    [LoggerMessage(301, LogLevel.Information, "Recovers no tasks: {Reason}; {Runs} former runs end")]
     private static partial void LogAnew(ILogger log, string reason, int runs);
 
     [LoggerMessage(302, LogLevel.Warning, "Checkpoint: {Note}")]

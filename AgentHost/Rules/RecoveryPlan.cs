@@ -6,7 +6,8 @@ namespace MesosOrleans.AgentHost.Recovery;
 
 /// <summary>
 /// What an agent does with what a former process left (rules 13.4 to 13.11; Mesos 0.19 <c>src/slave/state.cpp</c>, <c>slave.cpp:2888</c>).
-/// <para>Another boot of the machine, or no slave, is a new slave: nothing of the former one can run. A slave whose resources or attributes changed is refused with the difference, since the masters and
+/// <para>After another boot nothing can run, and the masters decide whether the slave keeps its ID.
+/// A slave whose resources or attributes changed is refused with the difference, since the masters and
 /// its tasks rely on them; a changed port or host name is not, unlike in Mesos: nothing that survives depends on it. What cannot be read stops a strict start; else it is passed over, and what it
 /// stood for ends.</para>
 /// </summary>
@@ -19,7 +20,11 @@ internal abstract record RecoveryPlan
     /// <summary>Register as a new slave. Whatever runs of a former one ends.</summary>
     /// <param name="Reason">For the log; null on an empty directory.</param>
     /// <param name="Leftovers">Runs to be ended.</param>
-    internal sealed record Anew(string? Reason, ImmutableArray<LeftoverRun> Leftovers) : RecoveryPlan;
+    internal sealed record Anew(string? Reason, ImmutableArray<LeftoverRun> Leftovers) : RecoveryPlan
+    {
+        /// <summary>After a reboot: asks the masters for the former ID first. Null if the agent cannot keep that ID.</summary>
+        public AgentRegistration? Rebooted { get; init; }
+    }
 
     /// <summary>Do not start; say why.</summary>
     internal sealed record Refuse(string Reason) : RecoveryPlan;
@@ -57,13 +62,19 @@ internal abstract record RecoveryPlan
     /// <param name="bootId">Of the machine, now.</param>
     /// <param name="strict"><c>--strict</c>.</param>
     /// <param name="cleanup"><c>--recover=cleanup</c>.</param>
-    public static RecoveryPlan Of(RecoveredState state, SlaveInfo now, string bootId, bool strict, bool cleanup)
+    /// <param name="additive"><c>--reconfiguration_policy=additive</c>.</param>
+    public static RecoveryPlan Of(RecoveredState state, SlaveInfo now, string bootId, bool strict, bool cleanup, bool additive = false)
     {
         var all = state.Leftovers.AddRange(
             state.Frameworks.SelectMany(framework => framework.Executors).Select(executor => new LeftoverRun(executor.Container, executor.RunDirectory)));
         if (state.BootId is { } written && written != bootId)
         {
-            return new Anew("the machine was started anew since", all);
+            return new Anew("the machine was started anew since", all)
+            {
+                Rebooted = !cleanup && state.Slave is { } before && Reconfiguration.Validate(before, now, additive) is null
+                    ? new AgentRegistration { Info = now with { Id = before.Id }, IsAfterReboot = true }
+                    : null,
+            };
         }
 
         if (strict && !state.Errors.IsEmpty)
@@ -77,33 +88,14 @@ internal abstract record RecoveryPlan
             return new Anew(all.IsEmpty ? null : "no slave is recorded here", all);
         }
 
-        if (!cleanup && Difference(former, now) is { } difference)
+        if (!cleanup && Reconfiguration.Validate(former, now, additive) is { } difference)
         {
             return new Refuse(
-                $"Incompatible slave info detected: {difference}. Start with the former values; or end what runs with --recover=cleanup, and then start as a new slave");
+                $"Incompatible slave info detected: {difference}. Start with the former values; "
+                + "or end what runs with --recover=cleanup, and then start as a new slave"
+                + (Reconfiguration.Validate(former, now, isAdditive: true) is null ? "; or use --reconfiguration_policy=additive" : ""));
         }
 
         return new TakeOver(now with { Id = former.Id }, state.Frameworks, state.Leftovers, cleanup);
-    }
-
-    private static string? Difference(SlaveInfo former, SlaveInfo now)
-    {
-        var differences = new List<string>();
-        if (!former.Resources.Equals(now.Resources))
-        {
-            differences.Add($"its resources were {former.Resources} and are {now.Resources}");
-        }
-
-        if (!former.Attributes.Equals(now.Attributes))
-        {
-            differences.Add($"its attributes were '{former.Attributes}' and are '{now.Attributes}'");
-        }
-
-        if (former.Checkpoint != now.Checkpoint)
-        {
-            differences.Add($"--checkpoint was {(former.Checkpoint ? "true" : "false")}");
-        }
-
-        return differences.Count == 0 ? null : string.Join(", ", differences);
     }
 }

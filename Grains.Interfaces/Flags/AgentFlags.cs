@@ -49,6 +49,10 @@ public static class AgentFlags
         "What to do with tasks from the previous run: 'reconnect' recovers them; 'cleanup' kills them and exits. Use cleanup before "
         + "changing resources or attributes.");
 
+    internal static readonly Flag<string> ReconfigurationPolicy = Flag.Of(
+        "reconfiguration_policy", FlagKinds.Choice("equal", "additive"), "equal",
+        "Which changes a restarted agent accepts: 'equal' none; 'additive' more resources, new attributes and wider ranges.");
+
     /// <summary>How long executors and tasks go on without their agent.</summary>
     public static readonly Flag<TimeSpan> RecoveryTimeout = Flag.Duration("recovery_timeout", "15mins",
         "Time that executors and tasks of checkpointing frameworks keep running without their agent.");
@@ -86,7 +90,7 @@ public static class AgentFlags
     [
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
-        KillTasksOnExit,
+        KillTasksOnExit, ReconfigurationPolicy,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials, SecurityFlags.Insecure,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All,

@@ -134,6 +134,14 @@ public sealed record SchedulerSubscription
     /// <summary>Operations whose outcome the scheduler has not heard. Those that no slave has are dropped.</summary>
     [Id(31)]
     public ImmutableArray<AskedOperation> PendingOperations { get; init; } = [];
+
+    /// <summary>False for the SDK of version 0.1.0, which lacks <see cref="TaskState.Unreachable"/>.</summary>
+    [Id(40)]
+    public bool KnowsUnreachable { get; init; }
+
+    /// <summary>The unfinished tasks that were last reported unreachable. A silo of 0.1.0 must not get that state in a task.</summary>
+    [Id(41)]
+    public ImmutableArray<TaskId> Unreachable { get; init; } = [];
 }
 
 /// <summary>A scheduler that speaks HTTP, as its silo knows it.</summary>
@@ -214,4 +222,8 @@ public sealed record FrameworkView
     /// <summary>Inverse offers that wait for an answer.</summary>
     [Id(20)]
     public ImmutableArray<InverseOffer> InverseOffers { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Tasks on unreachable agents. They are not among <see cref="Tasks"/>, and hold no resources.</summary>
+    [Id(40)]
+    public ImmutableArray<TaskSummary> UnreachableTasks { get; init; } = [];
 }

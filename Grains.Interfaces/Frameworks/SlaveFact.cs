@@ -73,6 +73,10 @@ public abstract record SlaveFact
         /// <summary>What the framework had there, for an activation of it that has not heard so: nobody else can tell any more. Null: nothing.</summary>
         [Id(2)]
         public TasksListed? Last { get; init; }
+
+        /// <summary>Not null: the slave is not removed but unreachable since then, and may be back when this fact arrives.</summary>
+        [Id(40)]
+        public DateTimeOffset? UnreachableSince { get; init; }
     }
 
     /// <summary>Something that an executor says; not reliable.</summary>

@@ -118,6 +118,14 @@ public sealed record AdmitAnswer
     [Id(20)]
     public MaintenanceNotice? Maintenance { get; init; }
 
+    /// <summary>The slave's record, which says whether it is unreachable; null if it has none.</summary>
+    [Id(5)]
+    public SlaveRetention? Retention { get; init; }
+
+    /// <summary>The slave is in maintenance or repair, so it keeps its ID over a reboot.</summary>
+    [Id(6)]
+    public bool IsOutOfService { get; init; }
+
     /// <summary>This answer.</summary>
     /// <exception cref="NotAuthorizedException">It has <see cref="Forbidden"/>.</exception>
     public AdmitAnswer UnlessForbidden() => Forbidden is null ? this : throw new NotAuthorizedException(Forbidden);
@@ -157,4 +165,8 @@ public sealed record RegistryView
     /// <summary>False if the registrar runs in a silo of format version 1, which has no <see cref="RegistryRecord"/>.</summary>
     [Id(6)]
     public bool KeepsRecords { get; init; }
+
+    /// <summary>Which of <see cref="Slaves"/> are unreachable, and since when.</summary>
+    [Id(7)]
+    public ImmutableDictionary<SlaveId, DateTimeOffset> Unreachable { get; init; } = ImmutableDictionary<SlaveId, DateTimeOffset>.Empty;
 }

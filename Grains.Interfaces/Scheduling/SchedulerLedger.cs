@@ -81,7 +81,8 @@ internal sealed class SchedulerLedger
         }
         else if (entry.Task is not null)
         {
-            entry.Task = entry.Task with { State = update.Status.State };
+            entry.IsUnreachable = update.Status.State == TaskState.Unreachable;
+            entry.Task = entry.IsUnreachable ? entry.Task : entry.Task with { State = update.Status.State };
         }
 
         _handed.Add(update.Uuid);
@@ -96,6 +97,8 @@ internal sealed class SchedulerLedger
 
     /// <summary>For a subscription.</summary>
     public ImmutableArray<TaskSummary> Unfinished() => [.. _unfinished.Values.Where(entry => entry.Task is not null).Select(entry => entry.Task!)];
+
+    public ImmutableArray<TaskId> Unreachable() => [.. _unfinished.Where(task => task.Value.IsUnreachable).Select(task => task.Key)];
 
     /// <summary>For a subscription: what tells the unfinished tasks from those that had their ID before.</summary>
     public ImmutableArray<FormerEnd> FormerEnds() =>
@@ -143,6 +146,8 @@ internal sealed class SchedulerLedger
     private sealed class Entry(TaskSummary? task)
     {
         public TaskSummary? Task { get; set; } = task;
+
+        public bool IsUnreachable { get; set; }
 
         public HashSet<Guid> Seen { get; } = [];
 

@@ -34,6 +34,8 @@ internal static class SchedulerSessionRules
             Scheduler = scheduler,
             First = isFirst,
             TakesOperations = true,
+            KnowsUnreachable = true,
+            Unreachable = ledger.Unreachable(),
         };
 
     public static UpdateAction Receive(SchedulerLedger ledger, StatusUpdate update) =>

@@ -23,4 +23,7 @@ public enum Receipt
 
     /// <summary>Whom they are for is gone for good, or who sends them is: the receiver of this answer ends what belongs to it.</summary>
     Gone = 3,
+
+    /// <summary>Between grains only: the slave is unreachable. The framework drops the calls if the registrar confirms that.</summary>
+    Unreachable = 4,
 }

@@ -16,6 +16,13 @@ public sealed partial class AgentSession
         {
             return await Register(cancel);
         }
+        catch (Exception e) when (_isAfterReboot && e is SessionEndedException or NotAuthorizedException)
+        {
+            // No task has survived the reboot, so this process can go on as a new slave.
+            LogNewAfterReboot(_log, e.Message);
+            (_isAfterReboot, _recovered, _number, _info) = (false, false, 0, _info with { Id = null });
+            return await Open(cancel);
+        }
         catch (Exception e) when (e is NotAuthorizedException || (e is NotAuthenticatedException && _connection.Refusal is not null))
         {
             // Else the next attempt may succeed, with another token.
@@ -48,6 +55,7 @@ public sealed partial class AgentSession
             registration = _ledger.Registration(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
         }
 
+        registration = registration with { IsAfterReboot = _isAfterReboot };
         try
         {
             var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);
@@ -56,6 +64,7 @@ public sealed partial class AgentSession
                 throw new SessionEndedException(answer.Shutdown);
             }
 
+            _isAfterReboot = false;
             session.Opened(answer.Epoch);
             lock (_gate)
             {
@@ -137,6 +146,9 @@ public sealed partial class AgentSession
 
     [LoggerMessage(1, LogLevel.Information, "Registered as slave {SlaveId}, epoch {Epoch}, with {Tasks} tasks")]
     private static partial void LogRegistered(ILogger log, string slaveId, string epoch, int tasks);
+
+    [LoggerMessage(30, LogLevel.Information, "Registering as a new slave after the reboot: {Reason}")]
+    private static partial void LogNewAfterReboot(ILogger log, string reason);
 
     [LoggerMessage(2, LogLevel.Warning, "The masters did not answer, trying again: {Reason}")]
     private static partial void LogUnreachable(ILogger log, string reason);

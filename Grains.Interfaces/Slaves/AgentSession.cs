@@ -30,9 +30,10 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     private readonly Guid _registrationId = Guid.NewGuid();
     private readonly Lock _gate = new();
     private readonly AgentLedger _ledger;
-    private readonly bool _recovered;
     private readonly TaskCompletionSource _registered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClientSession<AgentFact>? _session;
+    private bool _recovered;
+    private bool _isAfterReboot;
     private long _number;
     private int _questions;
     private SlaveInfo _info;
@@ -57,6 +58,7 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(info);
         _connection = connection;
         _recovered = recovered is not null;
+        _isAfterReboot = recovered is { IsAfterReboot: true };
         _info = recovered is null ? info : info with { Id = recovered.Info.Id };
         _work = work;
         _time = time ?? TimeProvider.System;

@@ -133,6 +133,10 @@ public sealed record AgentRegistration
     [Id(8)]
     public bool IsFirst { get; init; }
 
+    /// <summary>The machine has rebooted. Unless the masters have a reason to keep the ID, the agent starts as a new slave.</summary>
+    [Id(40)]
+    public bool IsAfterReboot { get; init; }
+
     /// <summary>True if the agent understands <see cref="AgentCommand.ApplyOperation"/>.</summary>
     [Id(30)]
     public bool AppliesOperations { get; init; }
@@ -218,6 +222,10 @@ public sealed record SlaveView
     /// <summary>True if the slave has executors, also in a summary, which leaves <see cref="Executors"/> empty.</summary>
     [Id(10)]
     public bool HasExecutors { get; init; }
+
+    /// <summary>When the slave became unreachable; null if it is not. Only the registrar knows.</summary>
+    [Id(40)]
+    public DateTimeOffset? UnreachableSince { get; init; }
 
     /// <summary>The resources of <see cref="Info"/> with the dynamic reservations and volumes.</summary>
     public Values.Resources Total { get => ConvertedTotal ?? Info.Resources; init => ConvertedTotal = value; }

@@ -1,4 +1,5 @@
 using MesosOrleans.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -184,13 +185,35 @@ public sealed partial class FrameworkGrain
         var exists = _slaves.Knows(slave) || _lifecycle.HasReportFrom(slave);
         return new Outbox<FrameworkCall>(
             async batch => (exists = exists || await _lookup.Exists(slave))
-                ? await _instruments.Latency.Call("slave", grain.Submit(_lifecycle.Submission(_state.State, batch)))
+                ? await CheckOutage(
+                    slave, await _instruments.Latency.Call("slave", grain.Submit(_lifecycle.Submission(_state.State, batch))))
                 : Receipt.Gone,
             receipt => SlaveRefused(slave, receipt),
             _time,
             e => LogFailed(_log, Id.Value, "calls to a slave", e),
             _callsToSlaves)
         { MakeRepeats = () => new RepeatedCalls() };
+    }
+
+    /// <summary>A slave's grain may be stale, so tasks are lost only if the registry has the outage too.</summary>
+    private async ValueTask<Receipt> CheckOutage(SlaveId slave, Receipt receipt)
+    {
+        if (receipt != Receipt.Unreachable)
+        {
+            return receipt;
+        }
+
+        var query = _machine.QueryOutage(slave);
+        var record = await GrainFactory.Retention().ReadRetention(slave);
+        if (_offersEnd.IsStopped)
+        {
+            // The grain was deactivated meanwhile.
+            return Receipt.Busy;
+        }
+
+        receipt = _machine.SlaveUnreachable(query, record, Now, _effects);
+        CarryOut();
+        return receipt;
     }
 
     private void SlaveRefused(SlaveId slave, Receipt receipt)

@@ -13,6 +13,8 @@ internal static class LaterMetricNames
         MetricNames.Each("master/tasks_", "killing error dropped gone gone_by_operator"),
         MetricNames.Each("master/messages_", "decline_offers suppress_offers reconcile_operations executor_to_framework"),
         MetricNames.Each("master/slave_removals/reason_", "unhealthy unregistered"),
+        MetricNames.Each("master/", "slaves_unreachable tasks_unreachable"),
+        MetricNames.Each("master/slave_unreachable_", "scheduled completed canceled"),
         MetricNames.Each("registrar/log/", "recovered ensemble_size"),
     }.SelectMany(keys => keys).ToFrozenSet(StringComparer.Ordinal);
 

@@ -90,11 +90,12 @@ public sealed class MasterInstruments
         DiskOffered = HoldAmount("disk_offered", "Disk in outstanding offers.", "By");
         ValidExecutorMessages = Count("valid_executor_to_framework_messages", "Messages of executors that went on to their scheduler.");
         InvalidExecutorMessages = Count("invalid_executor_to_framework_messages", "Messages of executors that were dropped.");
-        UnhealthyRemovals = Count("slave_removals/reason_unhealthy", "Slaves that were removed because their agent did not answer.");
+        UnhealthyRemovals = Count("slave_removals/reason_unhealthy", "Slaves that timed out and were removed or marked unreachable.");
         UnregisteredRemovals = Count("slave_removals/reason_unregistered", "Slaves that were removed at their agent's request.");
         Allocator = new AllocatorInstruments(meter);
         Operations = new OperationInstruments(meter);
         TaskEnds = new TaskEndInstruments(meter);
+        Partitions = new PartitionInstruments(meter);
         _killing = Hold("tasks_killing", "Running tasks that are being killed.");
         _declineOffers = CountCalls("decline_offers", "offers are declined");
         _suppressOffers = CountCalls("suppress_offers", "a scheduler suppresses offers");
@@ -217,6 +218,8 @@ public sealed class MasterInstruments
 
     internal Counter<long> UnregisterSlave { get; }
 
+    internal PartitionInstruments Partitions { get; }
+
     internal Counter<long> UnhealthyRemovals { get; }
 
     internal Counter<long> UnregisteredRemovals { get; }
@@ -336,6 +339,7 @@ public sealed class MasterInstruments
     {
         TaskState.Staging => _tasksNow[0],
         TaskState.Starting => _tasksNow[1],
+        TaskState.Unreachable => Partitions.Tasks,
         TaskState.Running or TaskState.Killing => _tasksNow[2],
         _ => null,
     };

@@ -6,4 +6,7 @@ namespace MesosOrleans.Metrics;
 /// <param name="Replicas">Of the log.</param>
 /// <param name="Answering">Of them, as last looked at.</param>
 /// <param name="Whole">Of them: vote, and have learned everything.</param>
-public readonly record struct RegistrarFigures(int QueuedOperations, long RegistryBytes, int Replicas, int Answering, int Whole);
+public readonly record struct RegistrarFigures(int QueuedOperations, long RegistryBytes, int Replicas, int Answering, int Whole)
+{
+    public int UnreachableSlaves { get; init; }
+}

@@ -34,6 +34,8 @@ public sealed class RegistrarInstruments : IRegistryTimings
         double? OfStores(Func<SampleStatistics, double> of) => _serving is not null && _stores.Read(_time.GetUtcNow()) is { } all ? of(all) : null;
 
         Gauge("queued_operations", "Operations that wait for the next append.", () => _serving?.Invoke().QueuedOperations ?? 0);
+        meter.CreateObservableGauge(
+            "master.slaves_unreachable", () => Measure(_serving?.Invoke().UnreachableSlaves ?? 0), null, "Agents that are unreachable.");
         Gauge("registry_size_bytes", "The registry as Mesos's message.", () => _serving?.Invoke().RegistryBytes);
         Gauge("state_fetch", "The last recovery of the registry.", () => _serving is null ? null : Volatile.Read(ref _fetch), "s");
         Gauge("state_store", "The last append.", () => _serving is null ? null : Volatile.Read(ref _store), "s");

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Registrar;
@@ -20,6 +21,8 @@ public sealed partial class RegistrarGrain
     private readonly ISiloEnd _end;
     private readonly RecoveryRounds _rounds;
     private readonly Dictionary<FrameworkId, DateTimeOffset> _drawn = [];
+    private readonly RemovalQueue _removals;
+    private DateTimeOffset _pruneAt;
     private DateTimeOffset _restoreGraceEnd;
     private HashSet<SiloAddress>? _seen;
     private Task _round = Task.CompletedTask;
@@ -72,6 +75,8 @@ public sealed partial class RegistrarGrain
             await KeepFrameworks();
             Judge();
             await Each(_rounds.SlavesToExpire, Expire);
+            await TimeOutQueued();
+            await Prune();
             if (RecoveryClock >= _restoreGraceEnd && _store.Current.Records.Find(RecordKinds.RestoreGrace.Name) is { } grace)
             {
                 await WriteRecords([_store.Current.Records.Next(grace.Kind, grace.Key, null)]);
@@ -92,11 +97,38 @@ public sealed partial class RegistrarGrain
     {
         var registry = await ReadStore();
         var now = _time.GetUtcNow();
-        _rounds.Restart(registry.Slaves.Keys, _index.Frameworks, RecoveryClock);
+        _rounds.Restart(registry.Slaves.Keys.Except(_retention.Unreachable.Keys), _index.Frameworks, RecoveryClock);
         if (registry.Slaves.Count > 0)
         {
             LogWaiting(_log, registry.Slaves.Count, now + _settings.SlaveReregisterTimeout);
         }
+    }
+
+    private async Task TimeOutQueued()
+    {
+        while (_removals.TryDequeue(_time.GetUtcNow(), out var slave))
+        {
+            if (!await GrainFactory.Slave(slave).AsReference<ISlaveTimeoutGrain>().TimeOut())
+            {
+                _removals.ReturnPermit();
+                _instruments.Partitions.Canceled.Add(1);
+            }
+        }
+    }
+
+    private async Task Prune()
+    {
+        if (RecoveryClock < _pruneAt)
+        {
+            return;
+        }
+
+        _pruneAt = RecoveryClock + _settings.Partitions.PruneInterval;
+        var due = RetentionRules.ToPrune(_retention.Unreachable, _settings.Partitions, _time.GetUtcNow());
+        await Each(
+            new Queue<AdmittedSlave>(due.Select(slave => _store.Current.Slaves.GetValueOrDefault(slave)).OfType<AdmittedSlave>()),
+            slave => GrainFactory.Slave(slave.Id).AsReference<ISlaveTimeoutGrain>().Prune(slave.Info));
+        await _retention.DeleteOrphans();
     }
 
     private Task KeepFrameworks()

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -18,7 +19,7 @@ namespace MesosOrleans.Registrar;
 /// A failure of the log is final for the activation: the next call makes a new one, which recovers.
 /// </summary>
 [GrainType("registrar"), Reentrant]
-public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRecordsGrain, IDisposable
+public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRetentionGrain, IDisposable
 {
     /// <summary>A recovery waits this long for the cluster database, and then goes on with the frameworks in the log.</summary>
     private static readonly TimeSpan IndexTimeout = TimeSpan.FromSeconds(2);
@@ -39,6 +40,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
     private readonly SlaveAdmissions _admissions;
     private RegistrarLogStore _store = null!;
     private ScheduleNotifier _schedule = null!;
+    private RetentionStore _retention = null!;
     private MasterInfo _master = null!;
     private (Registry? Of, ImmutableArray<SlaveInfo> Slaves) _view = (null, []);
     private bool _hasGivenUp;
@@ -72,6 +74,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         _recovery = new SlaveRecovery(settings.SlaveReregisterTimeout, settings.RecoverySlaveRemovalLimit);
         _admissions = new SlaveAdmissions(_recovery, _holders);
         _rounds = new RecoveryRounds(_recovery, _holders);
+        _removals = new RemovalQueue(settings.Partitions.RemovalInterval ?? TimeSpan.Zero);
         _silos = silos;
         _end = end;
         _time = time;
@@ -82,6 +85,8 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
     {
         _store = await _makeStore(cancellationToken);
         var registry = await Recover(cancellationToken);
+        _retention = new RetentionStore(_store, _codec, WriteRecords);
+        _pruneAt = RecoveryClock + _settings.Partitions.PruneInterval;
         _master = new MasterInfo
         {
             Id = _identity.MasterId,
@@ -171,11 +176,49 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
 
         LogRemoving(_log, slave.Value);
         var operation = new RegistryOperation.Remove(operationId, slave);
-        return Complete(operation, (await Store([operation]))[0]);
+        var verdicts = await Store([operation]);
+        await _retention.Delete(slave);
+        return Complete(operation, verdicts[0]);
+    }
+
+    public async Task<SlaveRetention> ReadRetention(SlaveId slave)
+    {
+        await ReadStore();
+        return _retention.Get(slave);
+    }
+
+    public async Task<AdmitAnswer> UpdateRetention(SlaveId slave, SlaveRetention holdings, DateTimeOffset? endsOutage)
+    {
+        await _retention.Change(slave, (stored, _) => RetentionRules.Update(stored, holdings, endsOutage));
+        if (endsOutage is not null)
+        {
+            // The caller's silo may have been lost meanwhile, and a recovery does not wake unreachable slaves.
+            _rounds.SlavesToWake.Enqueue(slave);
+        }
+
+        return WithRetention(SlaveAdmissions.Describe(_store.Current, slave, _index.Frameworks));
+    }
+
+    public async Task<AdmitAnswer> MarkUnreachable(SlaveId slave, Guid activation, SlaveRetention? holdings)
+    {
+        if (!_admissions.TryApproveRemoval(slave, activation, await GrainFactory.Slave(slave).ConfirmRemoval(activation), RecoveryClock))
+        {
+            return new AdmitAnswer { Superseded = true };
+        }
+
+        await _retention.Change(slave, (stored, info) =>
+            RetentionRules.TimeOut(stored, holdings, RetentionRules.IsOutOfService(_store.Current.Records, info), _time.GetUtcNow()));
+        return WithRetention(SlaveAdmissions.Describe(_store.Current, slave, _index.Frameworks));
+    }
+
+    public Task QueueRemoval(SlaveId slave)
+    {
+        _instruments.Partitions.Scheduled.AddAny(_removals.Enqueue(slave) ? 1 : 0);
+        return Task.CompletedTask;
     }
 
     public Task<AdmitAnswer> Await(SlaveId slave) =>
-        Task.FromResult(_admissions.Await(_store.Current, slave, _index.Frameworks, RecoveryClock));
+        Task.FromResult(WithRetention(_admissions.Await(_store.Current, slave, _index.Frameworks, RecoveryClock)));
 
     public async Task<SlaveInfo?> Find(SlaveId slave) => (await ReadStore()).Slaves.GetValueOrDefault(slave)?.Info;
 
@@ -208,6 +251,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
             Completed = brief ? [] : [.. _completed],
             Owner = awaited is { } framework ? _index.Owners.GetValueOrDefault(framework) : null,
             KeepsRecords = true,
+            Unreachable = brief ? _retention.Unreachable.Clear() : _retention.Unreachable,
         };
     }
 
@@ -301,7 +345,7 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
 
     private AdmitAnswer Complete(RegistryOperation operation, RegistryVerdict verdict)
     {
-        var answer = _admissions.Complete(operation, verdict, _index.Frameworks, RecoveryClock);
+        var answer = WithRetention(_admissions.Complete(operation, verdict, _index.Frameworks, RecoveryClock));
         return operation is RegistryOperation.Readmit readmit && answer.Refusal is null && _schedule.NoticeFor(readmit.Info) is { } notice
             ? answer with { Maintenance = notice }
             : answer;
@@ -319,6 +363,11 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         return _schedule.NoticeFor(info)!.IsDown;
     }
 
+    private AdmitAnswer WithRetention(AdmitAnswer answer) =>
+        answer.SlaveId is { } slave && _store.Current.Slaves.TryGetValue(slave, out var admitted)
+            ? _admissions.WithRetention(answer, _retention.Get(slave), RetentionRules.IsOutOfService(_store.Current.Records, admitted.Info))
+            : answer;
+
     private RegistrarFigures Measure()
     {
         var replicas = _store.Replicas;
@@ -327,7 +376,8 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
             _store.Current.Bytes + RegistrySize.Of(_master),
             replicas.Count,
             replicas.Count(replica => replica.Metadata is not null),
-            replicas.Count(replica => replica.Whole));
+            replicas.Count(replica => replica.Whole))
+        { UnreachableSlaves = _retention.Unreachable.Count };
     }
 
     private async Task<Registry> ReadStore()

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -25,8 +26,28 @@ public sealed partial class SlaveGrain
     {
         if (_lifecycle.Expire(info) is { } removal)
         {
-            _instruments.RecoverySlaveRemovals.Add(1);
-            _removalReason = _instruments.UnhealthyRemovals;
+            _instruments.Partitions.Scheduled.Add(1);
+            BeginTimeout(removal.Reason);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task<bool> TimeOut()
+    {
+        var removal = _lifecycle.TimeOut();
+        if (removal is not null)
+        {
+            BeginTimeout(removal.Reason);
+        }
+
+        return Task.FromResult(removal is not null);
+    }
+
+    public Task Prune(SlaveInfo info)
+    {
+        if (_lifecycle.Prune(info) is { } removal)
+        {
             BeginRemoval(removal.Reason);
         }
 
@@ -98,8 +119,13 @@ public sealed partial class SlaveGrain
                 _awaiting = Await();
                 break;
             case ProbeAction.Remove:
-                _removalReason = _instruments.UnhealthyRemovals;
-                BeginRemoval("health check timed out");
+                _instruments.Partitions.Scheduled.Add(1);
+                BeginTimeout("health check timed out");
+                break;
+            case ProbeAction.QueueRemoval:
+                _ = _agent is null ? Task.CompletedTask : Ping(_agent);
+                _awaiting = GrainFactory.Retention().QueueRemoval(Id);
+                _awaiting.Ignore();
                 break;
             case ProbeAction.Deactivate:
                 DeactivateOnIdle();
@@ -107,6 +133,14 @@ public sealed partial class SlaveGrain
         }
 
         return Task.CompletedTask;
+    }
+
+    private void BeginTimeout(string reason)
+    {
+        _instruments.Partitions.Completed.Add(1);
+        _instruments.RecoverySlaveRemovals.Add(_lifecycle.HasSession ? 0 : 1);
+        _removalReason = _instruments.UnhealthyRemovals;
+        BeginRemoval(reason);
     }
 
     private void BeginRemoval(string reason)
@@ -144,6 +178,9 @@ public sealed partial class SlaveGrain
                 case AwaitResult.Removed:
                     Forget();
                     break;
+                case AwaitResult.Waiting when _lifecycle.IsUnreachable:
+                    CarryOut();
+                    break;
                 case AwaitResult.UnknownSlave:
                     DeactivateOnIdle();
                     break;
@@ -162,10 +199,12 @@ public sealed partial class SlaveGrain
         {
             var answer = (await Readmit(Machine!.Info, Machine.Epoch.Number)).UnlessForbidden();
             ApplyMaintenance(Machine.Info, answer.Maintenance);
-            if (_lifecycle.JudgeReaffirmation(answer) is { } removal)
+            if (_lifecycle.JudgeReaffirmation(answer, _effects) is { } removal)
             {
                 BeginRemoval(removal.Reason);
             }
+
+            CarryOut();
         }
         catch (Exception e)
         {
@@ -175,9 +214,51 @@ public sealed partial class SlaveGrain
 
     private Task<AdmitAnswer> Readmit(SlaveInfo info, long number) => _pool.Readmit(new Readmission(Unique.Next(), info, new Epoch(_activation, number)));
 
+    private async Task UpdateRetention()
+    {
+        if (_lifecycle.DueUpdate is not { } update)
+        {
+            return;
+        }
+
+        if (update.EndsOutage is not null)
+        {
+            await _agent!.Commands.Flush().WaitAsync(_settings.SlavePingTimeout, _time);
+            if (_agent?.Epoch != update.Session || _agent.Commands.Count > 0)
+            {
+                return;
+            }
+        }
+
+        var answer = await GrainFactory.Retention().UpdateRetention(Id, update.Holdings, update.EndsOutage);
+        if (_retentionPump!.IsStopped)
+        {
+            return;
+        }
+
+        if (_lifecycle.CompleteUpdate(update, answer, _effects) is { } removal)
+        {
+            BeginRemoval(removal.Reason);
+        }
+
+        CarryOut();
+    }
+
     private async Task Remove()
     {
-        var answer = await GrainFactory.Registrar().Remove(_removalId ??= Guid.NewGuid(), Id, _activation);
+        var answer = _lifecycle.HasTimedOut && _partitions.IsComplete
+            ? await GrainFactory.Retention().MarkUnreachable(Id, _activation, _lifecycle.Holdings)
+            : new AdmitAnswer();
+        if (_lifecycle.CompleteTimeout(answer, _effects))
+        {
+            _instruments.UnhealthyRemovals.Add(1);
+            _removalReason = null;
+            LogUnreachable(_log, Id.Value);
+            CarryOut();
+            return;
+        }
+
+        answer = answer.Superseded ? answer : await GrainFactory.Registrar().Remove(_removalId ??= Guid.NewGuid(), Id, _activation);
         if (answer.Superseded)
         {
             LogSuperseded(_log, Id.Value);

@@ -64,8 +64,19 @@ public sealed partial class SlaveGrain
 
         Machine.Operations.ObserveUse(_time.GetUtcNow());
         _gauges.ShowOperations(Machine.Operations.Records);
+        if (!_lifecycle.HasSession)
+        {
+            _agent?.Commands.Close();
+            _agent = null;
+        }
+
+        if (_lifecycle.DueUpdate is { } update && (update.EndsOutage is not null || _partitions.IsComplete))
+        {
+            (_retentionPump ??= new Pump(UpdateRetention, _time, e => LogFailed(_log, Id.Value, "update of the registry", e))).Raise();
+        }
+
         _gauges.Show(
-            _registeredAt is not null && _lifecycle.RemovalMessage is null,
+            _registeredAt is not null && _lifecycle.RemovalMessage is null && !_lifecycle.IsUnreachable,
             Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used, Machine.Offered);
         if (!Machine.IsLedgerTold)
         {

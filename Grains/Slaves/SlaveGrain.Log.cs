@@ -16,6 +16,9 @@ public sealed partial class SlaveGrain
     [LoggerMessage(204, LogLevel.Warning, "Removing slave {SlaveId}: {Reason}")]
     private static partial void LogRemoving(ILogger log, string slaveId, string reason);
 
+    [LoggerMessage(230, LogLevel.Warning, "Slave {SlaveId} is not removed but unreachable: its agent may come back")]
+    private static partial void LogUnreachable(ILogger log, string slaveId);
+
     [LoggerMessage(205, LogLevel.Information, "Slave {SlaveId} is removed")]
     private static partial void LogRemoved(ILogger log, string slaveId);
 

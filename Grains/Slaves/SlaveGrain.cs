@@ -4,6 +4,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
@@ -14,7 +15,7 @@ namespace MesosOrleans.Slaves;
 /// <summary>Hosts one <see cref="SlaveMachine"/>: carries what follows from its steps to the agent, the frameworks, the allocator and the registrar.</summary>
 /// <remarks>Orleans need not watch it for idleness: it has to probe its agent however little is said.</remarks>
 [GrainType("slave"), KeepAlive]
-public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGrain, IOwned
+public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGrain, ISlaveTimeoutGrain, IOwned
 {
     private readonly MasterSettings _settings;
     private readonly MasterInstruments _instruments;
@@ -22,6 +23,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     private readonly ILogger<SlaveGrain> _log;
     private readonly MasterIdentity _identity;
     private readonly PoolClient _pool;
+    private readonly PartitionSupport _partitions;
     private readonly MasterDowntime _downtime;
     private readonly Guid _activation = Unique.Next();
     private readonly SlaveEffects _effects = new();
@@ -33,6 +35,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     private ImmutableArray<FrameworkId> _heldFor = [];
     private SlaveId? _id;
     private IGrainTimer? _offerTimer;
+    private Pump? _retentionPump;
     private SlaveLifecycle _lifecycle = null!;
     private AgentLine? _agent;
     private OperationWaiters? _operators;
@@ -46,11 +49,12 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public SlaveGrain(
         MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterDowntime downtime, MasterInstruments instruments,
-        TimeProvider time, ILogger<SlaveGrain> log)
+        PartitionSupport partitions, TimeProvider time, ILogger<SlaveGrain> log)
     {
         _settings = settings;
         _identity = identity;
         _pool = pool;
+        _partitions = partitions;
         (_downtime, _downtimeSeen) = (downtime, downtime.Total);
         _instruments = instruments;
         _time = time;
@@ -73,7 +77,10 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         var health = new HealthProbe(_settings.MaxSlavePingTimeouts, this.GetGrainId().GetUniformHashCode());
-        _lifecycle = new SlaveLifecycle(Id, _activation, health, _identity.NewOfferId, Guid.NewGuid);
+        _lifecycle = new SlaveLifecycle(Id, _activation, health, _identity.NewOfferId, Guid.NewGuid)
+        {
+            IsRateLimited = _settings.Partitions.RemovalInterval is not null,
+        };
         var period = _settings.SlavePingTimeout;
         this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(health.FirstTick(period), period));
         return Task.CompletedTask;
@@ -84,6 +91,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         _gauges.Clear();
         _allocatorPump.Stop();
         _removal.Stop();
+        _retentionPump?.Stop();
         _agent?.Commands.Close();
         _frameworks.Close();
         return Task.CompletedTask;
@@ -109,6 +117,9 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             case RegistrationVerdict.Removed:
                 LogRefused(_log, Id.Value, _lifecycle.RemovalMessage!);
                 return new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage };
+            case RegistrationVerdict.Rebooted:
+                BeginRemoval(_lifecycle.RemoveRebooted(registration.Info).Reason);
+                return new RegisterAnswer { Shutdown = $"Slave {Id} holds nothing that outlasts a reboot" };
             case RegistrationVerdict.RemovalPending:
                 throw new InvalidOperationException($"slave {Id} is being removed; its registration waits for the outcome");
             case RegistrationVerdict.Stale:
@@ -126,7 +137,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
         _reregisteredAt = _registeredAt is null ? null : _time.GetUtcNow();
         _registeredAt ??= _time.GetUtcNow();
-        _lifecycle.OpenSession(registration, epoch, admitted!.Frameworks, _effects);
+        _lifecycle.OpenSession(registration, epoch, admitted!, _effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
         return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout, IsHeard = Machine!.Connected };
@@ -143,9 +154,9 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
         var fresh = agent.Facts.Take(facts);
         _instruments.Count(fresh, Machine!);
-        Machine!.Report(fresh, _effects);
+        _lifecycle.Report(fresh, _effects);
         // What the ends have freed is offered in a moment, mostly to whom they are told: both travel in one call.
-        CarryOut(untilOffered: !Machine.IsLedgerTold);
+        CarryOut(untilOffered: !Machine!.IsLedgerTold);
         return Task.FromResult(Receipt.Taken);
     }
 
@@ -170,6 +181,8 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         if (_lifecycle.NeedsLookup)
         {
             _lifecycle.RecordLookup(await GrainFactory.Registrar().Find(Id));
+            // Only this answer says whether the slave is unreachable.
+            _awaiting = Machine is null ? _awaiting : Await();
         }
 
         var factsWaiting = _frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;

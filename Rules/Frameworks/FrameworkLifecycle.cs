@@ -16,6 +16,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
     private Guid _scheduler;
     private long _lastEpochNumber;
     private int _missedPings;
+    private bool _hidesPartitionAwareness;
 
     /// <summary>False until a scheduler subscribes here: only a previous activation may know where the framework has tasks.</summary>
     public bool KnowsItsSlaves { get; private set; }
@@ -24,7 +25,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
 
     /// <summary>Wraps calls to a slave. The last calls of an ended framework may leave after its stored state was cleared.</summary>
     public FrameworkSubmission Submission(FrameworkState state, Batch<FrameworkCall> calls) =>
-        new(state.Info ?? new() { Name = "", Id = id }, _session ?? new Epoch(Guid.Empty, Math.Max(_lastEpochNumber, state.Epoch)), calls);
+        new(InfoForSlaves(state), _session ?? new Epoch(Guid.Empty, Math.Max(_lastEpochNumber, state.Epoch)), calls);
 
     public bool HasReportFrom(SlaveId slave) => _inboxes.ContainsKey(slave);
 
@@ -50,7 +51,13 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             machine.AskAll(admitted, effects);
         }
 
-        machine.Subscribe(epoch.Number, subscription.Unfinished, subscription.FormerEnds, slave => !admitted.Contains(slave), now, effects);
+        var isAware = subscription.Info.Has(FrameworkCapabilityType.PartitionAware);
+        _hidesPartitionAwareness = isAware && subscription is { KnowsUnreachable: false, Http: null };
+        machine.SetPartitionAware(isAware && !_hidesPartitionAwareness, now, effects);
+        var unreachable = subscription.Unreachable.ToHashSet();
+        var unfinished = subscription.Unfinished.Select(task =>
+            unreachable.Contains(task.TaskId) ? task with { State = TaskState.Unreachable } : task);
+        machine.Subscribe(epoch.Number, [.. unfinished], subscription.FormerEnds, slave => !admitted.Contains(slave), now, effects);
         machine.Operations.Subscribe(subscription, effects);
         KnowsItsSlaves = true;
     }
@@ -152,6 +159,11 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             Features = machine.Operations.Features(info),
         }
         : null;
+
+    /// <summary>The SDK of 0.1.0 hears TASK_LOST whatever it declares, so slaves must not let its tasks survive an outage.</summary>
+    private FrameworkInfo InfoForSlaves(FrameworkState state) => state.Info is not { } info ? new() { Name = "", Id = id }
+        : !_hidesPartitionAwareness ? info
+        : info with { Capabilities = info.Capabilities.RemoveAll(capability => capability.Type == FrameworkCapabilityType.PartitionAware) };
 
     private bool IsInherited(FrameworkState state) => state.Info is not null && !KnowsItsSlaves;
 }

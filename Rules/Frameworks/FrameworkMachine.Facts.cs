@@ -64,6 +64,11 @@ public sealed partial class FrameworkMachine
                 case SlaveFact.ExecutorLost executor:
                     effects.Events.Add(new SchedulerEvent.ExecutorLost(slave, executor.ExecutorId, executor.Status));
                     break;
+                case SlaveFact.SlaveLost { UnreachableSince: not null } outage:
+                    // The report may be old. If it is not, the slave answers the question with Receipt.Unreachable.
+                    _reportedOutages[slave] = outage;
+                    asks = true;
+                    break;
                 case SlaveFact.SlaveLost lost:
                     if (lost.ByOperator)
                     {
@@ -134,7 +139,8 @@ public sealed partial class FrameworkMachine
     /// A slave that was removed before has no list to send, and a former activation of it may speak still.
     /// </summary>
     private bool IsComplete(SlaveId slave, bool isAnswer) =>
-        _listed.Contains(slave) || (Revives > 0 && !_unlisted.Contains(slave) && (isAnswer || _slaveSessions.Knows(slave)));
+        _listed.Contains(slave)
+        || (Revives > 0 && !_unlisted.Contains(slave) && !_outages.ContainsKey(slave) && (isAnswer || _slaveSessions.Knows(slave)));
 
     /// <summary>What is out for the slave and not known here goes back; what is known here and not out is no more.</summary>
     private void Compare(SlaveId slave, SlaveFact.OffersStand stand, List<Offer> unsent, FrameworkEffects effects)
@@ -229,7 +235,7 @@ public sealed partial class FrameworkMachine
     /// <summary>The slave's word counts more than what a scheduler brought; what it waits with comes as an update.</summary>
     private static void Correct(Entry entry, TaskSummary shown, FrameworkEffects effects)
     {
-        if (shown.State != entry.Task.State && !shown.State.IsTerminal())
+        if (shown.State != entry.Task.State && !shown.State.IsTerminal() && entry.Task.State != TaskState.Unreachable)
         {
             effects.Moves.Add((entry.Task.State, shown));
             entry.Task = shown;
@@ -239,6 +245,7 @@ public sealed partial class FrameworkMachine
     private void List(SlaveId slave, SlaveFact.TasksListed listed, double now, FrameworkEffects effects)
     {
         _listed.Add(slave);
+        var isBack = EndOutage(slave);
         foreach (var offer in RescindOf(slave, listed.SlaveEpoch, effects))
         {
             // An activation that counts no more, and does not know that yet, may have listed; then the one that counts has the offer out still.
@@ -253,6 +260,7 @@ public sealed partial class FrameworkMachine
             if (_tasks.TryGetValue(task.TaskId, out var entry) && entry.Task.SlaveId == slave)
             {
                 (entry.SlaveEpoch, entry.HasArrived) = (listed.SlaveEpoch, true);
+                isBack |= entry.Task.State == TaskState.Unreachable;
                 Correct(entry, task, effects);
             }
             else if (task.State.IsTerminal())
@@ -280,6 +288,14 @@ public sealed partial class FrameworkMachine
         foreach (var update in listed.Pending.Where(update => !former.Contains(update.Status.TaskId) || IsFormerEnd(update)))
         {
             Update(update, effects);
+        }
+
+        foreach (var task in isBack && _isPartitionAware ? listed.Tasks : [])
+        {
+            if (!task.State.IsTerminal() && _tasks.TryGetValue(task.TaskId, out var entry) && entry.Task.SlaveId == slave)
+            {
+                Resume(entry, task, now, effects);
+            }
         }
 
         foreach (var entry in _tasks.Of(slave))

@@ -64,7 +64,7 @@ public sealed partial class FrameworkMachine
         }
 
         var offering = _offers.Slaves.ToHashSet();
-        foreach (var slave in offering.Where(_unreminded.Contains).Union(_asked.Keys).Union(_unlisted))
+        foreach (var slave in offering.Where(_unreminded.Contains).Union(_asked.Keys).Union(_unlisted).Union(_outages.Keys))
         {
             effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));
         }
@@ -79,6 +79,7 @@ public sealed partial class FrameworkMachine
         effects.Forgotten.AddRange(Unfinished());
         _tasks.Clear();
         _listed.Clear();
+        _outages.Clear();
         _unacknowledged.Clear();
         _unacknowledgedOrder.Clear();
         _completed.Clear();
@@ -95,7 +96,13 @@ public sealed partial class FrameworkMachine
         if (known || slave is not null)
         {
             // Its slave decides, also of a task that is unknown here.
-            effects.Calls.Add((entry?.Task.SlaveId ?? slave!.Value, new FrameworkCall.Kill(task, policy)));
+            var (target, kill) = (entry?.Task.SlaveId ?? slave!.Value, new FrameworkCall.Kill(task, policy));
+            entry?.Kill = kill;
+            effects.Calls.Add((target, kill));
+            if (_outages.ContainsKey(target))
+            {
+                Ask(target, task, effects);
+            }
         }
         else
         {
@@ -110,7 +117,7 @@ public sealed partial class FrameworkMachine
     {
         if (asked.IsEmpty)
         {
-            foreach (var entry in _tasks.Values)
+            foreach (var entry in _tasks.Values.Where(entry => entry.Task.State != TaskState.Unreachable))
             {
                 AnswerOrAsk(entry, now, effects);
             }
@@ -205,7 +212,10 @@ public sealed partial class FrameworkMachine
         }
         else
         {
-            Answer(new TaskStatus { TaskId = task, State = TaskState.Lost, SlaveId = asked }, unknown.Message, now, effects, unknown.Reason);
+            // New masters do not know the tasks of an unreachable slave, so this one may still run there.
+            var mayRun = _isPartitionAware && (asked is { } slave ? _outages.ContainsKey(slave) : _outages.Count > 0);
+            var state = mayRun ? TaskState.Unreachable : TaskState.Lost;
+            Answer(new TaskStatus { TaskId = task, State = state, SlaveId = asked }, unknown.Message, now, effects, unknown.Reason);
         }
     }
 
@@ -221,7 +231,7 @@ public sealed partial class FrameworkMachine
     private void AnswerOrAsk(Entry entry, double now, FrameworkEffects effects)
     {
         var task = entry.Task;
-        if (entry.SlaveEpoch == Epoch.None)
+        if (entry.SlaveEpoch == Epoch.None && !(task.State == TaskState.Unreachable && _outages.ContainsKey(task.SlaveId)))
         {
             Ask(task.SlaveId, task.TaskId, effects);
         }
@@ -259,6 +269,7 @@ public sealed partial class FrameworkMachine
                 Reason = latest is { State: TaskState.Lost, SlaveId: { } at } && _removedByOperator.Contains(at) ? TaskStatusReason.SlaveRemovedByOperator : reason,
                 Timestamp = now,
                 IsReconciliation = true,
+                UnreachableTime = latest.State is TaskState.Unreachable or TaskState.Lost ? UnreachableTimeOf(latest.SlaveId) : null,
             },
         }));
 }

@@ -33,6 +33,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     private readonly List<Guid> _unacknowledgedOrder = [];
     private readonly HashSet<SlaveId> _removedByOperator = [];
     private long _firstEpoch;
+    private long _epoch;
     private readonly RoleWishes _wishes = new();
 
     /// <summary>How its tasks ended, for those who follow it.</summary>
@@ -78,6 +79,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     {
         const int RevivesPerSessionBits = 32;
         _firstEpoch = Revives == 0 ? epoch : _firstEpoch;
+        _epoch = epoch;
         Active = true;
         Revives = epoch << RevivesPerSessionBits;
         _wishes.Revive([], Revives);
@@ -107,7 +109,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
 
             if (removed(task.SlaveId))
             {
-                Lose(entry, $"Slave {task.SlaveId} was removed", RemovalOf(task.SlaveId), now, effects);
+                Lose(entry, $"Slave {task.SlaveId} was removed", RemovalOf(entry.Task), now, effects);
             }
             else if (asked.Add(task.SlaveId))
             {
@@ -156,6 +158,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
         }
 
         _tasks.Clear();
+        _reportedOutages.Clear();
         _unacknowledged.Clear();
         _unacknowledgedOrder.Clear();
     }
@@ -170,7 +173,8 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     {
         Info = info,
         Active = Active,
-        Tasks = [.. Unfinished()],
+        Tasks = [.. Unfinished().Where(task => task.State != TaskState.Unreachable)],
+        UnreachableTasks = [.. Unfinished().Where(task => task.State == TaskState.Unreachable)],
         CompletedTasks = [.. _endOrder.Where(IsNewestEnd).Where(end => _completed.ContainsKey(end.Task)).Select(end => _completed[end.Task])],
         Offers = [.. _offers.Values],
     };
@@ -318,6 +322,9 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
 
         /// <summary>Its slave has spoken of it in that session: it has arrived there.</summary>
         public bool HasArrived { get; set; }
+
+        /// <summary>The scheduler's last kill of the task, if any.</summary>
+        public FrameworkCall.Kill? Kill { get; set; }
 
         /// <summary>The update that came last; it may be acknowledged by now.</summary>
         public Unacknowledged? Newest { get; set; }

@@ -29,6 +29,17 @@ internal sealed class SlaveSessions
     /// <summary>True: the slave has been heard in a session.</summary>
     public bool Knows(SlaveId slave) => _newest.ContainsKey(slave);
 
+    public long NewestOf(SlaveId slave) => _newest.GetValueOrDefault(slave);
+
+    /// <summary>The slave is unreachable: only a later session counts.</summary>
+    public void Suspend(SlaveId slave)
+    {
+        if (_newest.TryGetValue(slave, out var newest))
+        {
+            _newest[slave] = newest + 1;
+        }
+    }
+
     /// <summary>Nothing that it has said counts; what it says after another registration does.</summary>
     public void Lost(SlaveId slave)
     {

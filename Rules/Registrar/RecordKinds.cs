@@ -17,6 +17,9 @@ public static class RecordKinds
     /// <summary>By framework ID: a copy of its grain state, from which a lost cluster database is rebuilt.</summary>
     public static readonly RecordKind<FrameworkState> Framework = new("framework");
 
+    /// <summary>By agent ID: what the agent holds that outlasts an outage, and whether it is unreachable.</summary>
+    public static readonly RecordKind<SlaveRetention> Retention = new("retention");
+
     /// <summary>By role.</summary>
     public static readonly RecordKind<double> Weight = new("weight");
 

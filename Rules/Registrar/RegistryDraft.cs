@@ -32,6 +32,8 @@ public sealed class RegistryDraft
 
     public bool IsAdmitted(SlaveId slave) => _slaves.ContainsKey(slave);
 
+    public AdmittedSlave? Find(SlaveId slave) => _slaves.GetValueOrDefault(slave);
+
     public bool IsRemoved(SlaveId slave) => _removed.TryGet(slave, out _);
 
     /// <summary>The slave that an operation was about; null if it is not known any more, or changed nothing.</summary>

@@ -16,7 +16,7 @@ public abstract record RegistryOperation(Guid Id)
         public override SlaveId Slave => Info.Id ?? throw new ArgumentException("An operation names its slave: Info.Id is null.");
     }
 
-    /// <summary>Confirms that a slave which comes back is part of the cluster. Its info is not refreshed.</summary>
+    /// <summary>Confirms that a slave which comes back is part of the cluster. Changed resources or attributes are stored.</summary>
     public sealed record Readmit(Guid Id, SlaveInfo Info) : RegistryOperation(Id)
     {
         public override SlaveId Slave => Info.Id ?? throw new ArgumentException("An operation names its slave: Info.Id is null.");

@@ -36,7 +36,7 @@ public static class RegistryRules
                 draft.Add(new AdmittedSlave(admit.Info, admit.RegistrationId));
                 break;
             case RegistryOperation.Readmit readmit:
-                draft.Add(new AdmittedSlave(readmit.Info, Guid.Empty));
+                draft.Add(new AdmittedSlave(readmit.Info, draft.Find(readmit.Slave)?.RegistrationId ?? Guid.Empty));
                 break;
             case RegistryOperation.Remove remove:
                 draft.Remove(remove.Slave);
@@ -66,7 +66,7 @@ public static class RegistryRules
         return operation switch
         {
             RegistryOperation.Admit admit => Admit(registry, admit, strict),
-            RegistryOperation.Readmit readmit => Readmit(registry, readmit.Slave, strict),
+            RegistryOperation.Readmit readmit => Readmit(registry, readmit.Info, strict),
             _ => Remove(registry, operation.Slave, strict),
         };
     }
@@ -85,8 +85,11 @@ public static class RegistryRules
             : new RegistryVerdict.Unchanged(slave);
     }
 
-    private static RegistryVerdict Readmit(RegistryDraft registry, SlaveId slave, bool strict)
+    private static RegistryVerdict Readmit(RegistryDraft registry, SlaveInfo info, bool strict)
     {
+        var slave = info.Id!.Value;
+        if (registry.Find(slave)?.Info is { } stored && (stored.Resources != info.Resources || !stored.Attributes.Equals(info.Attributes)))
+            return new RegistryVerdict.Mutated(slave);
         if (registry.IsRemoved(slave))
             return Removed(slave);
         if (registry.IsAdmitted(slave))

@@ -50,6 +50,25 @@ public sealed class SlaveAdmissions(SlaveRecovery recovery, SlaveHolders holders
         return false;
     }
 
+    /// <summary>Says whether a slave is admitted, without waiting for its agent.</summary>
+    public static AdmitAnswer Describe(Registry registry, SlaveId slave, ImmutableArray<FrameworkId> frameworks) =>
+        registry.Slaves.ContainsKey(slave)
+            ? new AdmitAnswer { SlaveId = slave, Frameworks = frameworks }
+            : new AdmitAnswer { Refusal = $"Slave {slave} was removed from the cluster", Frameworks = frameworks };
+
+    /// <summary>Adds the slave's record to an answer. The registrar does not wait for an unreachable slave.</summary>
+    public AdmitAnswer WithRetention(AdmitAnswer answer, SlaveRetention retention, bool isOutOfService)
+    {
+        if (retention.UnreachableSince is not null)
+        {
+            recovery.Back(answer.SlaveId!.Value);
+        }
+
+        return retention.IsEmpty && !isOutOfService
+            ? answer
+            : answer with { Retention = retention.IsEmpty ? null : retention, IsOutOfService = isOutOfService };
+    }
+
     /// <summary>Answers an activation that has no session. The answer has neither an ID nor a refusal if the slave is unknown.</summary>
     public AdmitAnswer Await(Registry registry, SlaveId slave, ImmutableArray<FrameworkId> frameworks, DateTimeOffset now)
     {

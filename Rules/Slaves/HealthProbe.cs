@@ -32,6 +32,8 @@ public sealed class HealthProbe(int missesMax, uint phase = 0)
     /// <summary>Ticks in a row that found a ping unanswered.</summary>
     public int Misses { get; private set; }
 
+    public bool HasTimedOut => Misses >= missesMax;
+
     /// <summary>The last tick was one at which frameworks are reminded of their offers.</summary>
     public bool Reminds => _ticks == 0;
 
@@ -51,6 +53,9 @@ public sealed class HealthProbe(int missesMax, uint phase = 0)
         _outstanding = false;
         Misses = 0;
     }
+
+    /// <summary>The session was closed, so nothing is judged until the agent registers again.</summary>
+    public void RecordSessionEnd() => (_hasSession, Misses) = (false, 0);
 
     /// <summary>The agent asks to register. It is alive, however long the registrar takes to answer.</summary>
     public void RecordRegistrationAttempt() => Misses = 0;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Maintenance;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Reservations;
@@ -12,6 +13,7 @@ namespace MesosOrleans.Slaves;
 /// Decides for one activation of a slave which session is current, which calls are taken, and when the slave is removed.
 /// An activation starts without a <see cref="Machine"/> and gets one when it learns of the slave. Removal is final: it is pending
 /// from <see cref="SlaveMachine.BeginRemoval"/> on, and done once there is a <see cref="RemovalMessage"/> (invariant 3).
+/// After a timeout the registrar may keep the slave as unreachable instead. Its agent then comes back as a <see cref="ReturningAgent"/>.
 /// </summary>
 public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe health, Func<OfferId> newOfferId, Func<Guid> newUuid)
 {
@@ -22,7 +24,12 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     private const string NotRegistered = "it did not register in time";
     private const string Unregistered = "its agent unregistered";
 
+    private readonly SlaveHoldings _holdings = new();
     private Epoch? _session;
+    private long? _newestRegistration;
+    private ReturningAgent? _returning;
+    private string? _removalReason;
+    private bool _hasExpired;
     private bool _isMarkedGone;
     private bool _isUnregistered;
     private bool _isMachineDown;
@@ -40,6 +47,33 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
 
     /// <summary>A report of an unknown or removed slave would add that slave to the allocator.</summary>
     public bool MayReportLedger => Machine is not null && RemovalMessage is null;
+
+    /// <summary>Timeouts wait in the registrar's <see cref="RemovalQueue"/>.</summary>
+    public bool IsRateLimited { get; init; }
+
+    public bool HasSession => _session is not null;
+
+    public bool IsUnreachable => _holdings.Stored.UnreachableSince is not null;
+
+    /// <summary>The pending removal follows a timeout, so the registrar may keep the slave.</summary>
+    public bool HasTimedOut { get; private set; }
+
+    /// <summary>What the agent holds now; null if this activation does not know.</summary>
+    public SlaveRetention? Holdings => HasSession && !IsUnreachable ? _holdings.Of(Machine!) : null;
+
+    /// <summary>
+    /// What the registrar must store, or null. An update that ends an outage must wait until the agent has taken all commands, because
+    /// only their acknowledgements make it forget the lost tasks.
+    /// </summary>
+    public RetentionUpdate? DueUpdate => _session is not { } session || IsLeaving ? null
+        : _returning is { IsClean: true }
+            ? new(session, _holdings.Stored with { UnreachableSince = null }, _holdings.Stored.UnreachableSince)
+        : Machine!.Connected && !_holdings.IsStored(Machine) ? new(session, _holdings.Of(Machine), null)
+        : null;
+
+    private bool IsOverdue => _hasExpired || health.HasTimedOut;
+
+    private bool WaitsForPermit => IsRateLimited && !IsUnreachable && !_holdings.LosesNothing(Machine!);
 
     private bool IsLeaving => RemovalMessage is not null || Machine?.Removing == true;
 
@@ -78,16 +112,68 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         RemovalMessage ??= readmission?.Refusal;
         return RemovalMessage is not null ? RegistrationVerdict.Removed
             : IsLeaving ? RegistrationVerdict.RemovalPending
-            : registration.Number <= _session?.Number ? RegistrationVerdict.Stale
+            : registration.Number <= _newestRegistration ? RegistrationVerdict.Stale
+            : registration.IsAfterReboot && !KeepsId(registration, readmission!) ? RegistrationVerdict.Rebooted
             : RegistrationVerdict.Accepted;
     }
 
-    /// <summary>Starts the session of an accepted registration, which ends the previous session.</summary>
-    public void OpenSession(AgentRegistration registration, Epoch epoch, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
+    /// <summary>Follows <see cref="RegistrationVerdict.Rebooted"/>.</summary>
+    public RemovalOrder RemoveRebooted(SlaveInfo info)
     {
-        _session = epoch;
+        MachineFor(info);
+        return new(_removalReason = "its machine has rebooted");
+    }
+
+    /// <summary>Starts the session of an accepted registration, which ends the previous session.</summary>
+    public void OpenSession(AgentRegistration registration, Epoch epoch, AdmitAnswer readmission, SlaveEffects effects)
+    {
+        MachineFor(registration.Info);
+        RecordRetention(readmission, effects);
+        (_session, _newestRegistration, _hasExpired) = (epoch, epoch.Number, false);
         health.Heard();
-        MachineFor(registration.Info).Register(registration, epoch, frameworks, effects);
+        _returning = IsUnreachable ? new ReturningAgent(registration, _holdings.Stored, effects) : null;
+        if (_returning is null)
+        {
+            Register(registration, readmission.Frameworks, effects);
+        }
+    }
+
+    /// <summary>Takes what the agent of the current session reports.</summary>
+    public void Report(ReadOnlySpan<AgentFact> facts, SlaveEffects effects)
+    {
+        if (_returning is null)
+        {
+            Machine!.Report(facts, effects);
+        }
+        else
+        {
+            _returning.Report(facts, effects);
+        }
+    }
+
+    /// <summary>Takes the registrar's answer to a <see cref="DueUpdate"/>.</summary>
+    public RemovalOrder? CompleteUpdate(RetentionUpdate update, AdmitAnswer answer, SlaveEffects effects)
+    {
+        if (IsLeaving || _session != update.Session)
+        {
+            return null;
+        }
+
+        if (answer.Refusal is { } refusal)
+        {
+            return new(refusal);
+        }
+
+        RecordRetention(answer, effects);
+        if (_returning is { } returned && !IsUnreachable)
+        {
+            _returning = null;
+            Register(returned.Registration, answer.Frameworks, effects);
+            Machine!.Hear(effects);
+            Machine.Report([.. returned.HeldFacts], effects);
+        }
+
+        return null;
     }
 
     /// <summary>Any message from the agent counts as a heartbeat.</summary>
@@ -99,6 +185,12 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         }
 
         health.Heard();
+        if (_returning is not null)
+        {
+            _returning.IsHeard = true;
+            return HeartbeatResult.Connected;
+        }
+
         if (Machine.Connected)
         {
             return HeartbeatResult.Current;
@@ -119,7 +211,7 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
             return new(CallsVerdict.Wait, 0);
         }
 
-        if (RemovalMessage is null)
+        if (RemovalMessage is null && !IsUnreachable)
         {
             return Machine!.Judge(calls);
         }
@@ -133,6 +225,12 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         if (judgement.Ready == 0)
         {
             return new(Receipt.Busy);
+        }
+
+        // The calls stay untaken: the framework repeats them if the slave is back by the time it asks the registrar.
+        if (IsUnreachable && RemovalMessage is null)
+        {
+            return new(Receipt.Unreachable);
         }
 
         var ready = submission.Calls with { Items = submission.Calls.Items[..judgement.Ready] };
@@ -151,6 +249,10 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         {
             lostMessages += call is FrameworkCall.Message && !Machine!.Connected ? 1 : 0;
             Machine!.Submit(submission.Framework, call, now, effects);
+            if (call is FrameworkCall.Accept { Tasks.IsEmpty: false })
+            {
+                _holdings.Add(submission.Framework);
+            }
         }
 
         return new(judgement.Verdict == CallsVerdict.Take ? Receipt.Taken : Receipt.Busy, HasEffects: true, lostMessages);
@@ -172,25 +274,29 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         }
 
         var verdict = health.Tick(mastersWereDown);
-        if (verdict == ProbeVerdict.Remove && Machine is not null)
+        if (IsOverdue && !mastersWereDown && !WaitsForPermit)
         {
+            TimeOut();
             return new(ProbeAction.Remove);
         }
 
-        var disconnects = verdict == ProbeVerdict.Silent && Machine?.Connected == true;
+        var disconnects = verdict != ProbeVerdict.Ping && Machine?.Connected == true;
         if (disconnects)
         {
             Machine!.Disconnect(effects);
         }
 
-        if (health.Reminds)
+        if (health.Reminds && Machine is not null)
         {
-            Machine?.Remind(effects);
+            _holdings.Trim(Machine);
+            Machine.Remind(effects);
         }
 
-        var action = (HasSession: _session is not null, isAskingRegistrar) switch
+        var action = (HasSession, isAskingRegistrar) switch
         {
-            (true, false) when health.AsksRegistrar => ProbeAction.PingAndReaffirm,
+            (_, false) when IsOverdue && WaitsForPermit => ProbeAction.QueueRemoval,
+            (false, _) when IsUnreachable && !health.Reminds => ProbeAction.None,
+            (true, false) when health.AsksRegistrar && !IsUnreachable => ProbeAction.PingAndReaffirm,
             (true, _) => ProbeAction.Ping,
             (false, false) => ProbeAction.AwaitAgent,
             (false, true) => ProbeAction.None,
@@ -208,17 +314,66 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
             return AwaitResult.Removed;
         }
 
+        if (!HasSession && !IsLeaving && Machine is not null)
+        {
+            RecordRetention(answer, effects);
+        }
+
         return answer.SlaveId is null && Machine is null ? AwaitResult.UnknownSlave : AwaitResult.Waiting;
     }
 
     /// <summary>Takes the registrar's answer to <see cref="ProbeAction.PingAndReaffirm"/>.</summary>
-    public RemovalOrder? JudgeReaffirmation(AdmitAnswer answer) => answer.Refusal is { } refusal && !IsLeaving ? new(refusal) : null;
+    public RemovalOrder? JudgeReaffirmation(AdmitAnswer answer, SlaveEffects effects)
+    {
+        if (answer.Refusal is null && !IsLeaving && !IsUnreachable)
+        {
+            RecordRetention(answer, effects);
+        }
+
+        return answer.Refusal is { } refusal && !IsLeaving ? new(refusal) : null;
+    }
 
     /// <summary>The registrar has stopped waiting for the agent, which may have registered here in the meantime.</summary>
-    public RemovalOrder? Expire(SlaveInfo info) => Wake(info) ? null : new(NotRegistered);
+    public RemovalOrder? Expire(SlaveInfo info)
+    {
+        _hasExpired = !Wake(info);
+        return _hasExpired && !WaitsForPermit ? TimeOut() : null;
+    }
+
+    /// <summary>Gives the slave up, unless its agent has answered since it timed out.</summary>
+    public RemovalOrder? TimeOut()
+    {
+        if (IsLeaving || !IsOverdue)
+        {
+            return null;
+        }
+
+        HasTimedOut = true;
+        _holdings.Trim(Machine!);
+        return new(HasSession ? "health check timed out" : NotRegistered);
+    }
+
+    /// <summary>Removes an unreachable slave, unless its agent has come back since the registrar chose it.</summary>
+    public RemovalOrder? Prune(SlaveInfo info) => Wake(info) ? null : new(_removalReason = "it was unreachable for too long");
+
+    /// <summary>Takes the registrar's answer to a timeout.</summary>
+    /// <returns>True if the slave is now unreachable. Otherwise its removal goes on.</returns>
+    public bool CompleteTimeout(AdmitAnswer answer, SlaveEffects effects)
+    {
+        var isKept = HasTimedOut && RemovalMessage is null && answer.Retention?.UnreachableSince is not null;
+        HasTimedOut = false;
+        if (isKept)
+        {
+            Suspend(answer, effects);
+        }
+
+        return isKept;
+    }
 
     public RemovalOrder? MarkGone(SlaveInfo info)
     {
+        // The operator's order overrides a pending timeout, which might keep the slave.
+        (_isMarkedGone, HasTimedOut) = (_isMarkedGone || HasTimedOut, false);
         if (IsLeaving)
         {
             return null;
@@ -232,6 +387,7 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     /// <summary>Applies what the maintenance schedule says. An agent on a DOWN machine is removed.</summary>
     public RemovalOrder? SetMaintenance(SlaveInfo info, MaintenanceNotice notice, SlaveEffects effects)
     {
+        HasTimedOut &= !notice.IsDown;
         if (IsLeaving || !(_unavailability ??= new()).Apply(notice, MachineFor(info), effects) || !notice.IsDown)
         {
             return null;
@@ -265,7 +421,39 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
             : _isUnregistered ? Unregistered
             : _isMachineDown ? ScheduleRules.MachineDown
             : _session is null ? NotRegistered : "it did not answer pings";
-        MarkRemoved($"Slave {id} was removed from the cluster: {reason}", frameworks, effects);
+        MarkRemoved($"Slave {id} was removed from the cluster: {_removalReason ?? reason}", frameworks, effects);
+    }
+
+    private static bool KeepsId(AgentRegistration registration, AdmitAnswer readmission) =>
+        readmission.IsOutOfService || readmission.Retention is not null || SlaveHoldings.HasReservations(registration.Total ?? default);
+
+    private void Register(AgentRegistration registration, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
+    {
+        Machine!.Register(registration, _session!.Value, frameworks, effects);
+        foreach (var framework in registration.Frameworks)
+        {
+            _holdings.Add(framework);
+        }
+
+        _holdings.Trim(Machine);
+    }
+
+    /// <summary>Another activation may have had the slave marked unreachable, and may have died before it told the frameworks.</summary>
+    private void RecordRetention(AdmitAnswer answer, SlaveEffects effects)
+    {
+        if (answer.Retention?.UnreachableSince is { } since && since != _holdings.Stored.UnreachableSince)
+        {
+            Suspend(answer, effects);
+        }
+
+        _holdings.Stored = answer.Retention ?? SlaveRetention.None;
+    }
+
+    private void Suspend(AdmitAnswer answer, SlaveEffects effects)
+    {
+        (_holdings.Stored, _session, _returning, _hasExpired) = (answer.Retention!, null, null, false);
+        health.RecordSessionEnd();
+        Machine!.Suspend(answer.Frameworks, _holdings.Stored.UnreachableSince!.Value, effects);
     }
 
     private void MarkRemoved(string message, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)

@@ -1,3 +1,4 @@
+using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 
 namespace MesosOrleans.Slaves;
@@ -14,6 +15,9 @@ public enum RegistrationVerdict
 
     /// <summary>This registration or a later one was accepted before.</summary>
     Stale,
+
+    /// <summary>The machine has rebooted and has no reason to keep its ID: remove the slave, and tell the agent so.</summary>
+    Rebooted,
 }
 
 public enum HeartbeatResult
@@ -36,6 +40,9 @@ public enum ProbeAction
     /// <summary>There is no session: have the registrar wait for the agent.</summary>
     AwaitAgent,
     Remove,
+
+    /// <summary>The agent has timed out, and waits for its turn under the rate limit. Go on pinging it if it has a session.</summary>
+    QueueRemoval,
 
     /// <summary>The slave is removed and this activation never served it, so there is nothing to remember.</summary>
     Deactivate,
@@ -70,3 +77,6 @@ public readonly record struct SubmitResult(Receipt Receipt, bool HasEffects = fa
 
 /// <summary>The caller must call <see cref="SlaveMachine.BeginRemoval"/> and then ask the registrar to remove the slave.</summary>
 public sealed record RemovalOrder(string Reason);
+
+/// <summary>What a slave's grain asks the registrar to store; see <see cref="Partitions.RetentionRules.Update"/>.</summary>
+public sealed record RetentionUpdate(Epoch Session, SlaveRetention Holdings, DateTimeOffset? EndsOutage);

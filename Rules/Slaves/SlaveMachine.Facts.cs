@@ -33,7 +33,7 @@ public sealed partial class SlaveMachine
 
     private void Update(StatusUpdate told, SlaveEffects effects)
     {
-        var update = OfThisSlave(told);
+        var update = MarkIfGone(OfThisSlave(told));
         if (_tasks.TryGet(update.FrameworkId, update.Status.TaskId, out var entry))
         {
             // One that is here already goes on, too: the agent repeats it, as nobody has acknowledged it.
@@ -52,6 +52,11 @@ public sealed partial class SlaveMachine
         update.SlaveId == Id && (update.Status.SlaveId is null || update.Status.SlaveId == Id)
             ? update
             : update with { SlaveId = Id, Status = update.Status with { SlaveId = Id } };
+
+    private StatusUpdate MarkIfGone(StatusUpdate update) =>
+        _drain is { MarksGone: true } && update.Status is { State: TaskState.Killed, Reason: TaskStatusReason.SlaveDraining }
+            ? update with { Status = update.Status with { IsGoneByOperator = true } }
+            : update;
 
     private static FrameworkRole HolderOf(TaskSummary task) => FrameworkRole.Of(task.FrameworkId, task.Role);
 

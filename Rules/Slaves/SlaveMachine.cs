@@ -41,6 +41,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The allocator need not be told anything since the last report.</summary>
     public bool IsLedgerTold => _ledger.IsTold;
 
+    public ImmutableArray<FrameworkId> FrameworksWithTasks => _tasks.Frameworks();
+
     public int OfferCount => _ledger.OfferCount;
 
     public IEnumerable<FrameworkId> Holders => _ledger.Holders;
@@ -97,7 +99,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         {
             if (_tasks.TryGet(update.FrameworkId, update.Status.TaskId, out var entry))
             {
-                entry.Restore(OfThisSlave(update));
+                entry.Restore(MarkIfGone(OfThisSlave(update)));
             }
         }
 
@@ -147,19 +149,30 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <param name="frameworks">All that there are.</param>
     /// <param name="byOperator">False: the masters have given the slave up.</param>
     /// <param name="effects">Filled.</param>
-    public void Removed(ImmutableArray<FrameworkId> frameworks, bool byOperator, SlaveEffects effects)
+    public void Removed(ImmutableArray<FrameworkId> frameworks, bool byOperator, SlaveEffects effects) =>
+        Leave(frameworks, new SlaveFact.SlaveLost(Info.Hostname, byOperator), effects);
+
+    /// <summary>The registry has the slave as unreachable. The machine is empty until its agent registers again.</summary>
+    public void Suspend(ImmutableArray<FrameworkId> frameworks, DateTimeOffset since, SlaveEffects effects)
+    {
+        Disconnect(effects);
+        Leave(frameworks, new SlaveFact.SlaveLost(Info.Hostname) { UnreachableSince = since }, effects);
+        (Removing, Epoch) = (false, Epoch.None);
+    }
+
+    private void Leave(ImmutableArray<FrameworkId> frameworks, SlaveFact.SlaveLost lost, SlaveEffects effects)
     {
         var concerned = _tasks.Frameworks().ToHashSet();
         foreach (var framework in frameworks.Union(concerned))
         {
-            effects.Facts.Add((framework, new SlaveFact.SlaveLost(Info.Hostname, byOperator) { Last = concerned.Contains(framework) ? List(framework) : null }));
+            effects.Facts.Add((framework, lost with { Last = concerned.Contains(framework) ? List(framework) : null }));
         }
 
         _tasks.Clear();
         _executors.Clear();
         _earlyKills.Clear();
         _ledger.Reset(Resources.Empty);
-        Operations.Abandon(byOperator, effects);
+        Operations.Abandon(lost.ByOperator, effects);
     }
 
     /// <summary>The allocator proposes; what the ledger has not is left out.</summary>

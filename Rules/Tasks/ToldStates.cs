@@ -7,6 +7,8 @@ internal static class ToldStates
     /// <summary>The state of Mesos 1.x, which splits TASK_LOST: always for refused tasks, and further if partition-aware.</summary>
     public static ToldState Of(TaskStatus status, bool isPartitionAware) => (status.State, status.Reason) switch
     {
+        (TaskState.Unreachable, TaskStatusReason.TaskUnknown) => ToldState.Unknown,
+        (TaskState.Killed, _) when isPartitionAware && status.IsGoneByOperator == true => ToldState.GoneByOperator,
         (not TaskState.Lost, _) => (ToldState)status.State,
         (_, TaskStatusReason.TaskInvalid or TaskStatusReason.TaskUnauthorized
             or TaskStatusReason.TaskGroupInvalid or TaskStatusReason.TaskGroupUnauthorized) => ToldState.Error,

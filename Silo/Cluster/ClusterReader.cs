@@ -172,7 +172,9 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
         {
             await Parallel.ForAsync(from, Math.Min(from + Portion, slaves.Length), options, async (i, _) =>
             {
-                var slave = await Ask(registry.Slaves[i], describe);
+                var slave = registry.Unreachable.TryGetValue(registry.Slaves[i].Id!.Value, out var since)
+                    ? new SlaveView { Info = registry.Slaves[i], UnreachableSince = since }
+                    : await Ask(registry.Slaves[i], describe);
                 slaves[i] = slave.Info.Id is { } id && orders.Deactivated.Contains(id) ? slave with { IsDeactivated = true, Drain = orders.Drains.GetValueOrDefault(id) } : slave;
             });
             if (from + Portion < slaves.Length)

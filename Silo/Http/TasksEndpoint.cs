@@ -49,6 +49,7 @@ internal static class TasksEndpoint
             await foreach (var page in cluster.Pages(id).WithCancellation(cancelled))
             {
                 Add(tasks, page.Tasks.AsSpan(), taskId);
+                Add(tasks, (page.Framework?.UnreachableTasks ?? []).AsSpan(), taskId);
                 Add(tasks, page.CompletedTasks.AsSpan(), taskId);
             }
         }

@@ -24,8 +24,8 @@ internal static class ExecutorCallRules
         call => OfUpdate(call, status => status.Source != TaskStatusSource.Executor
             ? $"Received Call from executor {call.ExecutorId} of framework {call.FrameworkId} with invalid source, expecting 'SOURCE_EXECUTOR'"
             : null),
-        call => OfUpdate(call, status => status.State == TaskState.Staging
-            ? $"Received TASK_STAGING from executor {call.ExecutorId} of framework {call.FrameworkId} which is not allowed"
+        call => OfUpdate(call, status => status.State is TaskState.Staging or TaskState.Unreachable
+            ? $"Received {status.State.WireName()} from executor {call.ExecutorId} of framework {call.FrameworkId} which is not allowed"
             : null),
         call => call is { Type: ExecutorCallType.Message, Message: null } ? Expecting("message") : null,
         call => call is { Type: ExecutorCallType.Subscribe, Subscribe: { } subscribe } && subscribe.UnacknowledgedUpdates.Any(update => update.Status.Uuid.Length != UuidBytes)

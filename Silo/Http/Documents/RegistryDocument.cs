@@ -12,7 +12,15 @@ public sealed record RegistryDocument
     public RegistryPart<RegistryMasterDocument>? Master { get; init; }
 
     public RegistrySlavesDocument? Slaves { get; init; }
+
+    public RegistryUnreachableDocument? Unreachable { get; init; }
 }
+
+public sealed record RegistryUnreachableDocument(ImmutableArray<RegistryOutageDocument> Slaves);
+
+public sealed record RegistryOutageDocument(RegistryValueDocument<string> Id, RegistryTimeDocument Timestamp);
+
+public sealed record RegistryTimeDocument(long Nanoseconds);
 
 /// <summary>A message whose only field is <c>info</c>.</summary>
 public sealed record RegistryPart<T>(T Info);

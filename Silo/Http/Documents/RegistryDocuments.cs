@@ -15,11 +15,15 @@ public static class RegistryDocuments
 
     public static RegistryDocument Of(RegistryView view)
     {
+        view = view with { Slaves = view.Slaves.RemoveAll(slave => slave.Id is { } id && view.Unreachable.ContainsKey(id)) };
+        var outages = view.Unreachable.OrderBy(outage => outage.Value).Select(outage => new RegistryOutageDocument(
+            new(outage.Key.Value), new((outage.Value - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick)));
         var slaves = view.Slaves.OrderBy(slave => slave.Id?.Value, StringComparer.Ordinal).Select(slave => new RegistryPart<RegistrySlaveDocument>(Of(slave)));
         return new RegistryDocument
         {
             Master = new RegistryPart<RegistryMasterDocument>(Of(view.Master)),
             Slaves = new RegistrySlavesDocument(view.Slaves.IsEmpty ? null : [.. slaves]),
+            Unreachable = view.Unreachable.IsEmpty ? null : new([.. outages]),
         };
     }
 

@@ -59,10 +59,13 @@ internal static class LaterEndpoints
         return WriteFrameworks(document);
     }
 
-    private static Task Slaves(Document document)
+    private static async Task Slaves(Document document)
     {
         document.Json.WriteStartObject();
-        return WriteSlaves(document, isFull: true);
+        await WriteSlaves(document, isFull: true);
+        document.Json.WriteStartArray("unreachable_slaves");
+        await document.Frameworks.Each(LaterState.Unreachable(document.Head), slave => LaterState.WriteSlave(document.Json, slave));
+        document.Json.WriteEndArray();
     }
 
     private static async Task Reservations(Document document)

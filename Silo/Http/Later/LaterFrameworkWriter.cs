@@ -63,8 +63,7 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json, ILookup<FrameworkI
 
         Reach(Lists.Length - 1);
         json.WriteEndArray();
-        json.WriteStartArray("unreachable_tasks");
-        json.WriteEndArray();
+        json.WriteArray("unreachable_tasks", _framework.UnreachableTasks, task => json.WriteTask(task));
         json.WriteArray("executors", _framework.UnregisteredAt is null ? executors[_framework.Info.Id] : [], WriteExecutor);
         json.WriteResources("used_resources", _used);
         json.WriteResources("offered_resources", _offered);

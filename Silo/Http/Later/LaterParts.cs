@@ -29,6 +29,11 @@ internal static class LaterParts
         json.WriteStrings("capabilities", LaterJson.AgentCapabilities);
         json.WriteAttributes(info.Attributes);
         json.WriteNumber("registered_time", StateDocuments.Seconds(slave.RegisteredAt));
+        if (slave.UnreachableSince is not null)
+        {
+            json.WriteNumber("unreachable_time", StateDocuments.Seconds(slave.UnreachableSince));
+        }
+
         if (slave.ReregisteredAt is not null)
         {
             json.WriteNumber("reregistered_time", StateDocuments.Seconds(slave.ReregisteredAt));

@@ -46,7 +46,7 @@ public static class LaterState
 
         json.WriteNumber("activated_slaves", head.Slaves.Count(slave => slave.Connected));
         json.WriteNumber("deactivated_slaves", head.Slaves.Count(slave => !slave.Connected));
-        json.WriteNumber("unreachable_slaves", 0);
+        json.WriteNumber("unreachable_slaves", head.Registry?.Unreachable.Count ?? 0);
         foreach (var name in Counts)
         {
             json.WriteNumber(name, (long)metrics.GetValueOrDefault("master/" + name));
@@ -91,9 +91,14 @@ public static class LaterState
     public static IEnumerable<SlaveView> Recovered(ClusterHead head)
     {
         ArgumentNullException.ThrowIfNull(head);
-        var registered = head.Slaves.Select(slave => slave.Info.Id).ToHashSet();
+        var registered = head.Slaves.Concat(Unreachable(head)).Select(slave => slave.Info.Id).ToHashSet();
         return (head.Registry?.Slaves ?? []).Where(info => !registered.Contains(info.Id)).Select(info => new SlaveView { Info = info });
     }
+
+    internal static IEnumerable<SlaveView> Unreachable(ClusterHead head) => head.Registry is { Unreachable.IsEmpty: false } registry
+        ? registry.Slaves.Where(info => registry.Unreachable.ContainsKey(info.Id!.Value))
+            .Select(info => new SlaveView { Info = info, UnreachableSince = registry.Unreachable[info.Id!.Value] })
+        : [];
 
     private static void WriteLeader(Utf8JsonWriter json, SiloFacts silo, ClusterHead head)
     {

@@ -32,7 +32,7 @@ public sealed class SummaryWriter(Utf8JsonWriter json, ILookup<FrameworkId?, Pla
             (_framework, _count, _used, _offered) = (page.Framework, new Count(), default, default);
         }
 
-        foreach (var task in page.CompletedTasks)
+        foreach (var task in page.CompletedTasks.AddRange(page.Framework?.UnreachableTasks ?? []))
         {
             Add(task);
         }

@@ -36,7 +36,8 @@ internal sealed class ClusterFollower
         Slaves = [.. _last.Slaves.Select(slave => _slaves.GetValueOrDefault(slave.Info.Id!.Value, slave))],
         Frameworks = [.. _frameworks.Values.Select(framework => framework.View with
         {
-            Tasks = [.. framework.Tasks.Values.Where(task => !task.State.IsTerminal())],
+            Tasks = [.. framework.Tasks.Values.Where(task => !task.State.IsTerminal() && task.State != TaskState.Unreachable)],
+            UnreachableTasks = [.. framework.Tasks.Values.Where(task => task.State == TaskState.Unreachable)],
             CompletedTasks = [.. framework.Tasks.Values.Where(task => task.State.IsTerminal())],
         })],
     };
@@ -61,7 +62,7 @@ internal sealed class ClusterFollower
         }
 
         End(view, events);
-        HashSet<SlaveId> admitted = [.. view.Slaves.Select(slave => slave.Info.Id!.Value)];
+        HashSet<SlaveId> admitted = [.. view.Slaves.Where(slave => slave.UnreachableSince is null).Select(slave => slave.Info.Id!.Value)];
         foreach (var gone in _slaves.Keys.Where(slave => !admitted.Contains(slave)).ToArray())
         {
             _slaves.Remove(gone);

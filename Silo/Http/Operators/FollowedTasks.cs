@@ -29,7 +29,7 @@ internal static class FollowedTasks
             told[task.TaskId] = task;
         }
 
-        foreach (var task in framework.Tasks)
+        foreach (var task in framework.Tasks.AddRange(framework.UnreachableTasks))
         {
             told[task.TaskId] = task;
         }
@@ -105,8 +105,9 @@ internal static class FollowedTasks
         var from = Math.Max(known.Statuses.Length - 1, 0);
         if (task.Statuses.Length < known.Statuses.Length || (known.Statuses.Length > 0 && task.Statuses[from].State != known.Statuses[from].State))
         {
-            // A history that was begun anew: only an end is surely news.
-            if (!task.State.IsTerminal())
+            // A history that was begun anew: only an end, or a change of reachability, is surely news.
+            var hasMoved = !task.Statuses.IsEmpty && (known.State == TaskState.Unreachable) != (task.State == TaskState.Unreachable);
+            if (!task.State.IsTerminal() && !hasMoved)
             {
                 return known;
             }

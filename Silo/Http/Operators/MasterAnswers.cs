@@ -34,7 +34,12 @@ internal static class MasterAnswers
             completed.AddRange(framework.Tasks);
         }
 
-        return new TasksPart { Tasks = tasks.DrainToImmutable(), CompletedTasks = completed.DrainToImmutable() };
+        return new TasksPart
+        {
+            Tasks = tasks.DrainToImmutable(),
+            CompletedTasks = completed.DrainToImmutable(),
+            UnreachableTasks = [.. view.Frameworks.SelectMany(framework => framework.UnreachableTasks)],
+        };
     }
 
     public static FrameworksPart Frameworks(ClusterView view) => new()
@@ -75,7 +80,7 @@ internal static class MasterAnswers
     public static AgentsPart Agents(IReadOnlyCollection<SlaveView> slaves) => new()
     {
         Agents = [.. slaves.Where(slave => slave.RegisteredAt is not null).Select(Agent)],
-        RecoveredAgents = [.. slaves.Where(slave => slave.RegisteredAt is null).Select(slave => slave.Info)],
+        RecoveredAgents = [.. slaves.Where(slave => slave is { RegisteredAt: null, UnreachableSince: null }).Select(slave => slave.Info)],
     };
 
     public static AgentPart Agent(SlaveView slave) => new(slave.Info, slave.Connected, MesosRelease.OfApis)

@@ -129,6 +129,7 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
             CheckStatus = status.CheckStatus,
             Labels = status.Labels,
             ContainerStatus = status.ContainerStatus,
+            UnreachableTime = status.UnreachableTime,
         };
     }
 }

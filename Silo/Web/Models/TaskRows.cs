@@ -16,7 +16,7 @@ internal static class TaskRows
         var count = 0;
         foreach (var framework in view.Frameworks.Concat(view.Registry.Completed))
         {
-            count += framework.Tasks.Length + framework.CompletedTasks.Length;
+            count += framework.Tasks.Length + framework.UnreachableTasks.Length + framework.CompletedTasks.Length;
         }
 
         var rows = new TaskRow[count];
@@ -26,6 +26,7 @@ internal static class TaskRows
         foreach (var framework in view.Frameworks.Concat(view.Registry.Completed))
         {
             Add(framework, framework.Tasks.AsSpan());
+            Add(framework, framework.UnreachableTasks.AsSpan());
             Add(framework, framework.CompletedTasks.AsSpan());
         }
 

@@ -78,6 +78,8 @@ public sealed class MesosExecutor : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(status);
         if (status.State == TaskState.Staging)
             throw new ArgumentException("Attempted to send TASK_STAGING status update: a task that an executor has is TASK_STARTING at least.", nameof(status));
+        if (status.State == TaskState.Unreachable)
+            throw new ArgumentException("Attempted to send TASK_UNREACHABLE status update: only the masters report that.", nameof(status));
         return _session.Update(
             status with
             {

@@ -29,6 +29,12 @@ public enum TaskState
 
     /// <summary>Terminal: it never ran, or nobody can say how it ended.</summary>
     Lost = 5,
+
+    /// <summary>
+    /// Its agent does not answer, and the task may still run. Told only to frameworks with
+    /// <see cref="FrameworkCapabilityType.PartitionAware"/> (since Mesos 1.1).
+    /// </summary>
+    Unreachable = 10,
 }
 
 /// <summary>What can be said of a state by itself.</summary>
@@ -49,6 +55,7 @@ public static class TaskStates
         TaskState.Failed => "TASK_FAILED",
         TaskState.Killed => "TASK_KILLED",
         TaskState.Lost => "TASK_LOST",
+        TaskState.Unreachable => "TASK_UNREACHABLE",
         _ => throw new ArgumentOutOfRangeException(nameof(state), state, "not a task state"),
     };
 }

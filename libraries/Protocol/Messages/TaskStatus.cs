@@ -66,9 +66,17 @@ public sealed record TaskStatus
     [Id(13)]
     public ContainerStatus? ContainerStatus { get; init; }
 
+    /// <summary>When the task's agent became unreachable, counted from 1970; null in other statuses (since Mesos 1.1).</summary>
+    [Id(14)]
+    public TimeSpan? UnreachableTime { get; init; }
+
     /// <summary>What the masters or the agent say of it in words of their own, without a state change behind it: an answer to reconciliation. Ours.</summary>
     [Id(100)]
     public bool IsReconciliation { get; init; }
+
+    /// <summary>True if a drain with <c>mark_gone</c> killed the task; otherwise null. Not a field of Mesos.</summary>
+    [Id(101)]
+    public bool? IsGoneByOperator { get; init; }
 }
 
 /// <summary>A change of a task's state on its way to the framework, sent until it is acknowledged (mesos.internal.StatusUpdate).</summary>

@@ -92,6 +92,9 @@ internal sealed record TasksPart
 
     [Id(3)]
     public ImmutableArray<TaskSummary> CompletedTasks { get; init; } = [];
+
+    [Id(5)]
+    public ImmutableArray<TaskSummary> UnreachableTasks { get; init; } = [];
 }
 
 [Message]

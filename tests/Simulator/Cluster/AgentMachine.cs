@@ -120,12 +120,12 @@ internal sealed class AgentMachine
         _cluster.World.After(lasts, Start);
     }
 
-    /// <summary>All that ran ends, and nothing is kept: what comes back is another slave.</summary>
-    public void Reboot(TimeSpan lasts)
+    /// <summary>All that ran ends. An agent that keeps its disk asks for its former ID.</summary>
+    public void Reboot(TimeSpan lasts, bool keepsDisk = false)
     {
         if (Agent is not { } agent)
             return;
-        _cluster.Trace?.Invoke($"{Name} is installed anew");
+        _cluster.Trace?.Invoke(keepsDisk ? $"{Name} reboots" : $"{Name} is installed anew");
         agent.End();
         foreach (var task in _tasks.Values)
             task.Launch.Forgotten = true;
@@ -133,6 +133,8 @@ internal sealed class AgentMachine
             _cluster.Model.Of(task.Name).Forgotten = true;
         EndAll();
         (Agent, _kept) = (null, null);
+        if (keepsDisk && _info.Checkpoint && agent.Id is not null)
+            _kept = agent.Snapshot() with { Tasks = [], Pending = [], Frameworks = [], Executors = [], IsAfterReboot = true };
         _cluster.World.After(lasts, Start);
     }
 

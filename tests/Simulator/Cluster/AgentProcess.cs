@@ -19,6 +19,7 @@ internal sealed class AgentProcess : IAgentWork
     private TimeSpan _heardAt;
     private TimeSpan _openedAt;
     private long _number;
+    private bool _isAfterReboot;
     private bool _opening;
     private bool _confirming;
 
@@ -27,6 +28,7 @@ internal sealed class AgentProcess : IAgentWork
         (_cluster, _machine, _info, Start) = (cluster, machine, info, start);
         Process = new SimulatedProcess(cluster.World, $"agent {start} of {machine.Name}");
         (_registrationId, _isRecovered) = (cluster.World.Draw(), kept is not null);
+        _isAfterReboot = kept is { IsAfterReboot: true };
         _ledger = new AgentLedger(cluster.Machinery.AgentTotal(machine.Total), cluster.Machinery.UpdateWindow);
         if (kept is not null)
             _ledger.Restore(kept);
@@ -164,7 +166,7 @@ internal sealed class AgentProcess : IAgentWork
         session.Facts = new SimulatedLine<AgentFact>(_cluster.World, Process, (batch, receipt) => Report(session, batch, receipt), _ => Broken(session));
         (_session, _openedAt) = (session, _cluster.World.Now);
         (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _isRecovered, _cluster.World.GetUtcNow());
-        var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst };
+        var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst, IsAfterReboot = _isAfterReboot };
         _cluster.Network.Call<RegisterAnswer>(
             Process,
             () => _cluster.Silos.Slave(_info.Id!.Value).HearsLong((SlaveActivation grain, Action<RegisterAnswer> reply, Action done) =>
@@ -181,7 +183,7 @@ internal sealed class AgentProcess : IAgentWork
             return;
         }
 
-        session.Epoch = answer.Epoch;
+        (session.Epoch, _isAfterReboot) = (answer.Epoch, false);
         if (answer.IsHeard)
         {
             Confirmed(session, Receipt.Taken);

@@ -63,7 +63,8 @@ internal static class ClusterAftermath
                 continue;
             if (!launch.Ended)
                 return $"invariant 5: the end of {launch} was never told";
-            if (launch.Heard < launch.Made && !launch.Forgotten && launch.Answer is null && !cluster.Model.IsRemoved(launch.Slave))
+            if (launch.Heard < launch.Made && launch is { Forgotten: false, WasGivenUp: false, Answer: null }
+                && !cluster.Model.IsRemoved(launch.Slave))
                 return $"invariant 5: of {launch} its agent told {launch.Made} updates, and its framework heard {launch.Heard}";
         }
 

@@ -1,5 +1,6 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -29,6 +30,14 @@ internal sealed record ClusterMachinery
 
     /// <summary>What the allocator hears of a ledger.</summary>
     public Func<LedgerReport, LedgerReport> Report { get; init; } = report => report;
+
+    /// <summary>What a slave grain hears from the registrar when its agent registers.</summary>
+    public Func<AdmitAnswer, AdmitAnswer> Readmitted { get; init; } = answer => answer;
+
+    /// <summary>What a framework grain hears from the registrar about an unreachable slave.</summary>
+    public Func<SlaveRetention, SlaveRetention> ReadOutage { get; init; } = record => record;
+
+    public Func<SlaveRetention, SlaveRetention, DateTimeOffset?, SlaveRetention> UpdateRetention { get; init; } = RetentionRules.Update;
 
     /// <summary>The decision to remove a slave.</summary>
     public Action<SlaveMachine, SlaveEffects> BeginRemoval { get; init; } = (machine, effects) => machine.BeginRemoval(effects);

@@ -15,6 +15,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
     private readonly List<LaunchModel> _launches = [];
     private readonly Dictionary<Guid, (LaunchModel Launch, int Index)> _updates = [];
     private readonly HashSet<SlaveId> _removed = [];
+    private readonly Dictionary<SlaveId, SlaveRetention> _outages = [];
     private readonly HashSet<FrameworkId> _ended = [];
 
     /// <summary>The first thing that was seen that must not be; null if all is well.</summary>
@@ -24,6 +25,9 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
 
     /// <summary>Updates that frameworks were told.</summary>
     public int Told { get; private set; }
+
+    /// <summary>Unreachable slaves that came back.</summary>
+    public int Returns { get; private set; }
 
     public bool IsRemoved(SlaveId slave) => _removed.Contains(slave);
 
@@ -55,6 +59,28 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
             trace?.Invoke($"registry: {operation.GetType().Name} {slave}");
     }
 
+    public void OutageBegins(SlaveId slave, SlaveRetention record)
+    {
+        trace?.Invoke($"registry: {slave} is unreachable, and keeps the tasks of [{string.Join(' ', record.Frameworks)}]");
+        _outages.Add(slave, record);
+    }
+
+    /// <summary>No task that was reported lost may run on once its slave is back (invariant 3).</summary>
+    public void OutageEnds(SlaveId slave)
+    {
+        _outages.Remove(slave, out var record);
+        if (_removed.Contains(slave))
+            return;
+        trace?.Invoke($"registry: {slave} is back");
+        Returns++;
+        foreach (var launch in _launches.Where(launch => launch.Slave == slave))
+        {
+            launch.WasGivenUp |= !record!.Frameworks.Contains(launch.Framework);
+            if (launch is { Runs: true, Ended: true } && !HasEnded(launch.Framework))
+                Violate(3, $"{launch} was reported lost, and runs on after its agent is back");
+        }
+    }
+
     /// <summary>A slave grain has made a step (invariants 3 and 4).</summary>
     public void Stepped(SlaveMachine machine, SlaveEffects effects, string where)
     {
@@ -79,7 +105,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
         trace?.Invoke($"{slave} starts {launch}");
         if (++launch.Starts > 1)
             Violate(4, $"{launch} is started {launch.Starts} times");
-        if (launch.Ended && !_removed.Contains(slave))
+        if (launch.Ended && !IsOut(slave))
             Violate(5, $"{launch} starts on {slave} although its framework was told that it has ended");
     }
 
@@ -106,7 +132,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
             // Made by the masters.
             if (current is not null && update.Status.State.IsTerminal())
             {
-                if (current is { Runs: true, Forgotten: false } && !_removed.Contains(current.Slave) && !HasEnded(current.Framework))
+                if (current is { Runs: true, Forgotten: false } && !IsOut(current.Slave) && !HasEnded(current.Framework))
                     Violate(5, $"{current} is told to be {update.Status.State} ({update.Status.Message}) while it runs");
                 End(current, update);
             }
@@ -121,7 +147,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
         if (made.Index != launch.Heard)
             Violate(5, $"{update.FrameworkId} hears update {made.Index} of {launch} after {launch.Heard} others");
         // What was made before the answer, and waits for its turn, comes still: the answer is the newest state (semantics, section 10).
-        if (launch.Answer == TaskState.Lost && made.Index >= launch.MadeBeforeAnswer && !_removed.Contains(launch.Slave))
+        if (launch.Answer == TaskState.Lost && made.Index >= launch.MadeBeforeAnswer && !IsOut(launch.Slave) && !launch.WasGivenUp)
             Violate(5, $"{launch} changes to {update.Status.State} although it was answered to be lost");
         launch.Heard = made.Index + 1;
         if (update.Status.State.IsTerminal())
@@ -134,10 +160,12 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
         trace?.Invoke($"{launch.Framework} is answered {state} of {launch}");
         if (!state.IsTerminal() || launch.Ended)
             return;
-        if (launch.Runs && !_removed.Contains(launch.Slave) && !HasEnded(launch.Framework))
+        if (launch.Runs && !IsOut(launch.Slave) && !HasEnded(launch.Framework))
             Violate(7, $"{launch} is answered to be {state} while it runs on {launch.Slave}");
         (launch.Ended, launch.Answer, launch.MadeBeforeAnswer) = (true, state, launch.Made);
     }
+
+    private bool IsOut(SlaveId slave) => _removed.Contains(slave) || _outages.ContainsKey(slave);
 
     private void End(LaunchModel launch, StatusUpdate update)
     {
@@ -181,6 +209,9 @@ internal sealed class LaunchModel(int number, FrameworkId framework, TaskId task
 
     /// <summary>Its agent lost what it knew of it, as it may: the machine was lost, or its framework does not checkpoint.</summary>
     public bool Forgotten { get; set; }
+
+    /// <summary>It did not survive an outage of its slave, so its last updates were discarded.</summary>
+    public bool WasGivenUp { get; set; }
 
     public override string ToString() => $"launch {number} ({framework} {task} on {slave})";
 }

@@ -19,6 +19,7 @@ internal enum ClusterStepKind
     PauseScheduler,
     CutScheduler,
     Teardown,
+    RebootKeepingDisk,
 }
 
 /// <param name="At">When it begins.</param>
@@ -62,6 +63,7 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
             SlavePingTimeout = TimeSpan.FromSeconds(3),
             MaxSlavePingTimeouts = 3,
             SlaveReregisterTimeout = TimeSpan.FromSeconds(15),
+            Partitions = new() { MaxAge = TimeSpan.FromSeconds(35) },
             OfferTimeout = random.Next(3) == 0 ? TimeSpan.FromSeconds(6) : null,
             RegistryStrict = random.Next(2) == 0,
             Roles = new Dictionary<string, double> { ["*"] = 1, ["a"] = 2 },
@@ -74,7 +76,8 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
         {
             Frameworks = [.. Enumerable.Range(0, frameworks).Select(_ => Plan(random, random.Next(5, 30)))],
         };
-        return random.Next(3) == 0 ? scenario.WithLateNews(random) : scenario;
+        scenario = random.Next(3) == 0 ? scenario.WithLateNews(random) : scenario;
+        return random.Next(3) == 0 ? scenario.WithPartitions(random) : scenario;
     }
 
     /// <summary>A cluster of 2,000 slaves, a part of which has trouble.</summary>
@@ -88,6 +91,7 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
             SlavePingTimeout = TimeSpan.FromSeconds(5),
             MaxSlavePingTimeouts = 3,
             SlaveReregisterTimeout = TimeSpan.FromSeconds(20),
+            Partitions = new() { MaxAge = TimeSpan.FromSeconds(35) },
             RegistryStrict = random.Next(2) == 0,
             Roles = new Dictionary<string, double> { ["*"] = 1, ["a"] = 2 },
         };
@@ -114,6 +118,21 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
             new(at + TimeSpan.FromSeconds(1 + (random.NextDouble() * 5)), ClusterStepKind.CrashSilo, random.Next(8), default),
         ];
         return this with { Silos = 4, NewsIsLate = true, Steps = [.. Steps.Concat(losses).OrderBy(step => step.At)] };
+    }
+
+    /// <summary>Most frameworks are partition-aware, and an agent stays away for long enough to become unreachable.</summary>
+    private ClusterScenario WithPartitions(Random random)
+    {
+        ClusterStep Outage(ClusterStepKind kind, int latest) =>
+            new(TimeSpan.FromMilliseconds(random.Next(6_000, latest)), kind, random.Next(Slaves), TimeSpan.FromSeconds(random.Next(8, 25)));
+        ClusterStep[] outages = [Outage(ClusterStepKind.CutAgent, 20_000), Outage(ClusterStepKind.RebootKeepingDisk, 50_000)];
+        var interval = random.Next(4) == 0 ? TimeSpan.FromSeconds(5) : (TimeSpan?)null;
+        return this with
+        {
+            Settings = Settings with { Partitions = Settings.Partitions with { RemovalInterval = interval } },
+            Frameworks = [.. Frameworks.Select((plan, i) => plan with { IsPartitionAware = i != 1 })],
+            Steps = [.. Steps.Concat(outages).OrderBy(step => step.At)],
+        };
     }
 
     private static FrameworkPlan Plan(Random random, int tasks) => new(
@@ -145,5 +164,9 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
     /// <param name="FailoverTimeout">In seconds, as in its info.</param>
     /// <param name="ReusesNames">IDs come again, and its schedulers do not crash.</param>
     /// <param name="UsesExecutors">Its tasks are for executors.</param>
-    internal sealed record FrameworkPlan(int Tasks, string Role, bool Checkpoint, double FailoverTimeout, bool ReusesNames, bool UsesExecutors);
+    internal sealed record FrameworkPlan(
+        int Tasks, string Role, bool Checkpoint, double FailoverTimeout, bool ReusesNames, bool UsesExecutors)
+    {
+        public bool IsPartitionAware { get; init; }
+    }
 }

@@ -27,6 +27,9 @@ internal sealed class ClusterTroubles(SimulatedCluster cluster, IReadOnlyList<Ag
             case ClusterStepKind.RebootMachine:
                 machines[step.Actor].Reboot(step.Lasts);
                 break;
+            case ClusterStepKind.RebootKeepingDisk:
+                machines[step.Actor].Reboot(step.Lasts, keepsDisk: true);
+                break;
             case ClusterStepKind.CrashExecutor:
                 machines[step.Actor].CrashExecutor();
                 break;

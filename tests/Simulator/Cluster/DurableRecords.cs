@@ -11,6 +11,7 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, ClusterModel model)
 {
     private readonly Dictionary<FrameworkId, (FrameworkState State, int Version)> _states = [];
+    private readonly Dictionary<SlaveId, SlaveRetention> _retention = [];
     private (Registry? Of, IReadOnlyList<SlaveId> Slaves) _order = (null, []);
 
     public Registry Registry { get; private set; } = Registry.Empty;
@@ -19,6 +20,11 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
     public IReadOnlyList<SlaveId> Slaves => _order.Of == Registry
         ? _order.Slaves
         : (_order = (Registry, [.. Registry.Slaves.Keys.OrderBy(slave => slave.Value, StringComparer.Ordinal)])).Slaves;
+
+    public Dictionary<SlaveId, DateTimeOffset> Unreachable { get; } = [];
+
+    /// <summary>The records that take machines out of service.</summary>
+    public RecordTable Table { get; set; } = RecordTable.Empty;
 
     public HashSet<FrameworkId> Frameworks { get; } = [];
 
@@ -29,7 +35,25 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
     {
         (Registry, var verdict) = machinery.Apply(Registry, operation, strict);
         model.Registered(Registry, operation, verdict);
+        if (operation is RegistryOperation.Remove)
+            Retain(operation.Slave, SlaveRetention.None);
         return verdict;
+    }
+
+    public SlaveRetention RetentionOf(SlaveId slave) => _retention.GetValueOrDefault(slave, SlaveRetention.None);
+
+    public void Retain(SlaveId slave, SlaveRetention record)
+    {
+        _retention[slave] = record;
+        if (record.UnreachableSince is { } since)
+        {
+            if (Unreachable.TryAdd(slave, since))
+                model.OutageBegins(slave, record);
+        }
+        else if (Unreachable.Remove(slave))
+        {
+            model.OutageEnds(slave);
+        }
     }
 
     public (FrameworkState State, int Version) Read(FrameworkId framework) =>

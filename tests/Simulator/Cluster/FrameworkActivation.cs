@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -215,7 +216,29 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     {
         var submission = _lifecycle.Submission(_state, batch);
         Ask(
-            () => Cluster.Silos.Slave(slave).HearsLong((SlaveActivation grain, Action<Receipt> reply, Action done) => grain.Submit(submission, reply, done)), receipt);
+            () => Cluster.Silos.Slave(slave).HearsLong((SlaveActivation grain, Action<Receipt> reply, Action done) =>
+                grain.Submit(submission, reply, done)),
+            answer => CheckOutage(slave, answer, receipt));
+    }
+
+    private void CheckOutage(SlaveId slave, Receipt answer, Action<Receipt> receipt)
+    {
+        if (answer != Receipt.Unreachable)
+        {
+            receipt(answer);
+            return;
+        }
+
+        var query = Machine.QueryOutage(slave);
+        Ask(
+            () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<SlaveRetention> reply) =>
+                registrar.ReadRetention(slave, reply)),
+            record =>
+            {
+                var verdict = Machine.SlaveUnreachable(query, Cluster.Machinery.ReadOutage(record), Cluster.Now, _effects);
+                CarryOut();
+                receipt(verdict);
+            });
     }
 
     private void Refused(SlaveId slave, Receipt receipt)

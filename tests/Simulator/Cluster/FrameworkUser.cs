@@ -32,6 +32,7 @@ internal sealed class FrameworkUser
             Role = plan.Role,
             Checkpoint = plan.Checkpoint,
             FailoverTimeout = plan.FailoverTimeout,
+            Capabilities = plan.IsPartitionAware ? [new(FrameworkCapabilityType.PartitionAware)] : [],
         };
         UsesExecutors = plan.UsesExecutors;
         cluster.World.After(cluster.World.Between(0, 5_000), Enter);

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
@@ -25,8 +27,11 @@ internal sealed class RegistrarActivation : SimulatedActivation
     {
         _recovery = new SlaveRecovery(cluster.Settings.SlaveReregisterTimeout, cluster.Settings.RecoverySlaveRemovalLimit);
         (_admissions, _rounds) = (new(_recovery, _holders), new(_recovery, _holders));
+        Removals = new RemovalQueue(cluster.Settings.Partitions.RemovalInterval ?? TimeSpan.Zero);
         cluster.Records.Registrar = this;
     }
+
+    public RemovalQueue Removals { get; }
 
     private bool Leads => Cluster.Records.Registrar == this;
 
@@ -47,10 +52,33 @@ internal sealed class RegistrarActivation : SimulatedActivation
         });
 
     public void Apply(RegistryOperation operation, Action<AdmitAnswer> answer) => After(World.Between(0.5, 25), () => Confirmed(() =>
-        answer(_admissions.Complete(operation, Cluster.Records.Apply(operation), [.. Cluster.Records.Frameworks], World.GetUtcNow()))));
+        answer(WithRetention(
+            _admissions.Complete(operation, Cluster.Records.Apply(operation), [.. Cluster.Records.Frameworks], World.GetUtcNow())))));
+
+    public void MarkUnreachable(SlaveId slave, Guid activation, SlaveRetention? holdings, Action<AdmitAnswer> answer) => Ask(
+        () => Cluster.Silos.Slave(slave).Answers(grain => grain.ConfirmRemoval(activation)),
+        confirmed =>
+        {
+            if (_admissions.TryApproveRemoval(slave, activation, confirmed, World.GetUtcNow()))
+                Change(slave, stored => RetentionRules.TimeOut(stored, holdings, IsOutOfService(slave), World.GetUtcNow()), answer);
+            else
+                answer(new AdmitAnswer { Superseded = true });
+        });
+
+    public void UpdateRetention(SlaveId slave, RetentionUpdate update, Action<AdmitAnswer> answer) => Change(
+        slave,
+        stored => Cluster.Machinery.UpdateRetention(stored, update.Holdings, update.EndsOutage),
+        answered =>
+        {
+            if (update.EndsOutage is not null)
+                _rounds.SlavesToWake.Enqueue(slave);
+            answer(answered);
+        });
+
+    public void ReadRetention(SlaveId slave, Action<SlaveRetention> answer) => Confirmed(() => answer(Cluster.Records.RetentionOf(slave)));
 
     public AdmitAnswer Await(SlaveId slave) =>
-        _admissions.Await(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks], World.GetUtcNow());
+        WithRetention(_admissions.Await(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks], World.GetUtcNow()));
 
     public void Find(SlaveId slave, Action<SlaveInfo?> answer) => Confirmed(() => answer(InfoOf(slave)));
 
@@ -84,7 +112,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
             return;
         _isInRound = true;
         if (_rounds.IsRestartDue)
-            _rounds.Restart(Cluster.Records.Slaves, Cluster.Records.Frameworks, World.GetUtcNow());
+            _rounds.Restart(Cluster.Records.Slaves.Except(Cluster.Records.Unreachable.Keys), Cluster.Records.Frameworks, World.GetUtcNow());
         CallEach(_rounds.SlavesToWake, WakeSlave, WakeFrameworks, _recovery.Back);
     }
 
@@ -112,8 +140,43 @@ internal sealed class RegistrarActivation : SimulatedActivation
     private void ExpireSlaves()
     {
         _rounds.Judge(World.GetUtcNow());
-        CallEach(_rounds.SlavesToExpire, ExpireSlave, () => _isInRound = false);
+        CallEach(_rounds.SlavesToExpire, ExpireSlave, TimeOutQueued);
     }
+
+    private void TimeOutQueued()
+    {
+        if (!Removals.TryDequeue(World.GetUtcNow(), out var slave))
+        {
+            var due = RetentionRules.ToPrune(Cluster.Records.Unreachable, Cluster.Settings.Partitions, World.GetUtcNow());
+            CallEach(new Queue<SlaveId>(due), PruneSlave, () => _isInRound = false);
+            return;
+        }
+
+        Ask(
+            () => Cluster.Silos.Serving(slave).Answers(grain => grain.TimeOut()),
+            wasOverdue =>
+            {
+                if (!wasOverdue)
+                    Removals.ReturnPermit();
+                TimeOutQueued();
+            },
+            () => _isInRound = false);
+    }
+
+    private Route<bool>? PruneSlave(SlaveId slave) =>
+        InfoOf(slave) is { } info ? Cluster.Silos.Serving(slave).Runs(grain => grain.Prune(info)) : this.Answers(_ => true);
+
+    private void Change(SlaveId slave, Func<SlaveRetention, SlaveRetention> change, Action<AdmitAnswer> answer) => Confirmed(() =>
+    {
+        if (InfoOf(slave) is not null)
+            Cluster.Records.Retain(slave, change(Cluster.Records.RetentionOf(slave)));
+        answer(WithRetention(SlaveAdmissions.Describe(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks])));
+    });
+
+    private AdmitAnswer WithRetention(AdmitAnswer answer) =>
+        answer.SlaveId is { } slave ? _admissions.WithRetention(answer, Cluster.Records.RetentionOf(slave), IsOutOfService(slave)) : answer;
+
+    private bool IsOutOfService(SlaveId slave) => InfoOf(slave) is { } info && RetentionRules.IsOutOfService(Cluster.Records.Table, info);
 
     /// <summary>One step of a round. A failed call puts its target back in the queue and ends the round, as in the grain.</summary>
     private void CallEach<T>(Queue<T> queue, Func<T, Route<bool>?> route, Action nextStep, Action<T>? answeredTrue = null)

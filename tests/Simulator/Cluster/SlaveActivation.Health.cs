@@ -27,8 +27,12 @@ internal sealed partial class SlaveActivation
                 Readmit(Machine!.Info, Machine.Epoch.Number, Reaffirmed, () => _isAskingRegistrar = false);
                 break;
             case ProbeAction.AwaitAgent:
-                _isAskingRegistrar = true;
-                Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Await(Id)), Awaited, () => _isAskingRegistrar = false);
+                Await();
+                break;
+            case ProbeAction.QueueRemoval:
+                if (_agent is not null)
+                    Ping();
+                Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Removals.Enqueue(Id)), _ => { });
                 break;
             case ProbeAction.Remove:
                 BeginRemoval();
@@ -39,6 +43,12 @@ internal sealed partial class SlaveActivation
         }
     }
 
+    private void Await()
+    {
+        _isAskingRegistrar = true;
+        Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Await(Id)), Awaited, () => _isAskingRegistrar = false);
+    }
+
     private void Awaited(AdmitAnswer answer)
     {
         _isAskingRegistrar = false;
@@ -47,6 +57,8 @@ internal sealed partial class SlaveActivation
             Forget();
         else if (result == AwaitResult.UnknownSlave)
             Deactivate();
+        else if (_lifecycle.IsUnreachable)
+            CarryOut();
     }
 
     private void Ping()
@@ -77,8 +89,38 @@ internal sealed partial class SlaveActivation
     private void Reaffirmed(AdmitAnswer answer)
     {
         _isAskingRegistrar = false;
-        if (_lifecycle.JudgeReaffirmation(answer) is not null)
+        if (_lifecycle.JudgeReaffirmation(answer, _effects) is not null)
             BeginRemoval();
+        CarryOut();
+    }
+
+    private void UpdateRetention()
+    {
+        if (_isUpdatingRetention || _lifecycle.DueUpdate is not { } update)
+            return;
+        _isUpdatingRetention = true;
+        if (update.EndsOutage is not null && _agent!.Value.Commands.Count > 0)
+        {
+            After(TimeSpan.FromMilliseconds(200), Finish);
+            return;
+        }
+
+        Ask(
+            () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) =>
+                registrar.UpdateRetention(Id, update, reply)),
+            answer =>
+            {
+                if (_lifecycle.CompleteUpdate(update, answer, _effects) is not null)
+                    BeginRemoval();
+                Finish();
+            },
+            Finish);
+
+        void Finish()
+        {
+            _isUpdatingRetention = false;
+            CarryOut();
+        }
     }
 
     private void BeginRemoval()
@@ -86,8 +128,25 @@ internal sealed partial class SlaveActivation
         Cluster.Trace?.Invoke($"{Id} is to be removed, says {Silo.Name}");
         Cluster.Machinery.BeginRemoval(Machine!, _effects);
         CarryOut();
-        Remove();
+        if (_lifecycle.HasTimedOut)
+            MarkUnreachable(_lifecycle.Holdings);
+        else
+            Remove();
     }
+
+    private void MarkUnreachable(SlaveRetention? holdings) => Ask(
+        () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) =>
+            registrar.MarkUnreachable(Id, _activation, holdings, reply)),
+        answer =>
+        {
+            if (_lifecycle.CompleteTimeout(answer, _effects))
+                CarryOut();
+            else if (answer.Superseded)
+                Deactivate();
+            else
+                Remove();
+        },
+        () => After(TimeSpan.FromSeconds(1), () => MarkUnreachable(holdings)));
 
     private void Remove() => Ask(
         () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) =>

@@ -20,6 +20,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     private readonly Guid _removalId;
     private (Epoch Epoch, AgentProcess Agent, SimulatedLine<AgentCommand> Commands, Inbox Facts)? _agent;
     private bool _isAskingRegistrar;
+    private bool _isUpdatingRetention;
     private bool _reporting;
     private bool _changed;
 
@@ -29,7 +30,10 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         Id = id;
         (_activation, _removalId) = (World.Draw(), World.Draw());
         var health = new HealthProbe(cluster.Settings.MaxSlavePingTimeouts);
-        _lifecycle = new SlaveLifecycle(id, _activation, health, cluster.NewOfferId, World.Draw);
+        _lifecycle = new SlaveLifecycle(id, _activation, health, cluster.NewOfferId, World.Draw)
+        {
+            IsRateLimited = cluster.Settings.Partitions.RemovalInterval is not null,
+        };
         _deadlines = new OfferDeadlines(cluster.Settings.OfferTimeout);
         Every(cluster.Settings.SlavePingTimeout, Probe);
     }
@@ -56,9 +60,15 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         {
             var verdict = _lifecycle.JudgeRegistration(registration, admitted);
             if (verdict == RegistrationVerdict.Accepted)
-                answer(OpenSession(registration, admitted!.Frameworks, agent));
+                answer(OpenSession(registration, admitted!, agent));
             else if (verdict == RegistrationVerdict.Removed)
                 answer(new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage });
+            if (verdict == RegistrationVerdict.Rebooted)
+            {
+                answer(new RegisterAnswer { Shutdown = _lifecycle.RemoveRebooted(registration.Info).Reason });
+                BeginRemoval();
+            }
+
             done();
         }
     }
@@ -67,7 +77,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     {
         if (!Heard(epoch))
             return Receipt.UnknownSession;
-        Machine!.Report(_agent!.Value.Facts.Take(facts), _effects);
+        _lifecycle.Report(_agent!.Value.Facts.Take(facts), _effects);
         CarryOut();
         return Receipt.Taken;
     }
@@ -95,6 +105,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             found =>
             {
                 _lifecycle.RecordLookup(found);
+                if (Machine is not null)
+                    Await();
                 answer(Submit(submission));
                 done();
             },
@@ -124,6 +136,20 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             BeginRemoval();
     }
 
+    public bool TimeOut()
+    {
+        var isOverdue = _lifecycle.TimeOut() is not null;
+        if (isOverdue)
+            BeginRemoval();
+        return isOverdue;
+    }
+
+    public void Prune(SlaveInfo info)
+    {
+        if (_lifecycle.Prune(info) is not null)
+            BeginRemoval();
+    }
+
     protected override void Closed()
     {
         _agent?.Commands.Close();
@@ -131,12 +157,12 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             line.Close();
     }
 
-    private RegisterAnswer OpenSession(AgentRegistration registration, ImmutableArray<FrameworkId> frameworks, AgentProcess agent)
+    private RegisterAnswer OpenSession(AgentRegistration registration, AdmitAnswer admitted, AgentProcess agent)
     {
         var epoch = new Epoch(World.Draw(), registration.Number);
         _agent?.Commands.Close();
         _agent = (epoch, agent, new SimulatedLine<AgentCommand>(World, Silo, (batch, receipt) => Deliver(agent, epoch, batch, receipt), _ => { }), new Inbox());
-        _lifecycle.OpenSession(Cluster.Machinery.Hear(registration), epoch, frameworks, _effects);
+        _lifecycle.OpenSession(Cluster.Machinery.Hear(registration), epoch, Cluster.Machinery.Readmitted(admitted), _effects);
         Cluster.Trace?.Invoke($"{Id} registers in {Silo.Name} with {registration.Tasks.Length} tasks, epoch {epoch.Number}");
         CarryOut();
         return new RegisterAnswer { Epoch = epoch, IsHeard = Machine!.Connected };
@@ -203,6 +229,13 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         }
 
         _effects.Clear();
+        if (!_lifecycle.HasSession)
+        {
+            _agent?.Commands.Close();
+            _agent = null;
+        }
+
+        UpdateRetention();
         if (Machine is not null && !Machine.IsLedgerTold)
             Raise();
     }

@@ -91,7 +91,7 @@ public sealed class SlaveLifecycleTests
         Assert.Null(_slave.Expire(ASlave.Info()));
     }
 
-    private void Register() => _slave.OpenSession(Registration, Session, [], _effects);
+    private void Register() => _slave.OpenSession(Registration, Session, new AdmitAnswer(), _effects);
 
     private ProbePlan Probe(bool mastersWereDown = false, bool isAskingRegistrar = false) =>
         _slave.Probe(mastersWereDown, isAskingRegistrar, _effects);

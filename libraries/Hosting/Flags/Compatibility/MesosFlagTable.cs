@@ -22,6 +22,8 @@ internal static class MesosFlagTable
         .. Honoured(Master,
             "acls agent_ping_timeout|slave_ping_timeout agent_reregister_timeout|slave_reregister_timeout allocation_interval "
             + "authenticate_agents|authenticate_slaves authenticate_frameworks|authenticate authenticate_http_frameworks cluster "
+            + "agent_removal_rate_limit|slave_removal_rate_limit max_unreachable_tasks_per_framework registry_gc_interval "
+            + "registry_max_agent_age registry_max_agent_count "
             + "credentials log_auto_initialize max_agent_ping_timeouts|max_slave_ping_timeouts max_completed_frameworks "
             + "max_completed_tasks_per_framework offer_timeout quorum recovery_agent_removal_limit|recovery_slave_removal_limit "
             + "registry registry_fetch_timeout registry_store_timeout registry_strict roles root_submissions weights whitelist"),
@@ -32,7 +34,7 @@ internal static class MesosFlagTable
             + "executor_environment_variables executor_registration_timeout executor_reregistration_timeout "
             + "executor_shutdown_grace_period fetcher_cache_dir fetcher_cache_size fetcher_stall_timeout frameworks_home gc_delay "
             + "gc_disk_headroom hadoop_home http_credentials isolation launcher master recover recovery_timeout "
-            + "registration_backoff_factor resources strict switch_user"),
+            + "reconfiguration_policy registration_backoff_factor resources strict switch_user"),
 
         .. Accepted(Both, "logbufsecs", "log lines are written at once"),
         .. Accepted(Both, "initialize_driver_logging?", "there is no glog to set up"),
@@ -43,8 +45,6 @@ internal static class MesosFlagTable
         .. Accepted(Master, "allocator_agent_recovery_factor allocator_recovery_timeout", "there is no quota to wait for after a failover"),
         .. Accepted(Master, "authentication_v0_timeout", "authentication uses the timeouts and retries of the connection"),
         .. Accepted(Master, "max_operator_event_stream_subscribers", "--max_open_per_client limits event streams"),
-        .. Accepted(Master, "max_unreachable_tasks_per_framework registry_gc_interval registry_max_agent_age registry_max_agent_count",
-            "the registry has no unreachable agents, and keeps the last 100,000 removed IDs"),
         .. Accepted(Master, "offer_constraints_re2_max_mem offer_constraints_re2_max_program_size", "RE2 is not used"),
         .. Accepted(Master, "publish_per_framework_metrics?", "the set of metrics is fixed"),
         .. Accepted(Master, "max_executors_per_agent|max_executors_per_slave", "it only configures an isolator that --isolation refuses"),
@@ -96,8 +96,6 @@ internal static class MesosFlagTable
         .. Refused(Master, "zk", "silos find each other through --cluster_database, and without it each silo is a cluster of its own")
             .Select(row => row with { ReplacedBy = "cluster_database" }),
         .. Refused(Master, "require_agent_domain?", NoDomains, "false"),
-        .. Refused(Master, "agent_removal_rate_limit|slave_removal_rate_limit",
-            "agents are removed as soon as they time out; see --recovery_agent_removal_limit"),
         .. Refused(Master, "fair_sharing_excluded_resource_names", "every scalar resource counts in the fair share"),
         .. Refused(Master, "filter_gpu_resources?", "agents with GPUs are offered to all frameworks; reserve them for a role", "false"),
         .. Refused(Master, "framework_sorter role_sorter|user_sorter", "the allocator always uses DRF", "drf"),
@@ -128,7 +126,6 @@ internal static class MesosFlagTable
         .. Refused(Agent, "host_path_volume_force_creation", "the agent does not create missing host paths"),
         .. Refused(Agent, "ip6 ip6_discovery_command", "the agent reports one address for its tasks; see --ip"),
         .. Refused(Agent, "network_cni_config_dir network_cni_plugins_dir", "CNI networks are not supported"),
-        .. Refused(Agent, "reconfiguration_policy", "resources and attributes can change only after --recover=cleanup", "equal"),
         .. Refused(Agent, "sandbox_directory", "the sandbox is always at /mnt/mesos/sandbox in a container", "/mnt/mesos/sandbox"),
         .. Refused(Agent, "volume_gid_range", "the agent does not assign groups to volumes"),
     ];

@@ -1,0 +1,14 @@
+using Orleans.Metadata;
+
+namespace MesosOrleans.Partitions;
+
+/// <summary>
+/// Says whether every silo knows unreachable agents. A silo of 0.1.0 would take one back without killing its lost tasks, so agents are
+/// removed instead until a rolling upgrade is complete.
+/// </summary>
+public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainInterfaceTypeResolver interfaces)
+{
+    private readonly GrainInterfaceType _marker = interfaces.GetGrainInterfaceType(typeof(IRetentionGrain));
+
+    public bool IsComplete => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_marker));
+}
