@@ -11,6 +11,7 @@ using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Http.Access;
 using MesosOrleans.AgentHost.Http.Executors;
 using MesosOrleans.AgentHost.Http.Operators;
+using MesosOrleans.AgentHost.Machines;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.AgentHost.Volumes;
@@ -104,6 +105,9 @@ internal static class AgentHosting
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
             .AddSingleton<AgentService>()
+            .AddHostedService(services => new MachineReporter(
+                flags, workDirectory, services.GetRequiredService<AgentService>(), TimeProvider.System,
+                services.GetRequiredService<ILogger<MachineReporter>>()))
             .AddHostedService(services => services.GetRequiredService<AgentService>());
 
         builder.Services.AddAgentTelemetry();

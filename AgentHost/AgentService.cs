@@ -47,6 +47,9 @@ internal sealed partial class AgentService(
     /// <summary>From the start of the process to the end of recovery; null until then.</summary>
     public TimeSpan? RecoveryTime { get; private set; }
 
+    /// <summary>Null until the masters are found.</summary>
+    public AgentSession? Session => _session;
+
     private SlaveInfo Info => _session?.Info ?? _info;
 
     protected override async Task ExecuteAsync(CancellationToken stop)

@@ -4,6 +4,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Http;
+using MesosOrleans.Machines;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
@@ -44,6 +45,9 @@ internal static class SiloHosting
         services.AddSingleton(new MasterLocation(
             addresses.Advertised.ToString(), addresses.AdvertisedHttp, ProcessFlags.HostnameOf(flags, addresses.Advertised)));
         services.AddRegistrarLog(RegistryLog.Place(flags, work, database));
+        services.AddSingleton(MachineSettings.Of(flags));
+        services.AddSingleton(new ActionRunner(new(flags.Get(MachineFlags.SiloActionsDir)), Path.Combine(work.Path, "actions")));
+        services.AddTransient<ClusterSurveyor>();
         services.AddSingleton<SiloEnd>();
         services.AddSingleton<ISiloEnd>(provider => provider.GetRequiredService<SiloEnd>());
         if (database is not null)

@@ -1,4 +1,5 @@
 using MesosOrleans.Hosting;
+using MesosOrleans.Machines;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Memory;
@@ -22,6 +23,7 @@ internal sealed partial class WakerService(
         await Task.WhenAll(
             Wake("registrar", WakeRegistrar, stoppingToken),
             Wake("allocator", () => Timed("allocator", grains.Allocator().Wake()), stoppingToken),
+            Wake("machines grain", () => grains.Machines().Wake(hasNews: false), stoppingToken),
             Wake("metrics", metrics.Push, stoppingToken));
     }
 

@@ -12,7 +12,7 @@ internal static partial class DiskSpace
     private const int NoSpace = 28, QuotaExceeded = 122;
 
     // Indexes into struct statvfs, the same on x64 and arm64.
-    private const int BlockSize = 1, Blocks = 2, AvailableBlocks = 4, Inodes = 5, AvailableInodes = 7, Words = 16;
+    private const int BlockSize = 1, Blocks = 2, AvailableBlocks = 4, Inodes = 5, AvailableInodes = 7, MountFlags = 9, Words = 16;
 
     /// <summary>True if the path's file system has no room for another task. One that reports no size is never full.</summary>
     public static bool IsFull(string path)
@@ -21,6 +21,13 @@ internal static partial class DiskSpace
         return StatVfs(path, disk) == 0
             && ((disk[Blocks] > 0 && disk[AvailableBlocks] * disk[BlockSize] < MinFreeBytes)
                 || (disk[Inodes] > 0 && disk[AvailableInodes] < MinFreeInodes));
+    }
+
+    public static bool IsReadOnly(string path)
+    {
+        const ulong ReadOnly = 1;
+        Span<ulong> disk = stackalloc ulong[Words];
+        return StatVfs(path, disk) == 0 && (disk[MountFlags] & ReadOnly) != 0;
     }
 
     public static bool IsFullError(IOException error) => error.HResult is NoSpace or QuotaExceeded;

@@ -19,6 +19,18 @@ public sealed record AllocationOrders
     [Id(2)]
     public ImmutableDictionary<SlaveId, SlaveDrain> Drains { get; init; } = ImmutableDictionary<SlaveId, SlaveDrain>.Empty;
 
+    /// <summary>Host names and agent IDs that a drain, a roll or repair has taken out. Only the machines grain changes them.</summary>
+    [Id(10)]
+    internal ImmutableArray<string> Cordons { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary><see cref="Cordons"/> is sorted.</summary>
+    internal bool IsCordoned(SlaveId slave, string hostname) => !Cordons.IsEmpty
+        && (Cordons.BinarySearch(slave.Value, StringComparer.Ordinal) >= 0
+            || Cordons.BinarySearch(hostname.ToLowerInvariant(), StringComparer.Ordinal) >= 0);
+
+    internal AllocationOrders WithCordons(IEnumerable<string> cordons) =>
+        this with { Cordons = [.. cordons.Order(StringComparer.Ordinal)] };
+
     /// <summary>Weights of all roles that have one.</summary>
     /// <param name="roles">As the flags say.</param>
     public IReadOnlyDictionary<string, double> Over(IReadOnlyDictionary<string, double> roles) => roles.ToImmutableDictionary().SetItems(Weights);

@@ -91,6 +91,7 @@ public static class AgentFlags
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
         KillTasksOnExit, ReconfigurationPolicy,
+        .. MachineFlags.OfAgent,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials, SecurityFlags.Insecure,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All,

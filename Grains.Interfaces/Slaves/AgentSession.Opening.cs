@@ -1,4 +1,5 @@
 using MesosOrleans.Authentication;
+using MesosOrleans.Machines;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using Microsoft.Extensions.Logging;
@@ -8,6 +9,12 @@ namespace MesosOrleans.Slaves;
 /// <summary>How an agent comes by its session, and finds out whether it stands.</summary>
 public sealed partial class AgentSession
 {
+    private volatile bool _takesMachineReports;
+
+    /// <summary>Where reports about the machine go. Null while there is no session that takes them.</summary>
+    internal (IMachineAgentGrain Grain, Epoch Epoch)? MachineLine =>
+        _session?.Standing is { } epoch && _takesMachineReports ? (Slave.AsReference<IMachineAgentGrain>(), epoch) : null;
+
     private ISlaveGrain Slave => _connection.Client.Slave(_info.Id!.Value);
 
     private async Task<TimeSpan> Open(CancellationToken cancel)
@@ -65,6 +72,7 @@ public sealed partial class AgentSession
             }
 
             _isAfterReboot = false;
+            _takesMachineReports = answer.TakesMachineReports;
             session.Opened(answer.Epoch);
             lock (_gate)
             {

@@ -173,6 +173,10 @@ public sealed record RegisterAnswer
     /// <summary>True: the slave is offered already, as a new one is. False: only when the agent has confirmed the session (<see cref="ISlaveGrain.Confirm"/>).</summary>
     [Id(3)]
     public bool IsHeard { get; init; }
+
+    /// <summary>False if the grain runs in a silo of version 0.1.0.</summary>
+    [Id(10)]
+    internal bool TakesMachineReports { get; init; }
 }
 
 /// <summary>What people see of a slave.</summary>

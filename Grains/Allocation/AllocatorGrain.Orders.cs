@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Allocation;
 
 /// <summary>What operators order: kept, and told to the slaves that it is about.</summary>
-public sealed partial class AllocatorGrain
+public sealed partial class AllocatorGrain : ICordonsGrain
 {
     private readonly HashSet<SlaveId> _finishingDrains = [];
     private AllocationOrders? _applied;
@@ -36,6 +37,9 @@ public sealed partial class AllocatorGrain
 
     public Task Drain(SlaveId slave, SlaveDrain drain) => Order(orders => orders.Drain(slave, drain));
 
+    Task ICordonsGrain.Refresh(ImmutableArray<SlaveId> reactivated) =>
+        Order(orders => reactivated.Aggregate(orders, (rest, slave) => rest.Forget(slave)));
+
     /// <summary>Stores a change, then applies every difference: an earlier change may have been stored without an answer.</summary>
     private async Task Order(Func<AllocationOrders, AllocationOrders> change)
     {
@@ -49,6 +53,7 @@ public sealed partial class AllocatorGrain
             if (drain != before.Drains.GetValueOrDefault(slave))
             {
                 _ = Tell(slave, grain => grain.Drain(drain));
+                GrainFactory.NotifyMachines();
             }
             else if (!before.Deactivated.Contains(slave))
             {
@@ -115,7 +120,7 @@ public sealed partial class AllocatorGrain
             _ = Tell(report.SlaveId, grain => grain.Drain(orders.Drains.GetValueOrDefault(report.SlaveId)));
         }
 
-        if (orders.Deactivated.Contains(report.SlaveId))
+        if (orders.Deactivated.Contains(report.SlaveId) || orders.IsCordoned(report.SlaveId, report.Hostname))
         {
             _ = Tell(report.SlaveId, grain => grain.RescindOffers());
         }

@@ -25,7 +25,7 @@ internal interface IMachinesGrain : IGrainWithStringKey
 
     /// <summary>Returns the hosts that are not machines of this cluster.</summary>
     [Alias("Observe")]
-    Task<ImmutableArray<string>> Observe(ImmutableArray<string> hosts, ImmutableArray<Observation> observations, TimeSpan? lifetime);
+    Task<ImmutableArray<string>> Observe(ImmutableArray<string> hosts, Observation observation, TimeSpan? lifetime);
 
     /// <summary>Each silo calls this every second, so that the grain exists.</summary>
     /// <param name="hasNews">Something has changed that the grain would not look for while it is idle.</param>
@@ -36,4 +36,7 @@ internal interface IMachinesGrain : IGrainWithStringKey
 internal static class MachinesGrainKey
 {
     public static IMachinesGrain Machines(this IGrainFactory grains) => grains.GetGrain<IMachinesGrain>(GrainKeys.Pool);
+
+    /// <summary>Asks for a round soon. Nobody waits for the call, because rounds also come by themselves.</summary>
+    public static void NotifyMachines(this IGrainFactory grains) => grains.Machines().Wake(hasNews: true).Ignore();
 }

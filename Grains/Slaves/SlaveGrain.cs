@@ -140,7 +140,13 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         _lifecycle.OpenSession(registration, epoch, admitted!, _effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
-        return new RegisterAnswer { Epoch = epoch, PingInterval = _settings.SlavePingTimeout, IsHeard = Machine!.Connected };
+        return new RegisterAnswer
+        {
+            Epoch = epoch,
+            PingInterval = _settings.SlavePingTimeout,
+            IsHeard = Machine!.Connected,
+            TakesMachineReports = true,
+        };
     }
 
     public Task<Receipt> Report(Epoch epoch, Batch<AgentFact> facts)
@@ -155,6 +161,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         var fresh = agent.Facts.Take(facts);
         _instruments.Count(fresh, Machine!);
         _lifecycle.Report(fresh, _effects);
+        ReportFailures();
         // What the ends have freed is offered in a moment, mostly to whom they are told: both travel in one call.
         CarryOut(untilOffered: !Machine!.IsLedgerTold);
         return Task.FromResult(Receipt.Taken);

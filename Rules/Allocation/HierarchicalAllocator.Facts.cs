@@ -121,7 +121,8 @@ public sealed partial class HierarchicalAllocator
         }
     }
 
-    private bool Allows(AllocationSlave slave) => _whitelist.Allows(slave.Hostname) && !_orders.Deactivated.Contains(slave.Id);
+    private bool Allows(AllocationSlave slave) => _whitelist.Allows(slave.Hostname) && !_orders.Deactivated.Contains(slave.Id)
+        && !_orders.IsCordoned(slave.Id, slave.Hostname);
 
     private double WeightOf(string role) => _orders.Weights.GetValueOrDefault(role, _settings.Roles.GetValueOrDefault(role, 1));
 

@@ -48,6 +48,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public static readonly AclAction RegisterAgents = new("register_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction MarkAgentsGone = new("mark_agents_gone", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction DrainAgents = new("drain_agents", Principals, "agents") { IsOptIn = true };
+    public static readonly AclAction RunMachineActions = new("run_machine_actions", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction DeactivateAgents = new("deactivate_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction ReactivateAgents = new("reactivate_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction GetSchedules = new("get_maintenance_schedules", Principals, "machines") { IsOptIn = true };
@@ -68,7 +69,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     [
         RegisterFrameworks, RunTasks, ShutdownFrameworks, KillTasks, GetEndpoints, ChangeEndpoints, AccessSandboxes, ChangeLog, HttpGet,
         HttpPut, RegisterAgents, MarkAgentsGone, DrainAgents, DeactivateAgents, ReactivateAgents, UpdateWeights, SetLogLevel,
-        AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles,
+        RunMachineActions, AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles,
         GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
         ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes,
     ];

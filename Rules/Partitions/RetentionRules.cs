@@ -11,6 +11,8 @@ public static class RetentionRules
 {
     public static bool IsOutOfService(RecordTable records, SlaveInfo slave) =>
         records.Find(RecordKinds.Deactivated.Name, slave.Id!.Value.Value) is not null
+        || records.Find(RecordKinds.Cordon.Name, slave.Id.Value.Value) is not null
+        || records.Find(RecordKinds.Cordon.Name, slave.Hostname.ToLowerInvariant()) is not null
         || MachineId.Of(slave).MatchingKeys().Any(key => records.Find(RecordKinds.ScheduledMachine.Name, key) is not null);
 
     /// <summary>Stores what a slave holds. During an outage only the update that ends this very outage counts.</summary>

@@ -1,5 +1,6 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
 
 namespace MesosOrleans.Registrar;
@@ -37,6 +38,17 @@ public static class RecordKinds
 
     /// <summary>Rises with each change of the schedule, so that concurrent changes conflict. It is never deleted.</summary>
     public static readonly RecordKind<long> ScheduleRevision = new("schedule-revision");
+
+    /// <summary>By host name in lower case.</summary>
+    internal static readonly RecordKind<MachineRecord> Machine = new("machine");
+
+    /// <summary>By host name in lower case or by agent ID: what a drain, a roll or repair has taken out of service.</summary>
+    internal static readonly RecordKind<bool> Cordon = new("cordon");
+
+    /// <summary>By the roll's number.</summary>
+    internal static readonly RecordKind<Roll> Roll = new("roll");
+
+    internal static readonly RecordKind<DisruptionLedger> DisruptionLedger = new("disruption-ledger");
 
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");

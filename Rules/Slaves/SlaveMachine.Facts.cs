@@ -41,6 +41,7 @@ public sealed partial class SlaveMachine
             if (entry.Enter(update) && ran && entry.Task.State.IsTerminal())
             {
                 _ledger.Release(HolderOf(entry.Task), entry.Task.Resources);
+                Outcomes.RecordEnd(update.FrameworkId, entry.Task.State);
             }
         }
 

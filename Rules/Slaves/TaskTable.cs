@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Slaves;
@@ -23,6 +24,18 @@ public sealed class TaskEntry(TaskSummary task, Guid? formerEnd = null)
 
     /// <summary>Its framework asks to end it; the newest policy counts.</summary>
     public void AskKill(KillPolicy? policy) => (KillAsked, KillPolicy) = (true, policy ?? KillPolicy);
+
+    internal Allocation.SlaveDrain? EvictedBy { get; set; }
+
+    internal InspectedTask Inspect() => new()
+    {
+        Framework = Task.FrameworkId,
+        Id = Task.TaskId,
+        Executor = Task.ExecutorId,
+        IsHealthy = Task.State == TaskState.Running && (Task.Statuses.LastOrDefault()?.Healthy ?? Task.HealthCheck is null),
+        IsEnding = KillAsked || EvictedBy is not null || Task.State == TaskState.Killing,
+        Labels = [.. Task.Labels.Where(DisruptionLabels.IsOne)],
+    };
 
     /// <summary>Ended, and its framework knows.</summary>
     public bool IsDone => Task.State.IsTerminal() && _pending.Count == 0;

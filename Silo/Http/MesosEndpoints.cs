@@ -6,6 +6,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Later;
+using MesosOrleans.Silo.Http.Machines;
 using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Silo.Http.Operators;
 using MesosOrleans.Silo.Http.Reservations;
@@ -57,6 +58,7 @@ internal static class MesosEndpoints
         app.MapReady();
         app.MapRedirect();
         app.MapObserve();
+        app.MapMachines();
         app.MapShutdown();
         app.MapOperations();
         app.Map(SchedulerEndpoint.Path, app.Services.GetRequiredService<SchedulerEndpoint>().Answer).WithHelp(

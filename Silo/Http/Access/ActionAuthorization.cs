@@ -41,6 +41,18 @@ internal static class ActionAuthorization
         return false;
     }
 
+    /// <summary>Whether the principal may call machines sick, which can drain them. If not, the request is answered.</summary>
+    public static async Task<bool> AdmitsObservations(HttpContext http)
+    {
+        if (Denied(http, [AclAction.DrainAgents]) is not { } action)
+        {
+            return true;
+        }
+
+        await Refuse(http, action);
+        return false;
+    }
+
     /// <summary>The facts without the flags, if <c>view_flags</c> hides them from the request's principal.</summary>
     public static SiloFacts VisibleTo(this SiloFacts silo, HttpContext http) =>
         Service(http).WouldAllow(AclAction.ViewFlags, http.Principal(), null)
@@ -52,6 +64,9 @@ internal static class ActionAuthorization
     {
         null or "/ui/login" or "/ui/logout" => [],
         "/master/flags" => [AclAction.ViewFlags],
+        "/master/machines/drain" => [AclAction.DrainAgents],
+        "/master/machines/undrain" => [AclAction.ReactivateAgents],
+        _ when IsBelow(route, "master/machines/") => [AclAction.DrainAgents, AclAction.RunMachineActions],
         "/logging/toggle" => [AclAction.SetLogLevel],
         "/master/roles" or "/master/roles.json" or "/master/weights" or "/master/slaves" => [AclAction.ViewRoles],
         "/master/state-summary" or "/registrar(1)/registry" => [AclAction.ViewFrameworks, AclAction.ViewRoles],

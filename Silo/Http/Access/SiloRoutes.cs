@@ -19,7 +19,7 @@ internal static class SiloRoutes
         ["/master/access.json"] = HttpAccess.Read,
         ["/master/passes"] = HttpAccess.Read,
         ["/master/redirect"] = HttpAccess.Read,
-        ["/master/observe"] = HttpAccess.Read,
+        ["/master/machines"] = HttpAccess.Read,
         ["/master/state.json"] = HttpAccess.Read,
         ["/master/state"] = HttpAccess.Read,
         ["/master/state-summary"] = HttpAccess.Read,
@@ -56,6 +56,7 @@ internal static class SiloRoutes
         ["/_framework/*"] = HttpAccess.Read,
         ["/_content/*"] = HttpAccess.Read,
 
+        ["/master/observe"] = HttpAccess.Change,
         ["/logging/toggle"] = HttpAccess.Change,
         ["/profiler/start"] = HttpAccess.Change,
         ["/profiler/stop"] = HttpAccess.Change,
@@ -72,6 +73,7 @@ internal static class SiloRoutes
         ["/master/teardown"] = HttpAccess.Known,
         ["/master/machine/down"] = HttpAccess.Known,
         ["/master/machine/up"] = HttpAccess.Known,
+        ["/master/machines/*"] = HttpAccess.Known,
         ["/master/session"] = HttpAccess.Known,
         ["/registrar(1)/replicas"] = HttpAccess.Known,
     });

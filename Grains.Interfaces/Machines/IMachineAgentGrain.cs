@@ -1,0 +1,161 @@
+using System.Collections.Immutable;
+using MesosOrleans.Allocation;
+using MesosOrleans.Authentication;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Machines;
+
+/// <summary>The part of a slave grain that serves drains and repair.</summary>
+[Alias("mesos.IMachineAgentGrain")]
+internal interface IMachineAgentGrain : IGrainWithStringKey
+{
+    /// <summary>The agent reports on its machine and fetches its orders. An unknown session gets none.</summary>
+    [Alias("ReportMachine"), CallableBy(Callers.Slaves)]
+    Task<MachineWatch?> ReportMachine(Sessions.Epoch epoch, MachineReport report);
+
+    /// <summary>Returns null until the agent has registered with this activation.</summary>
+    /// <param name="watch">Passed on to the agent. With it, the answer lists all tasks and not only those with a budget.</param>
+    [Alias("Inspect")]
+    Task<InspectedAgent?> Inspect(MachineWatch? watch);
+
+    [Alias("Evict")]
+    Task Evict(Eviction eviction);
+}
+
+internal enum ActionOutcome
+{
+    Running,
+    Succeeded,
+    Failed,
+
+    /// <summary>The action may have run, in whole or in part.</summary>
+    Unknown,
+}
+
+/// <summary>The masters are working on a machine, so its agents report every second.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.MachineWatch")]
+internal sealed record MachineWatch([property: Id(0)] ActionOrder? Order);
+
+[GenerateSerializer, Immutable, Alias("mesos.ActionOrder")]
+internal sealed record ActionOrder
+{
+    [Id(0)]
+    public Guid Id { get; init; }
+
+    [Id(1)]
+    public required string Action { get; init; }
+
+    [Id(2)]
+    public required string Machine { get; init; }
+
+    [Id(3)]
+    public required string Reason { get; init; }
+
+    [Id(4)]
+    public TimeSpan Timeout { get; init; }
+
+    /// <summary>Only this agent process may start it, so no restart can repeat it. Null if a silo runs it.</summary>
+    [Id(5)]
+    public Guid? Incarnation { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.ActionStatus")]
+internal sealed record ActionStatus([property: Id(0)] Guid Id, [property: Id(1)] ActionOutcome Outcome, [property: Id(2)] string Message);
+
+[GenerateSerializer, Immutable, Alias("mesos.MachineReport")]
+internal sealed record MachineReport
+{
+    /// <summary>Identifies the agent's process.</summary>
+    [Id(0)]
+    public Guid Incarnation { get; init; }
+
+    [Id(1)]
+    public string BootId { get; init; } = "";
+
+    [Id(2)]
+    public ImmutableArray<string> Actions { get => field.IsDefault ? [] : field; init; }
+
+    [Id(3)]
+    public ImmutableArray<Observation> Observations { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The status of the order that the agent fetched last.</summary>
+    [Id(4)]
+    public ActionStatus? Run { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.InspectedAgent")]
+internal sealed record InspectedAgent
+{
+    [Id(0)]
+    public required SlaveInfo Info { get; init; }
+
+    [Id(1)]
+    public AgentPresence Presence { get; init; }
+
+    /// <summary>Counts tasks that have not ended.</summary>
+    [Id(2)]
+    public int TaskCount { get; init; }
+
+    [Id(3)]
+    public ImmutableArray<InspectedTask> Tasks { get; init; } = [];
+
+    [Id(4)]
+    public bool HasOffers { get; init; }
+
+    [Id(5)]
+    public bool HasVolumes { get; init; }
+
+    [Id(6)]
+    public ImmutableArray<FrameworkOutcome> Outcomes { get; init; } = [];
+
+    /// <summary>Null before the first report, and for an agent of version 0.1.0.</summary>
+    [Id(7)]
+    public MachineReport? Report { get; init; }
+
+    [Id(8)]
+    public TimeSpan ReportAge { get; init; }
+}
+
+internal enum AgentPresence
+{
+    /// <summary>The agent is admitted, but the masters do not know its tasks yet.</summary>
+    Awaited,
+    Connected,
+    Disconnected,
+    Unreachable,
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.InspectedTask")]
+internal sealed record InspectedTask
+{
+    [Id(0)]
+    public FrameworkId Framework { get; init; }
+
+    [Id(1)]
+    public TaskId Id { get; init; }
+
+    [Id(2)]
+    public ExecutorId? Executor { get; init; }
+
+    /// <summary>The task runs, and passes its health check if it has one.</summary>
+    [Id(3)]
+    public bool IsHealthy { get; init; }
+
+    [Id(4)]
+    public bool IsEnding { get; init; }
+
+    /// <summary>Only the labels of the disruption budget.</summary>
+    [Id(5)]
+    public ImmutableArray<Label> Labels { get; init; } = [];
+}
+
+/// <summary>How many of a framework's tasks have failed in a row on an agent. Zero means that its tasks work there.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.FrameworkOutcome")]
+internal readonly record struct FrameworkOutcome(
+    [property: Id(0)] FrameworkId Framework, [property: Id(1)] int Failures, [property: Id(2)] DateTimeOffset? FailedAt);
+
+[GenerateSerializer, Immutable, Alias("mesos.Eviction")]
+internal sealed record Eviction(
+    [property: Id(0)] SlaveId Agent,
+    [property: Id(1)] ImmutableArray<(FrameworkId Framework, TaskId Task)> Tasks,
+    [property: Id(2)] SlaveDrain Drain);

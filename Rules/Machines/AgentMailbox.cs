@@ -1,0 +1,36 @@
+namespace MesosOrleans.Machines;
+
+/// <summary>Passes an agent's reports and the planner's orders between them, in the slave grain. Both sides poll it.</summary>
+internal sealed class AgentMailbox
+{
+    /// <summary>The planner renews its watch in each round, so an order that it no longer stands by lapses.</summary>
+    private static readonly TimeSpan WatchLifetime = TimeSpan.FromSeconds(30);
+
+    /// <summary>Bounds what one agent can make the masters keep.</summary>
+    private const int MaxActions = 256;
+
+    private (MachineReport? Value, DateTimeOffset At) _report;
+    private (MachineWatch? Value, DateTimeOffset At) _watch;
+
+    /// <summary>The last report ends a problem, or shows one, which a new planner may not know.</summary>
+    public bool HasNews { get; private set; }
+
+    public MachineWatch? Report(MachineReport report, DateTimeOffset now)
+    {
+        HasNews = report.Observations.Concat(_report.Value?.Observations ?? []).Any(seen => seen.Level != ObservationLevel.Ok);
+        var worst = report.Observations.OrderByDescending(seen => seen.Level).Take(Observations.MaxMonitors);
+        _report = (report with
+        {
+            Actions = [.. report.Actions.Where(Flags.MachineFlags.IsProgramName).Take(MaxActions)],
+            Observations = [.. worst.Select(Observations.Shortened)],
+            Run = report.Run is { } run ? run with { Message = Observations.Shorten(run.Message) } : null,
+        }, now);
+        return now - _watch.At < WatchLifetime ? _watch.Value : null;
+    }
+
+    public InspectedAgent Inspect(InspectedAgent agent, MachineWatch? watch, DateTimeOffset now)
+    {
+        _watch = (watch, now);
+        return _report.Value is null ? agent : agent with { Report = _report.Value, ReportAge = now - _report.At };
+    }
+}

@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using MesosOrleans.Allocation;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Machines;
+
+/// <summary>Operators' drains, and the draining that rolls and repair share with them.</summary>
+internal sealed class DrainRules(MachineTable table, MachineSettings settings)
+{
+    public MachineRefusal? Drain(DrainRequest request, string by)
+    {
+        if ((RequestValidation.Validate(request) ?? Validate(request.Machines, takesFromRoll: false)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        foreach (var named in Group(request.Machines))
+        {
+            var before = table[named.Key].Outage;
+            var isWhole = named.Contains(null) || before is { OnlyAgents.IsEmpty: true } || table.Survey.ByMachine[named.Key].Count() == 1;
+            var outage = new Outage
+            {
+                Owner = OutageOwner.Operator,
+                By = by,
+                Reason = request.Reason ?? "drain requested",
+                IsOut = before is { IsOut: true },
+                OnlyAgents = isWhole ? [] : [.. named.OfType<SlaveId>().Union(before?.OnlyAgents ?? [])],
+                DrainTimeout = RequestValidation.Duration(request.TimeoutSeconds) ?? settings.DrainTimeout,
+                Force = request.Force,
+                MaxGracePeriod = RequestValidation.Duration(request.MaxGraceSeconds),
+            };
+            table.Enter(named.Key, outage, outage.IsOut ? MachineState.Draining : MachineState.Waiting, outage.Reason, outage.DrainTimeout);
+        }
+
+        return null;
+    }
+
+    /// <summary>Adds to <paramref name="reactivated"/> the agents whose DRAIN_AGENT or DEACTIVATE_AGENT must be called off.</summary>
+    public MachineRefusal? Undrain(UndrainRequest request, string by, List<SlaveId> reactivated)
+    {
+        if ((RequestValidation.Validate(request) ?? Validate(request.Machines, takesFromRoll: true)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var machines = Group(request.Machines);
+        if (machines.FirstOrDefault(named => table.Survey.Down.Contains(named.Key) && table[named.Key].Outage is null) is { } down)
+        {
+            return new($"machine '{down.Key}' is DOWN for maintenance: bring it back with /machine/up", IsConflict: true);
+        }
+
+        foreach (var named in machines)
+        {
+            var (name, outage) = (named.Key, table[named.Key].Outage);
+            var agents = table.Survey.ByMachine[name].Select(agent => agent.Id()).Where(id => named.Contains(null) || named.Contains(id))
+                .ToList();
+            var deactivated = agents.FindAll(table.Survey.Orders.Deactivated.Contains);
+            reactivated.AddRange(deactivated);
+            ImmutableArray<SlaveId> rest =
+                outage is { Owner: OutageOwner.Operator } ? [.. table.AgentsOf(name, outage).Select(one => one.Id()).Except(agents)] : [];
+            if (!rest.IsEmpty)
+            {
+                table.Put(table[name] with { Outage = outage! with { OnlyAgents = rest } });
+            }
+            else if (outage is not null || deactivated.Count > 0 || table[name].Error() is not null)
+            {
+                table.Put(table[name] with { Observations = [], RepairsTried = 0, ForgivenAt = table.Now });
+                table.Release(name, OutageOwner.Operator, by, request.Reason ?? "returned to service");
+            }
+        }
+
+        return null;
+    }
+
+    public void Admit(string name, Outage outage, MachineBudget budget)
+    {
+        var isDue = table.Now >= outage.Deadline;
+        if (budget.Obstacle(name) is not { } obstacle || (isDue && outage.Force))
+        {
+            budget.Take(name);
+            table.Enter(name, outage with { IsOut = true }, MachineState.Draining, outage.Reason, outage.Deadline - table.Now);
+        }
+        else
+        {
+            Wait(name, outage, obstacle, isDue);
+        }
+    }
+
+    public void Evict(string name, Outage outage, TaskBudgets tasks)
+    {
+        var isDue = table.Now >= outage.Deadline;
+        var agents = table.AgentsOf(name, outage).ToList();
+        // Repair must get on with a dead machine, and an agent that runs under a new ID has replaced the unreachable one.
+        if (outage.Owner == OutageOwner.Repair || (isDue && outage.Force) || agents.Any(agent => agent.IsConnected()))
+        {
+            agents.RemoveAll(agent => agent.Presence == AgentPresence.Unreachable);
+        }
+
+        var drain = new SlaveDrain { Since = outage.Since, MaxGracePeriod = outage.MaxGracePeriod };
+        // Replacements must not land on this machine.
+        var obstacle = agents.Any(agent => agent.HasOffers || !table.Survey.Orders.IsCordoned(agent.Id(), name))
+            ? "waiting for its offers to be rescinded"
+            : agents.ConvertAll(agent => tasks.Drain(agent, drain, isDue && outage.Force)).Find(wait => wait is not null);
+        if (obstacle is null)
+        {
+            var timeout = outage.Owner == OutageOwner.Operator ? (TimeSpan?)null : settings.ActionTimeout;
+            table.Enter(name, outage, MachineState.Drained, "no tasks are left", timeout);
+        }
+        else
+        {
+            Wait(name, outage, obstacle, isDue && !outage.Force);
+        }
+    }
+
+    private void Wait(string name, Outage outage, string obstacle, bool fails)
+    {
+        if (fails)
+        {
+            table.Enter(name, outage, MachineState.Failed, $"the drain timed out {obstacle}");
+        }
+        else
+        {
+            table.Explain(name, obstacle);
+        }
+    }
+
+    private ILookup<string, SlaveId?> Group(ImmutableArray<string> names) =>
+        names.Select(name => table.Resolve(name)!.Value).ToLookup(found => found.Machine, found => found.Agent);
+
+    private MachineRefusal? Validate(ImmutableArray<string> names, bool takesFromRoll) => names.Select(text =>
+        table.Resolve(text) is not { Machine: var name } ? RequestValidation.UnknownMachine(text)
+        : table[name].Outage switch
+        {
+            { State: MachineState.Acting, Run.Order.Action: var action } =>
+                new($"action '{action}' is running on machine '{name}': try again when it has ended", IsConflict: true),
+            { Owner: OutageOwner.Roll, State: not MachineState.Failed } when !takesFromRoll =>
+                new($"a roll is working on machine '{name}': wait for it, or cancel the roll", IsConflict: true),
+            _ => null,
+        }).FirstOrDefault(refusal => refusal is not null);
+}
