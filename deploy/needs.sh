@@ -40,6 +40,7 @@ mesos_need_for_tests() {
     mesos_need "ls /usr/lib/*/faketime/libfaketimeMT.so.1" "with which a silo's clock is slow" libfaketime
     mesos_need "command -v zip && command -v unzip && command -v bzip2 && command -v xz && command -v zstd" \
         "with which the fetcher is compared" zip unzip bzip2 xz-utils zstd
+    mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
 

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 
@@ -108,8 +109,16 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
     {
         var directory = _layout.DirectoryOf(volume);
         if (!Directory.Exists(directory)) return;
-        if (!IsMount(volume)) Directory.Delete(directory);
-        else if (Environment.IsPrivilegedProcess) UserAccountClient.Give(Mounts.RealPath(directory), new UserAccount("root", 0, 0, []));
+        if (!IsMount(volume))
+        {
+            Directory.Delete(directory);
+            using var parent = DirectoryHandle.Open(Path.GetDirectoryName(directory)!);
+            parent.Flush();
+        }
+        else if (Environment.IsPrivilegedProcess)
+        {
+            UserAccountClient.Give(Mounts.RealPath(directory), new UserAccount("root", 0, 0, []));
+        }
     }
 
     private bool TryEmpty(string directory)

@@ -7,6 +7,7 @@ using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Live;
 using MesosOrleans.Cli.Local;
 using MesosOrleans.Cli.Processes;
+using MesosOrleans.Cli.Reservations;
 using MesosOrleans.Cli.SandboxFiles;
 using MesosOrleans.Cli.Settings;
 using MesosOrleans.Cli.Tasks;
@@ -42,6 +43,11 @@ internal static class CommandTable
         new("tail", "Prints or follows the end of a file in a task's sandbox.",
             args => TailCommand.Run(args), () => TailCommand.Set, ArgumentKind.Tasks),
         new("kill", "Kills tasks.", args => KillCommand.Run(args), () => KillCommand.Set, ArgumentKind.Tasks),
+        new("reserve", "Lists reservations, or reserves an agent's resources for a role.",
+            args => ReserveCommands.Reserve(args), () => ReserveCommands.ReserveSet),
+        new("unreserve", "Releases reserved resources.", args => ReserveCommands.Unreserve(args), () => ReserveCommands.UnreserveSet),
+        new("volumes", "Lists, creates, resizes and destroys persistent volumes.",
+            args => VolumesCommand.Run(args), () => VolumesCommand.Set),
         new("resolve", "Prints the leading silo's address.", args => ResolveCommand.Run(args), () => ResolveCommand.Set),
         new("log", "Inspects the replicated log and manages its replicas.",
             args => Task.FromResult(OtherProgram.Silo.Become(["log", .. args]))),

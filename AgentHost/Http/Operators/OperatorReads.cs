@@ -17,10 +17,13 @@ internal sealed class OperatorReads(AgentService agent, ExecutorService executor
         AgentCallType.GetFrameworks => new() { Type = AgentResponseType.GetFrameworks, GetFrameworks = executors.Read(AgentAnswers.Frameworks) },
         AgentCallType.GetAgent => new() { Type = AgentResponseType.GetAgent, GetAgent = new AgentInfoPart { AgentInfo = agent.Identity.Info } },
         AgentCallType.GetContainers => Containers(await monitor.Sample()),
-        AgentCallType.GetOperations => new() { Type = AgentResponseType.GetOperations, GetOperations = BarePart.Instance },
+        AgentCallType.GetOperations => new() { Type = AgentResponseType.GetOperations, GetOperations = Operations() },
         AgentCallType.GetResourceProviders => new() { Type = AgentResponseType.GetResourceProviders, GetResourceProviders = BarePart.Instance },
         _ => null,
     };
+
+    private OperationsPart Operations() =>
+        new(agent.Identity.Info.Id is { } id ? [.. agent.Operations.Select(record => record.ToPart(id))] : []);
 
     private AgentResponse Containers(ImmutableArray<ContainerUsage> usages) => new()
     {

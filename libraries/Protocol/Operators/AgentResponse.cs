@@ -24,7 +24,7 @@ internal sealed record AgentResponse
     public AgentExecutorsPart? GetExecutors { get; init; }
 
     [Id(18)]
-    public BarePart? GetOperations { get; init; }
+    public OperationsPart? GetOperations { get; init; }
 
     [Id(13)]
     public AgentTasksPart? GetTasks { get; init; }

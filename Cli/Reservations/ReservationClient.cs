@@ -1,0 +1,73 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+using MesosOrleans.Values;
+using MesosOrleans.Wire;
+
+namespace MesosOrleans.Cli.Reservations;
+
+/// <summary>Reads and changes the reservations and volumes of a cluster.</summary>
+internal sealed class ReservationClient(FlagValues values, CancellationToken cancel) : IDisposable
+{
+    private readonly OperatorClient _operator = new(values);
+
+    public static JsonNode ToJson(Resource entry) =>
+        JsonNode.Parse(ResourceMessageCodec.Instance.ToJson(ResourceMessage.Of(entry, ResourceFormat.Stack), Dialect.V1))!;
+
+    public static JsonArray ToJson(Resources resources) => new([.. resources.List.Select(ToJson)]);
+
+    public Task<string?> Principal() => _operator.Principal(cancel);
+
+    /// <summary>The one agent that a hostname, or a full or partial ID, names.</summary>
+    public async Task<(string Id, Resources Total)> FindAgent(string text)
+    {
+        var found = await FindAgents(text);
+        if (found is not [var agent])
+        {
+            var ids = string.Join(", ", found.Take(5).Select(one => Cells.Of(one, "id")));
+            throw new CliException($"'{text}' names {found.Count} agents; give one ID, such as {ids}");
+        }
+
+        var reserved = agent.GetProperty("reserved_resources_full").EnumerateObject().SelectMany(role => role.Value.EnumerateArray());
+        return (Cells.Of(agent, "id"), Resources.Of([.. reserved.Concat(Cells.Items(agent, "unreserved_resources_full")).Select(Read)]));
+    }
+
+    /// <summary>The dynamic reservations and volumes that <c>--agent</c> and <c>--role</c> select.</summary>
+    public async Task<List<ReservationRow>> List()
+    {
+        var agents = values.Get(ReservationFlags.Agent) is { } text ? (await FindAgents(text)).Select(one => Cells.Of(one, "id")) : null;
+        var role = values.Get(ReservationFlags.Role);
+        return [.. Cells.Items(await _operator.Master.Json("master/reservations", cancel), "reservations")
+            .Select(row => new ReservationRow(row, Read(row.GetProperty("resource"))))
+            .Where(row => agents?.Contains(row.Agent) != false && (role is null || row.Resource.Role == role))];
+    }
+
+    /// <summary>Makes a call of the operator API, which returns when the agent has stored the change.</summary>
+    public Task Call(string type, string agent, JsonObject fields)
+    {
+        fields["agent_id"] = new JsonObject { ["value"] = agent };
+        var call = new JsonObject { ["type"] = type.ToUpperInvariant(), [type] = fields };
+        return _operator.Send(HttpMethod.Post, "api/v1", Encoding.UTF8.GetBytes(call.ToJsonString()), cancel);
+    }
+
+    /// <summary>Prints the result of a change.</summary>
+    public Task Report(string done, string agent, Resources resources) => Console.Out.WriteLineAsync(values.Get(ClusterFlags.Json)
+        ? new JsonObject { ["agent_id"] = agent, ["resources"] = ToJson(resources) }.ToJsonString()
+        : TerminalText.Escape($"{done} on agent {agent}"));
+
+    public void Dispose() => _operator.Dispose();
+
+    private static Resource Read(JsonElement entry) => ResourceMessageCodec.Instance.FromJson(entry, Dialect.V1).ToResource();
+
+    private async Task<IReadOnlyList<JsonElement>> FindAgents(string text)
+    {
+        var all = Cells.Items(await _operator.Master.Json("master/slaves", cancel), "slaves").ToList();
+        var named = all.FindAll(agent => Cells.Of(agent, "hostname").Equals(text, StringComparison.OrdinalIgnoreCase));
+        var found = named.Count > 0 || text.Length == 0 ? named : PartialId.Matches(all, agent => Cells.Of(agent, "id"), text);
+        return found.Count > 0 ? found : throw new CliException($"no agent has the hostname or ID '{text}'; 'mesos slaves' lists them");
+    }
+}

@@ -1,0 +1,39 @@
+using System.Globalization;
+using System.Text.Json;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Terminal;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Cli.Reservations;
+
+/// <summary>An entry of <c>/master/reservations</c>.</summary>
+internal sealed record ReservationRow(JsonElement Json, Resource Resource)
+{
+    public string Agent => Cells.Of(Json, "agent_id");
+
+    public string Host => Cells.Of(Json, "hostname");
+
+    public string? VolumeId => Resource.Disk?.Persistence?.Id;
+
+    private string UnusedSince => Json.TryGetProperty("unused_since", out var since) && since.ValueKind == JsonValueKind.Number
+        ? DateTimeOffset.UnixEpoch.AddSeconds(since.GetDouble()).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
+        : "in-use";
+
+    /// <summary>The rows as JSON, or as a table with these columns between the common ones.</summary>
+    public static string Render(IEnumerable<ReservationRow> rows, bool json, params (string Name, Func<Resource, string?> Cell)[] columns)
+    {
+        if (json)
+        {
+            return ListingText.Json(rows.Select(row => row.Json));
+        }
+
+        var table = new TextTable(["AGENT", "HOST", "ROLE", .. columns.Select(column => column.Name), "FRAMEWORK", "UNUSED_SINCE"]);
+        foreach (var row in rows)
+        {
+            var cells = columns.Select(column => column.Cell(row.Resource) is { Length: > 0 } text ? text : "-");
+            table.Add([row.Agent, row.Host, row.Resource.Role, .. cells, Cells.Of(row.Json, "framework_id"), row.UnusedSince]);
+        }
+
+        return table.Render();
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+using MesosOrleans.Values;
+using static MesosOrleans.Cli.Reservations.ReservationClient;
+using static MesosOrleans.Cli.Reservations.ReservationFlags;
+
+namespace MesosOrleans.Cli.Reservations;
+
+/// <summary><c>mesos volumes</c>: lists, creates, resizes and destroys persistent volumes.</summary>
+internal static class VolumesCommand
+{
+    private const string Forms = "list | create AGENT ROLE ID SIZE | resize ID SIZE | destroy ID";
+
+    private static readonly Flag<string> ContainerPath =
+        Flag.Text("container_path", "data", "Where a new volume appears in a sandbox.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> Shared =
+        Flag.Bool("shared", false, "Lets several tasks use a new volume at once.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> Yes = Flag.Bool("yes", false, "Destroys without asking.").FromCommandLineOnly();
+
+    public static readonly FlagSet Set = new(
+        "mesos volumes",
+        "Lists and manages persistent volumes. A volume takes disk that is reserved for ROLE on AGENT. SIZE is in MB, or such as 2GB.",
+        [.. Common, Agent, Role, ContainerPath, Shared, Labels, ReservedBy, Disk, Yes], $"[{Forms}]");
+
+    public static async Task<int> Run(string[] args)
+    {
+        if (!ProgramFlags.Read(Set, args, out var values, out var code))
+        {
+            return code;
+        }
+
+        using var interrupt = new Interrupt();
+        using var client = new ReservationClient(values, interrupt.Token);
+        await (values.Positional switch
+        {
+            [] or ["list"] => List(client, values),
+            ["create", var agent, var role, var id, var size] =>
+                Create(client, values, agent, Resource.Scalar("disk", Milli(size), role), id),
+            ["resize", var id, var size] => Resize(client, values, id, Milli(size)),
+            ["destroy", var id] => Destroy(client, values, id, interrupt.Token),
+            _ => throw new CliException($"expected {Forms}, got '{string.Join(' ', values.Positional)}'", ExitCodes.BadUsage),
+        });
+        return ExitCodes.Ok;
+    }
+
+    private static async Task List(ReservationClient client, FlagValues values)
+    {
+        AllowOnly(values, "the list of volumes", Agent, Role);
+        await Console.Out.WriteAsync(ReservationRow.Render(
+            (await client.List()).Where(row => row.Resource.IsVolume), values.Get(ClusterFlags.Json),
+            ("ID", volume => volume.Disk!.Persistence!.Id),
+            ("MB", volume => volume.ValueText),
+            ("DISK", volume => volume.Disk!.Source?.Root),
+            ("SHARED", volume => volume.IsShared ? "yes" : "no"),
+            ("PRINCIPAL", volume => volume.Disk!.Persistence!.Principal)));
+    }
+
+    private static async Task Create(ReservationClient client, FlagValues values, string name, Resource disk, string id)
+    {
+        AllowOnly(values, "create", ContainerPath, Shared, Labels, ReservedBy, Disk);
+        var (agent, total) = await client.FindAgent(name);
+        var volume = Resources.Of(
+            ChoiceOf(values).Resolve(disk, total).AsVolume(id, values.Get(ContainerPath), await client.Principal(), values.Get(Shared)));
+        await client.Call("create_volumes", agent, new() { ["volumes"] = ToJson(volume) });
+        await client.Report($"Created volume '{id}' of {disk.ValueText} MB", agent, volume);
+    }
+
+    private static async Task Resize(ReservationClient client, FlagValues values, string id, long milli)
+    {
+        AllowOnly(values, "resize", Agent, Role);
+        var row = await Find(client, id);
+        var (volume, resized) = (row.Resource, row.Resource.WithMilli(milli));
+        if (milli > volume.Milli)
+        {
+            var addition = ToJson(volume.WithoutVolume().WithMilli(milli - volume.Milli));
+            await client.Call("grow_volume", row.Agent, new() { ["volume"] = ToJson(volume), ["addition"] = addition });
+        }
+        else if (milli < volume.Milli)
+        {
+            var subtract = new JsonObject { ["value"] = (volume.Milli - milli) / 1000.0 };
+            await client.Call("shrink_volume", row.Agent, new() { ["volume"] = ToJson(volume), ["subtract"] = subtract });
+        }
+
+        await client.Report($"Volume '{id}' has {resized.ValueText} MB", row.Agent, Resources.Of(resized));
+    }
+
+    private static async Task Destroy(ReservationClient client, FlagValues values, string id, CancellationToken cancel)
+    {
+        AllowOnly(values, "destroy", Agent, Role, Yes);
+        var row = await Find(client, id);
+        if (!values.Get(Yes))
+        {
+            await Console.Error.WriteAsync(TerminalText.Escape(
+                $"Destroy volume '{id}' ({row.Resource.ValueText} MB, role {row.Resource.Role}) on {row.Host} and all its data? [y/N] "));
+            var answer = await Task.Run(Console.In.ReadLine, cancel).WaitAsync(cancel);
+            if (Console.IsInputRedirected || answer is null)
+            {
+                await Console.Error.WriteLineAsync();
+            }
+
+            if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            {
+                throw new CliException("nothing was destroyed; answer y, or give --yes");
+            }
+        }
+
+        await client.Call("destroy_volumes", row.Agent, new() { ["volumes"] = ToJson(Resources.Of(row.Resource)) });
+        await client.Report($"Destroyed volume '{id}'", row.Agent, Resources.Of(row.Resource));
+    }
+
+    // A partial ID is not enough here, because a wrong match would delete data.
+    private static async Task<ReservationRow> Find(ReservationClient client, string id) =>
+        (await client.List()).FindAll(row => row.VolumeId == id) switch
+        {
+            [var row] => row,
+            [] => throw new CliException($"no volume has the ID '{id}'; 'mesos volumes' lists them"),
+            var rows => throw new CliException($"{rows.Count} volumes have the ID '{id}'; choose one with --agent and --role"),
+        };
+
+    private static long Milli(string size)
+    {
+        var milli = Resources.TryParse($"disk:{size}", Resource.AnyRole, out var plain, out _) && plain.List is [var one] ? one.Milli
+            : BytesText.TryParse(size, out var bytes) ? (long)(bytes / 1024.0 / 1024 * 1000)
+            : 0;
+        return milli > 0 ? milli : throw new CliException($"'{size}' is not a size above 0, such as 512 or 2GB", ExitCodes.BadUsage);
+    }
+}
