@@ -50,9 +50,13 @@ internal static class AllListings
         "Includes recently ended frameworks.", []);
 
     public static readonly Listing Roles = new(
-        "roles", "Lists roles and their resources.", State,
-        static (state, _) => RoleRows.Of(state),
-        [Cells.Text("NAME", "name"), Cells.Text("WEIGHT", "weight"), Cells.Count("FRAMEWORKS", "frameworks"), Cpus, Mem, Disk],
+        "roles", "Lists roles with their weights, resources and quota.", "master/roles",
+        static (document, _) => Cells.Items(document, "roles"),
+        [
+            Cells.Text("NAME", "name"), Cells.Text("WEIGHT", "weight"), Cells.Count("FRAMEWORKS", "frameworks"), Cpus, Mem, Disk,
+            Cells.Pairs("RESERVED", "reserved"), Cells.Within("quota", Cells.Pairs("GUARANTEE", "guarantee")),
+            Cells.Within("quota", Cells.Pairs("LIMIT", "limit")),
+        ],
         null, []);
 
     private static IEnumerable<JsonElement> Frameworks(JsonElement state, bool withEnded) =>

@@ -15,6 +15,10 @@ internal static class Cells
     public static Column Resource(string name, string property) =>
         new(name, row => row.TryGetProperty("resources", out var resources) ? Of(resources, property) : Nothing);
 
+    /// <summary>A column of an object inside the row.</summary>
+    public static Column Within(string property, Column column) =>
+        new(column.Name, row => row.TryGetProperty(property, out var inner) ? column.Cell(inner) : Nothing);
+
     /// <summary>How many there are.</summary>
     public static Column Count(string name, string property) => new(name, row => Items(row, property).Count().ToString(CultureInfo.InvariantCulture));
 

@@ -31,6 +31,10 @@ public sealed record AllocationOrders
     internal AllocationOrders WithCordons(IEnumerable<string> cordons) =>
         this with { Cordons = [.. cordons.Order(StringComparer.Ordinal)] };
 
+    /// <summary>Set in the answers of an allocator that knows quota, which one of 0.1.0 does not.</summary>
+    [Id(40)]
+    internal bool KeepsQuota { get; init; }
+
     /// <summary>Weights of all roles that have one.</summary>
     /// <param name="roles">As the flags say.</param>
     public IReadOnlyDictionary<string, double> Over(IReadOnlyDictionary<string, double> roles) => roles.ToImmutableDictionary().SetItems(Weights);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Sessions;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Allocation;
@@ -106,6 +107,10 @@ public sealed record LedgerReport
     [Id(11)]
     public bool TakesGrants { get; init; }
 
+    /// <summary>The part of <see cref="Shares"/> that is offered, one entry for each offer.</summary>
+    [Id(20)]
+    internal ImmutableArray<FrameworkShare> Offers { get => field.IsDefault ? [] : field; init; }
+
     /// <summary>The free part of <see cref="Total"/> that must not be offered yet, because its operation is not on the agent's disk.</summary>
     [Id(30)]
     public Resources Withheld { get; init; }
@@ -125,7 +130,15 @@ public readonly record struct Refusal(
 
 /// <summary>What the allocator wants a slave to offer.</summary>
 [GenerateSerializer, Immutable]
-public readonly record struct OfferRequest([property: Id(0)] FrameworkRole Holder, [property: Id(1)] Resources Resources);
+public readonly record struct OfferRequest([property: Id(0)] FrameworkRole Holder, [property: Id(1)] Resources Resources)
+{
+    /// <summary>
+    /// Under quota, the activation and version of the ledger report that this rests on. The slave refuses the request once it has made
+    /// a later report, because that report tells the allocator that the request costs nothing.
+    /// </summary>
+    [Id(2)]
+    internal Epoch? Basis { get; init; }
+}
 
 /// <summary>What the allocator needs to know of a framework.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.FrameworkReport")]

@@ -24,7 +24,7 @@ internal static class ResourceNames
                    + $"detects; did you mean '{meant}'?";
     }
 
-    private static string? StandardName(string name) => name.ToUpperInvariant() switch
+    public static string? StandardName(string name) => name.ToUpperInvariant() switch
     {
         "CPUS" or "CPU" or "CORES" => "cpus",
         "MEM" or "MEMORY" or "RAM" => "mem",

@@ -20,11 +20,14 @@ public sealed partial class AllocatorGrain : ICordonsGrain
             await Order(orders => orders);
         }
 
-        return _applied!;
+        return _applied! with { KeepsQuota = true };
     }
 
-    public Task SetWeights(ImmutableDictionary<string, double> weights) =>
-        Order(orders => orders with { Weights = orders.Weights.SetItems(weights) });
+    public async Task SetWeights(ImmutableDictionary<string, double> weights)
+    {
+        await Order(orders => orders with { Weights = orders.Weights.SetItems(weights) });
+        _ = _quota.RescindOffers(_allocator.PlanRescindsForWeights(weights.Keys));
+    }
 
     public async Task<string?> SetActive(SlaveId slave, bool isActive)
     {

@@ -3,6 +3,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Storage;
@@ -19,7 +20,7 @@ namespace MesosOrleans.Allocation;
 /// </summary>
 /// <remarks>Reentrant, so that offers go on while an operator's order waits for the log.</remarks>
 [GrainType("allocator"), Reentrant]
-public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
+public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IQuotaGrain, IDisposable
 {
     private static readonly TimeSpan MetricsInterval = TimeSpan.FromSeconds(1);
 
@@ -32,13 +33,15 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     private readonly HierarchicalAllocator _allocator;
     private readonly AllocatorIntake _intake;
     private readonly OfferPacing _pacing;
+    private readonly QuotaKeeper _quota;
     private readonly Pump _pump;
     private readonly WatchedFileStore<Whitelist>? _whitelistFile;
     private readonly LatencyInstruments _latency;
     private readonly AllocatorInstruments _instruments;
     private long? _since;
     private Whitelist _whitelist = Whitelist.Everybody;
-    private bool _gathering;
+    private Task _gathering = Task.CompletedTask;
+    private Task _maintainingQuota = Task.CompletedTask;
 
     public AllocatorGrain(
         [FromKeyedServices(GrainStorageNames.Frameworks)] IGrainStorage storage,
@@ -62,21 +65,32 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         _allocator = new HierarchicalAllocator(new AllocatorSettings(settings.Roles, settings.AllocationInterval) { ImplicitRoles = settings.ImplicitRoles });
         _intake = new AllocatorIntake(_allocator);
         _pacing = new OfferPacing(_allocator, _intake);
+        _quota = new QuotaKeeper(_allocator, _intake, registry, codec, GrainFactory, settings, time);
         // Rule 7.10; a file that cannot be read yet allows no host.
         _whitelistFile = settings.Whitelist is { } path ? new WatchedFileStore<Whitelist>(path, Whitelist.Parse, Whitelist.Nobody, time, log) : null;
         _pump = new Pump(Allocate, time, e => LogFailed(log, "allocation", e));
     }
 
-    public void Dispose() => _orders.Dispose();
+    public void Dispose()
+    {
+        _orders.Dispose();
+        _quota.Dispose();
+    }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        this.RegisterGrainTimer(PublishMetrics, new GrainTimerCreationOptions(MetricsInterval, MetricsInterval));
+        this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(MetricsInterval, MetricsInterval));
         return Task.CompletedTask;
 
-        Task PublishMetrics()
+        Task Tick()
         {
             _instruments.Publish(_allocator.MeasureRoles(), _time.GetUtcNow());
+            PublishQuota();
+            if (_pacing.IsReady && _maintainingQuota.IsCompleted)
+            {
+                _maintainingQuota = MaintainQuota();
+            }
+
             return Task.CompletedTask;
         }
     }
@@ -116,6 +130,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     public async Task RemoveSlave(SlaveId slave)
     {
         _intake.RemoveSlave(slave);
+        SetAlarm();
         if ((await ReadOrders()).Deactivated.Contains(slave))
         {
             await Order(orders => orders.Forget(slave));
@@ -138,10 +153,9 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
     public Task Wake()
     {
         ReadWhitelist();
-        if (!_pacing.IsReady && !_gathering)
+        if (!_pacing.IsReady && _gathering.IsCompleted)
         {
-            _gathering = true;
-            _ = Gather();
+            _gathering = Gather();
         }
         else if (_pacing.IsReady && _refreshing.IsCompleted)
         {
@@ -149,6 +163,51 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         }
 
         return Task.CompletedTask;
+    }
+
+    public async Task<ImmutableDictionary<string, RoleQuota>> ReadQuotas()
+    {
+        await _quota.EnsureLoaded();
+        return _allocator.Quotas;
+    }
+
+    public async Task<UsageReport> ReadUsage()
+    {
+        await _quota.EnsureLoaded();
+        return _allocator.MeasureUsage();
+    }
+
+    public async Task<QuotaRefusal?> UpdateQuota(QuotaUpdate update)
+    {
+        await Wake();
+        await _gathering;
+        var refusal = _pacing.IsReady
+            ? await _quota.Update(update)
+            : throw new InvalidOperationException("the allocator does not know yet what is in use");
+        PublishQuota();
+        Ask();
+        _ = _quota.RescindOffers(_allocator.PlanRescinds());
+        return refusal;
+    }
+
+    private void PublishQuota() => _instruments.Quota.Publish(_allocator.Quotas.IsEmpty ? null : _allocator.MeasureUsage());
+
+    private async Task MaintainQuota()
+    {
+        try
+        {
+            await _quota.Maintain();
+        }
+        catch (Exception e)
+        {
+            LogFailed(_log, "reading the registry for quota", e);
+        }
+
+        SetAlarm();
+        if (_allocator.HasMore)
+        {
+            Ask();
+        }
     }
 
     /// <summary>There is a reason to allocate.</summary>
@@ -175,6 +234,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         {
             var registry = await GrainFactory.Registrar().Read();
             await ReadOrders();
+            await _quota.EnsureLoaded();
             var frameworks = registry.Frameworks.Select(id => GrainFactory.Framework(id).ReportToAllocator());
             foreach (var report in await Task.WhenAll(frameworks))
             {
@@ -189,6 +249,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
                 Take(report);
             }
 
+            _quota.Audit.Finish([], registry);
             _pacing.IsReady = true;
             Ask();
             LogReady(_log, registry.Slaves.Length, registry.Frameworks.Length);
@@ -196,10 +257,6 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IDisposable
         catch (Exception e)
         {
             LogFailed(_log, "gathering what slaves and frameworks hold", e);
-        }
-        finally
-        {
-            _gathering = false;
         }
     }
 

@@ -26,7 +26,10 @@ internal sealed class AllocatorInstruments
         _filters = meter.CreateUpDownCounter<long>("allocator.offer_filters", null, "Active offer filters, by role.");
         _run = new Timing(meter, "allocator.run", "duration of an allocation");
         _latency = new Timing(meter, "allocator.run_latency", "wait before an allocation");
+        Quota = new QuotaInstruments(meter);
     }
+
+    public QuotaInstruments Quota { get; }
 
     public void RecordRun(TimeSpan waited, TimeSpan took, DateTimeOffset now)
     {
@@ -46,6 +49,7 @@ internal sealed class AllocatorInstruments
     public void Clear()
     {
         Move([]);
+        Quota.Publish(null);
         _run.Clear();
         _latency.Clear();
     }

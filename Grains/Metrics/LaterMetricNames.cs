@@ -34,6 +34,8 @@ internal static class LaterMetricNames
         "master.task_ends" when tags.TryGetValue("state", out var state) => $"master/{state}/{tags["source"]}/{tags["reason"]}",
         "allocator.dominant_share" when tags.TryGetValue("role", out var role) => $"allocator/mesos/roles/{role}/shares/dominant",
         "allocator.offer_filters" when tags.TryGetValue("role", out var role) => $"allocator/mesos/offer_filters/roles/{role}/active",
+        _ when instrument.StartsWith(QuotaInstruments.Prefix, StringComparison.Ordinal) && tags.TryGetValue("role", out var role) =>
+            $"allocator/mesos/quota/roles/{role}/resources/{tags["name"]}/{instrument[QuotaInstruments.Prefix.Length..]}",
         _ => null,
     };
 

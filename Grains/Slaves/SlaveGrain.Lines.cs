@@ -13,6 +13,10 @@ public sealed partial class SlaveGrain
     /// <summary>Messages are dropped while so much waits for whom they are for: they are not reliable, and must not crowd out what is.</summary>
     private const int MessagesWaitingMax = 10_000;
 
+    private static readonly TimeSpan UsageReportDelay = TimeSpan.FromMilliseconds(500);
+
+    private Task _usageReport = Task.CompletedTask;
+
     private Outbox<AgentCommand> AgentOutbox(Epoch epoch, IAgentObserver agent) => new(
         batch => agent.Deliver(epoch, batch),
         _ => LogSessionEnded(_log, Id.Value, epoch.ToString()),
@@ -79,6 +83,20 @@ public sealed partial class SlaveGrain
             _registeredAt is not null && _lifecycle.RemovalMessage is null && !_lifecycle.IsUnreachable,
             Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used, Machine.Offered);
         if (!Machine.IsLedgerTold)
+        {
+            _allocatorPump.Raise();
+        }
+        else if (Machine.HasEndedOffer && _usageReport.IsCompleted)
+        {
+            _usageReport = ReportUsageLater();
+        }
+    }
+
+    /// <summary>A used-up offer changes only listings and quota checks, so it waits for a report that is needed anyway.</summary>
+    private async Task ReportUsageLater()
+    {
+        await Task.Delay(UsageReportDelay, _time);
+        if (Machine!.HasEndedOffer)
         {
             _allocatorPump.Raise();
         }

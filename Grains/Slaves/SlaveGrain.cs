@@ -224,6 +224,11 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public Task<LedgerReport> Offer(ImmutableArray<OfferRequest> requests)
     {
+        if (Machine?.AnswerOutdated(requests.AsSpan()) is { } latest)
+        {
+            return Task.FromResult(latest);
+        }
+
         Machine?.Offer(requests.AsSpan(), _effects);
         WatchNewOffers();
         // Before the rest is carried out: the allocator needs no call for what this answer tells.

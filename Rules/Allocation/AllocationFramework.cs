@@ -26,6 +26,8 @@ internal sealed class AllocationFramework
 
     public bool Checkpoint { get; set; }
 
+    public ResourceFeatures Features { get; set; }
+
     /// <summary>How many entries of ledgers and proposals name it; at 0 one that is not reported can be forgotten.</summary>
     public int Mentions { get; private set; }
 
@@ -39,21 +41,21 @@ internal sealed class AllocationFramework
     {
         Mentions++;
         Client.Allocate(resources);
-        Role.Client.Allocate(resources);
+        Role.Change(resources, static (client, changed) => client.Allocate(changed));
     }
 
     public void Hold(Resources resources)
     {
         Mentions++;
         Client.Hold(resources);
-        Role.Client.Hold(resources);
+        Role.Change(resources, static (client, changed) => client.Hold(changed));
     }
 
     public void Release(Resources resources)
     {
         Mentions--;
         Client.Release(resources);
-        Role.Client.Release(resources);
+        Role.Change(resources, static (client, changed) => client.Release(changed));
     }
 
     /// <summary>Joins the role's order; counts its allocations from 0 (rule 7.6).</summary>

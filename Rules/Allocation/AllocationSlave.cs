@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Sessions;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Allocation;
@@ -6,13 +8,22 @@ namespace MesosOrleans.Allocation;
 /// <summary>One slave as its last ledger and the proposals since show it.</summary>
 internal sealed class AllocationSlave(SlaveId id)
 {
-    private Resources _unreserved = Resources.Empty;
-    private bool _reserves;
-    private bool _isOfUse;
+    private FreeReservations? _reserved;
+    private bool _isUnreservedOfUse;
+    private ImmutableArray<FrameworkShare> _offers = [];
+
+    /// <summary>The entries of <see cref="Held"/> from this index on are grants that no ledger has shown yet.</summary>
+    private int _grantsFrom;
 
     public SlaveId Id { get; } = id;
 
     public Resources Total { get; set; } = Resources.Empty;
+
+    /// <summary>The size of a slave whose agent is not back since a failover, so that nobody knows who uses it. Otherwise empty.</summary>
+    public Resources Awaited { get; set; }
+
+    /// <inheritdoc cref="SlaveLedgerView.Basis"/>
+    public Epoch Basis { get; set; }
 
     public bool Active { get; set; }
 
@@ -24,10 +35,13 @@ internal sealed class AllocationSlave(SlaveId id)
     public bool Allowed { get; set; } = true;
 
     /// <summary>
-    /// Total without what is held and what is proposed. Invariant: nothing in it is negative, though a slave that came back smaller
-    /// holds more than it has.
+    /// The unreserved resources that are neither held nor proposed. Invariant: nothing in it is negative, though a slave that came back
+    /// smaller holds more than it has.
     /// </summary>
-    public Resources Available { get; private set; } = Resources.Empty;
+    public Resources Unreserved { get; private set; }
+
+    /// <summary>What a framework must understand to be offered all that is free.</summary>
+    public ResourceFeatures Features { get; private set; }
 
     /// <summary>Who holds what by the ledger: used and offered.</summary>
     public List<(AllocationFramework Framework, Resources Resources)> Held { get; } = [];
@@ -43,35 +57,106 @@ internal sealed class AllocationSlave(SlaveId id)
     /// <summary>Stands in the queue of slaves to look at.</summary>
     public bool Dirty { get; set; }
 
+    /// <summary>Stands in <see cref="Quota.CutSlaves"/>.</summary>
+    public bool IsCut { get; set; }
+
     public bool Removed { get; set; }
 
     /// <summary>Where it stands in the allocator's list of slaves.</summary>
     public int Index { get; set; }
 
     /// <summary>Something of it could be offered to somebody. Asked of all slaves when a framework wants offers again: a full one answers without a look at anything else.</summary>
-    public bool IsOpen => _isOfUse && Active && Allowed && !Removed && Proposed.Count == 0;
+    public bool IsOpen => HasFree && IsOfferable && Proposed.Count == 0;
 
-    public void SetAvailable(Resources available)
+    public bool IsOfferable => Active && Allowed && !Removed;
+
+    public bool HasFree => _isUnreservedOfUse || _reserved is not null;
+
+    /// <summary>
+    /// Rule 7.3: at least a tenth of a processor, and more than 32 whole megabytes. An idle dynamic reservation or volume is enough too,
+    /// because a framework needs an offer to release it.
+    /// </summary>
+    public static bool IsOfUse(Resources resources)
     {
-        Available = available.Allocatable;
-        _isOfUse = IsOfUse(Available);
-        _unreserved = Available.Unreserved;
-        _reserves = _unreserved != Available;
+        if (IsEnough(resources.Common.Cpus, resources.Common.Mem))
+        {
+            return true;
+        }
+
+        foreach (var entry in resources.Others)
+        {
+            if ((entry.IsDynamicallyReserved || entry.IsVolume) && !entry.IsShared)
+            {
+                return true;
+            }
+        }
+
+        return IsEnough(resources.Milli("cpus"), resources.Milli("mem"));
+
+        static bool IsEnough(long cpus, long mem) =>
+            cpus >= AllocatorSettings.MinCpusMilli && mem / 1000 * 1000 > AllocatorSettings.MinMemMilli;
     }
 
-    /// <summary>What is proposed is not available any more.</summary>
+    /// <summary>Call this once <see cref="Held"/> is that of the ledger.</summary>
+    public void SetAvailable(Resources available, ImmutableArray<FrameworkShare> offers)
+    {
+        available = available.Allocatable;
+        (_offers, _grantsFrom, _reserved, Features) = (offers, Held.Count, FreeReservations.Of(available), ResourceFeatures.None);
+        SetUnreserved(available.Unreserved);
+        foreach (var entry in available.Others)
+        {
+            Features |= entry.Features;
+        }
+    }
+
+    /// <summary>What is proposed is not available any more, unless it is shared.</summary>
     public void Propose(AllocationFramework framework, Resources candidate)
     {
-        SetAvailable(Available - candidate);
+        SetUnreserved(Unreserved - candidate);
+        _reserved?.Remove(framework.Role.Name, Features.HasFlag(ResourceFeatures.Shared) ? candidate.NonShared : candidate);
+        _reserved = _reserved is { IsEmpty: false } ? _reserved : null;
         Proposed.Add((framework, candidate));
     }
 
-    /// <summary>What a framework of the role would be offered: everybody's and its role's (rule 7.2).</summary>
-    public Resources CandidateOf(string role) =>
-        _reserves && role != Resource.AnyRole ? _unreserved + Available.ForRole(role) : _unreserved;
+    /// <summary>Gets what is unreserved, or reserved for the role or an ancestor (rule 7.2). False if that cannot make an offer.</summary>
+    public bool TryGetCandidate(string role, out Resources candidate)
+    {
+        var reserved = _reserved?.For(role) ?? default;
+        candidate = reserved.IsEmpty ? Unreserved : Unreserved + reserved;
+        return _isUnreservedOfUse || !reserved.IsEmpty;
+    }
 
-    /// <summary>Rule 7.3: at least a tenth of a processor, and more than 32 whole megabytes.</summary>
-    public static bool IsOfUse(Resources resources) =>
-        resources.Milli("cpus") >= AllocatorSettings.MinCpusMilli
-        && resources.Milli("mem") / 1000 * 1000 > AllocatorSettings.MinMemMilli;
+    /// <summary>A shared volume is always free, so it is a reason for an offer only while the framework has no offer of it.</summary>
+    public bool HasNewSharedVolume(FrameworkRole holder, Resources candidate) =>
+        Features.HasFlag(ResourceFeatures.Shared) && !SumOf(Offers(), holder).Contains(candidate.Shared);
+
+    /// <summary>The offers that are out or on their way.</summary>
+    public IEnumerable<FrameworkShare> Offers()
+    {
+        foreach (var offer in _offers)
+        {
+            yield return offer;
+        }
+
+        for (var i = _grantsFrom; i < Held.Count + Proposed.Count; i++)
+        {
+            var (framework, resources) = i < Held.Count ? Held[i] : Proposed[i - Held.Count];
+            yield return new(framework.Holder, resources);
+        }
+    }
+
+    /// <summary>What tasks and executors use.</summary>
+    public IEnumerable<FrameworkShare> Uses()
+    {
+        for (var i = 0; i < _grantsFrom; i++)
+        {
+            var (framework, resources) = Held[i];
+            yield return new(framework.Holder, _offers.IsEmpty ? resources : resources - SumOf(_offers, framework.Holder));
+        }
+    }
+
+    private static Resources SumOf(IEnumerable<FrameworkShare> shares, FrameworkRole holder) =>
+        shares.Where(share => share.Holder == holder).Aggregate(Resources.Empty, (sum, share) => sum + share.Resources);
+
+    private void SetUnreserved(Resources unreserved) => (Unreserved, _isUnreservedOfUse) = (unreserved, IsOfUse(unreserved));
 }

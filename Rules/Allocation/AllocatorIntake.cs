@@ -31,7 +31,12 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
 
         var isKnown = _versions.TryGetValue(report.SlaveId, out var seen);
         _versions[report.SlaveId] = (report.Activation, report.Version);
-        allocator.SetSlave(new SlaveLedgerView(report.SlaveId, report.Active, report.Checkpoint, report.Total, report.Shares, report.Hostname));
+        allocator.SetSlave(new(report.SlaveId, report.Active, report.Checkpoint, report.Total, report.Shares, report.Hostname)
+        {
+            Offers = report.Offers,
+            Withheld = report.Withheld,
+            Basis = new(report.Activation, report.Version),
+        });
         foreach (var refusal in report.Refusals)
         {
             if (refusal.Revives >= Revived(refusal.Holder))
@@ -56,7 +61,8 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
         }
 
         _epochs[report.FrameworkId] = report.Epoch;
-        allocator.SetFramework(report.FrameworkId, report.Roles.Select(role => (role.Name, role.Active)), report.Checkpoint);
+        allocator.SetFramework(
+            report.FrameworkId, report.Roles.Select(role => (role.Name, role.Active)), report.Checkpoint, report.Features);
         if (!_revives.TryGetValue(report.FrameworkId, out var revives))
         {
             _revives.Add(report.FrameworkId, revives = []);

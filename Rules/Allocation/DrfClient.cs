@@ -23,6 +23,8 @@ public sealed class DrfClient<T>(DrfPool pool, T item, string name, double weigh
     /// <summary>How often it was given something.</summary>
     public long Allocations { get; private set; }
 
+    internal double CurrentShare => pool.DominantShare(_held) / _weight;
+
     internal DrfSorter<T>? Sorter { get; set; }
 
     /// <summary>It is given something: a larger share, and an allocation more.</summary>
@@ -56,7 +58,10 @@ public sealed class DrfClient<T>(DrfPool pool, T item, string name, double weigh
         Settle(at);
     }
 
-    internal void Refresh() => Share = pool.DominantShare(_held) / _weight;
+    /// <summary>A client of weight 1 that holds the same.</summary>
+    internal DrfClient<T> CopyHoldings() => new(pool, Item, Name) { _held = [.. _held] };
+
+    internal void Refresh() => Share = CurrentShare;
 
     private void Change(Resources resources, int sign)
     {

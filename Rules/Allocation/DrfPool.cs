@@ -4,8 +4,8 @@ using ValueType = MesosOrleans.Values.ValueType;
 namespace MesosOrleans.Allocation;
 
 /// <summary>
-/// What all clients of some <see cref="DrfSorter{T}"/>s share: the sum of the slaves' scalars of role <c>*</c>. Sums are exact and of 128
-/// bits, so no slave, whatever it claims, overflows them.
+/// What all clients of some <see cref="DrfSorter{T}"/>s share: the sum of the slaves' scalars that are not statically reserved. Sums are
+/// exact and of 128 bits, so no slave, whatever it claims, overflows them.
 /// </summary>
 public sealed class DrfPool
 {
@@ -29,7 +29,7 @@ public sealed class DrfPool
         sums[2] += (Int128)mem * sign;
         foreach (var entry in resources.Others)
         {
-            if (entry.Type == ValueType.Scalar && entry.Role == Resource.AnyRole)
+            if (entry.Type == ValueType.Scalar && (entry.Role == Resource.AnyRole || IsReservedFromPool(entry)))
             {
                 var index = IndexOf(entry.Name);
                 Array.Resize(ref sums, _names.Count);
@@ -55,6 +55,10 @@ public sealed class DrfPool
 
         return dominant;
     }
+
+    // Or a role could escape its share by reserving. A shared volume is left out, because each of its users would count it.
+    private static bool IsReservedFromPool(Resource entry) =>
+        entry is { Details.Stack: [{ Type: ReservationType.Dynamic }, ..], IsShared: false };
 
     private void Change(Resources resources, int sign)
     {

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Allocation;
@@ -13,7 +15,8 @@ public sealed partial class HierarchicalAllocator
     /// <param name="id">Which.</param>
     /// <param name="roles">All its roles, and whether it wants offers as them.</param>
     /// <param name="checkpoint">It wants only slaves that checkpoint.</param>
-    public void SetFramework(FrameworkId id, IEnumerable<(string Role, bool Active)> roles, bool checkpoint)
+    /// <param name="features">The kinds of resources that its scheduler understands.</param>
+    public void SetFramework(FrameworkId id, IEnumerable<(string Role, bool Active)> roles, bool checkpoint, ResourceFeatures features = 0)
     {
         var reported = roles.Where(role => Knows(role.Role)).ToDictionary(role => new FrameworkRole(id, role.Role), role => role.Active);
         foreach (var former in _reported.GetValueOrDefault(id, []).Where(former => !reported.ContainsKey(former.Holder)))
@@ -25,8 +28,8 @@ public sealed partial class HierarchicalAllocator
         foreach (var (holder, wanted) in reported)
         {
             var account = Know(holder);
-            news |= wanted && (!account.Active || (account.Checkpoint && !checkpoint));
-            (account.IsReported, account.Checkpoint) = (true, checkpoint);
+            news |= wanted && (!account.Active || (account.Checkpoint && !checkpoint) || account.Features != features);
+            (account.IsReported, account.Checkpoint, account.Features) = (true, checkpoint, features);
             if (wanted && !account.Active)
             {
                 account.Activate();
@@ -65,7 +68,11 @@ public sealed partial class HierarchicalAllocator
             _slaveList.Add(slave);
         }
 
+        Count(slave, -1);
+        // A slave grain that was activated anew knows no total until its agent is back.
+        slave.Awaited = view.Total.IsEmpty ? slave.Awaited + slave.Total : default;
         SetTotal(slave, view.Total);
+        slave.Basis = view.Basis;
         slave.Active = view.Active;
         slave.Checkpoint = view.Checkpoint;
         slave.Hostname = view.Hostname;
@@ -83,8 +90,50 @@ public sealed partial class HierarchicalAllocator
         // After the new entries are counted, so that who stays is never forgotten in between.
         ReleaseAll(slave.Proposed, slave.Proposed.Count);
         ReleaseAll(slave.Held, before);
-        slave.SetAvailable(available);
+        available = view.Total.HasDetails ? available.NonShared + view.Total.Shared : available;
+        slave.SetAvailable(available - view.Withheld, view.Offers);
+        Count(slave, 1);
         Mark(slave);
+    }
+
+    /// <summary>Sets <see cref="AllocationSlave.Awaited"/>, unless the slave is back.</summary>
+    public void Await(SlaveId id, Resources size)
+    {
+        if (_slaves.TryGetValue(id, out var slave) && slave.Total.IsEmpty && slave.Awaited != size)
+        {
+            Count(slave, -1);
+            slave.Awaited = size;
+            Count(slave, 1);
+        }
+    }
+
+    /// <summary>Replaces all quotas. <see cref="PlanRescinds"/> says which offers are in their way.</summary>
+    public void SetQuotas(ImmutableDictionary<string, RoleQuota> quotas)
+    {
+        if (quotas.Count == Quotas.Count && quotas.All(Quotas.Contains))
+        {
+            return;
+        }
+
+        (Quotas, _quota) = (quotas, quotas.IsEmpty ? null : new QuotaLedger(quotas));
+        foreach (var role in _roles.Values)
+        {
+            role.Quota = _quota?.AccountOf(role.Name);
+        }
+
+        foreach (var slave in _slaveList)
+        {
+            _quota?.CountReservations(slave.Total, 1);
+            Count(slave, 1);
+            Mark(slave);
+        }
+    }
+
+    /// <summary>Takes a slave out of the quota accounts before it changes (-1), or puts it back afterwards (1).</summary>
+    private void Count(AllocationSlave slave, int sign)
+    {
+        _quota?.Count(slave, sign);
+        _cut.RecordChange();
     }
 
     /// <summary>Another list of slaves that may be offered. Offers that stand are left alone.</summary>
@@ -112,10 +161,11 @@ public sealed partial class HierarchicalAllocator
     {
         foreach (var slave in _slaveList)
         {
-            var before = slave.Allowed;
-            slave.Allowed = Allows(slave);
-            if (slave.Allowed && !before)
+            if (slave.Allowed != Allows(slave))
             {
+                Count(slave, -1);
+                slave.Allowed = !slave.Allowed;
+                Count(slave, 1);
                 Mark(slave);
             }
         }
@@ -131,6 +181,7 @@ public sealed partial class HierarchicalAllocator
     {
         if (_slaves.Remove(id, out var slave))
         {
+            Count(slave, -1);
             slave.Removed = true;
             _filters.Clear(slave);
             ReleaseAll(slave.Proposed, slave.Proposed.Count);
@@ -168,7 +219,7 @@ public sealed partial class HierarchicalAllocator
     {
         if (!_frameworks.TryGetValue(holder, out var framework))
         {
-            var role = _roles.GetValueOrDefault(holder.Role) ?? AddRole(holder.Role, WeightOf(holder.Role));
+            var role = RoleOf(holder.Role);
             role.AccountCount++;
             _frameworks.Add(holder, framework = new AllocationFramework(holder, role, _pool));
         }
@@ -176,11 +227,16 @@ public sealed partial class HierarchicalAllocator
         return framework;
     }
 
-    private AllocationRole AddRole(string name, double weight)
+    private AllocationRole RoleOf(string name)
     {
-        var role = new AllocationRole(_pool, name, weight);
-        _roles.Add(name, role);
-        _order.Add(role.Client);
+        if (_roles.TryGetValue(name, out var role))
+        {
+            return role;
+        }
+
+        var parent = RolePath.Parent(name) is { } above ? RoleOf(above) : null;
+        _roles.Add(name, role = new AllocationRole(_pool, name, WeightOf(name), parent) { Quota = _quota?.AccountOf(name) });
+        role.Attach(_order);
         return role;
     }
 
@@ -200,7 +256,7 @@ public sealed partial class HierarchicalAllocator
         }
     }
 
-    /// <summary>An account that its framework does not speak of is kept as long as a ledger names it; a role that the settings do not name, as long as it has an account.</summary>
+    /// <summary>An unreported account stays while a ledger names it, and an implicit role while it has an account or child.</summary>
     private void Forget(AllocationFramework framework)
     {
         if (framework.Mentions > 0 || framework.IsReported || !_frameworks.Remove(framework.Holder))
@@ -209,10 +265,11 @@ public sealed partial class HierarchicalAllocator
         }
 
         var role = framework.Role;
-        if (--role.AccountCount == 0 && !_settings.Roles.ContainsKey(role.Name))
+        role.AccountCount--;
+        for (; role is { AccountCount: 0, Children: null } && !_settings.Roles.ContainsKey(role.Name); role = role.Parent)
         {
             _roles.Remove(role.Name);
-            _order.Remove(role.Client);
+            role.Detach();
         }
     }
 
@@ -233,6 +290,8 @@ public sealed partial class HierarchicalAllocator
         {
             _pool.Subtract(slave.Total);
             _pool.Add(total);
+            _quota?.CountReservations(slave.Total, -1);
+            _quota?.CountReservations(total, 1);
             slave.Total = total;
         }
     }

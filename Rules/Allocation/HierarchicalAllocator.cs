@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 
 namespace MesosOrleans.Allocation;
 
@@ -12,13 +13,15 @@ namespace MesosOrleans.Allocation;
 /// <para>It proposes, the slave's ledger decides (design, invariant 4). What is proposed counts as held from then on, and the slave is
 /// left alone until <see cref="SetSlave"/> brings its ledger's word. A ledger written before the proposal arrived does not know of it:
 /// then the same is proposed again, and the ledger refuses the second.</para>
+/// <para>Roles form a tree, which <see cref="OfferChooser"/> walks. While any role has quota, a <see cref="QuotaLedger"/> cuts the offers,
+/// and each proposal names the report that it rests on: a late one would otherwise pass a limit whose room has gone elsewhere.</para>
 /// <para>What makes it cheap: a slave that was looked at and has something left has nothing that anybody would take, and that stays so
 /// until its ledger changes, a filter on it ends, or a framework becomes active. So only slaves of which one of these is true are looked
 /// at, in the order in which it became true: the cost of an allocation follows the change, not the cluster. A change of a ledger costs the
 /// entries of that ledger; of the totals, one sort of the clients when the order is next read.</para>
 /// <para>Deviations. Shares are computed anew after each slave that is given, so that one framework cannot get them all (7.2). It runs at
 /// each change, not each second (7.1). Within a role, too, shares are parts of the whole cluster, as in the paper, not of what the role
-/// holds at the moment (7.5), so that they do not move with what others get. Reserved resources count in no share and in no total, neither
+/// holds at the moment (7.5), so that they do not move with what others get. Static reservations count in no share and in no total, neither
 /// when they come nor when they go (7.4, 7.5). A refusal with 0 s holds for the allocation interval (7.7).</para>
 /// <para>The same history gives the same proposals on every machine. Not safe for several threads; takes the time as an argument.</para>
 /// </summary>
@@ -35,6 +38,8 @@ public sealed partial class HierarchicalAllocator
     private readonly Queue<AllocationSlave> _dirty = new();
     private readonly OfferFilters _filters = new();
     private readonly Action<AllocationSlave> _mark;
+    private readonly CutSlaves _cut = new();
+    private QuotaLedger? _quota;
     private Whitelist _whitelist = Whitelist.Everybody;
     private AllocationOrders _orders = new();
 
@@ -52,12 +57,18 @@ public sealed partial class HierarchicalAllocator
                     $"The role '{name}' has the weight {weight}: expected a finite number above 0.", nameof(settings));
             }
 
-            AddRole(name, weight);
+            RoleOf(name);
         }
     }
 
     /// <summary>When time alone makes another allocation worth while; null: never.</summary>
-    public DateTimeOffset? NextWake => _filters.NextExpiry;
+    public DateTimeOffset? NextWake => _cut.NextSweep is { } sweep && !(_filters.NextExpiry < sweep) ? sweep : _filters.NextExpiry;
+
+    public ImmutableDictionary<string, RoleQuota> Quotas { get; private set; } = [];
+
+    internal IEnumerable<SlaveId> SlaveIds => _slaveList.Select(slave => slave.Id);
+
+    internal bool AwaitsSlaves => _slaveList.Exists(static slave => !slave.Awaited.IsEmpty);
 
     /// <summary>Frameworks in their roles that are known or that a ledger still names.</summary>
     internal int AccountCount => _frameworks.Count;
@@ -66,7 +77,19 @@ public sealed partial class HierarchicalAllocator
     internal int RoleCount => _roles.Count;
 
     internal Dictionary<string, RoleFigures> MeasureRoles() =>
-        _order.Order.ToArray().ToDictionary(role => role.Name, role => new RoleFigures(role.Share, role.Item.FilterCount));
+        _roles.Values.ToDictionary(role => role.Name, role => new RoleFigures(role.Client.CurrentShare, role.FilterCount));
+
+    /// <summary>Walks all slaves.</summary>
+    public UsageReport MeasureUsage() => UsageTally.Of(_slaveList, Quotas);
+
+    /// <inheritdoc cref="QuotaLedger.PlanRescinds"/>
+    public IReadOnlyList<SlaveId> PlanRescinds() => _quota?.PlanRescinds(_slaveList).ConvertAll(slave => slave.Id) ?? [];
+
+    /// <summary>The slaves whose offers are made anew after these roles' weights have changed: all, if a framework is affected.</summary>
+    public IReadOnlyList<SlaveId> PlanRescindsForWeights(IEnumerable<string> roles) =>
+        roles.Any(role => _frameworks.Keys.Any(holder => RolePath.IsWithin(holder.Role, role)))
+            ? [.. _slaveList.Where(slave => slave.Offers().Any()).Select(slave => slave.Id)]
+            : [];
 
     /// <summary>Whether frameworks may have the role.</summary>
     public bool Knows(string role) => _settings.ImplicitRoles || _settings.Roles.ContainsKey(role);
@@ -113,7 +136,7 @@ public sealed partial class HierarchicalAllocator
             _dirty.Dequeue().Dirty = false;
             while (Choose(slave) is { } proposal)
             {
-                grants = grants.Add(new OfferRequest(proposal.Holder, proposal.Resources));
+                grants = grants.Add(proposal.ToRequest());
             }
 
             slave.Held.AddRange(slave.Proposed);
@@ -129,6 +152,8 @@ public sealed partial class HierarchicalAllocator
         {
             Mark(freed);
         }
+
+        _cut.SweepIfDue(now, _mark);
     }
 
     /// <summary>
@@ -137,33 +162,21 @@ public sealed partial class HierarchicalAllocator
     /// </summary>
     private OfferProposal? Choose(AllocationSlave slave)
     {
-        foreach (var role in _order.Order)
+        var chooser = new OfferChooser(slave, _quota);
+        if (!slave.HasFree || chooser.Choose(_order) is not { } framework)
         {
-            var frameworks = role.Item.Frameworks.Order;
-            if (frameworks.IsEmpty)
+            if (chooser.HasCut)
             {
-                continue;
+                _cut.Add(slave);
             }
 
-            var candidate = slave.CandidateOf(role.Name);
-            if (!AllocationSlave.IsOfUse(candidate))
-            {
-                continue;
-            }
-
-            foreach (var client in frameworks)
-            {
-                var framework = client.Item;
-                if ((!framework.Checkpoint || slave.Checkpoint) && !OfferFilters.Blocks(framework, slave, candidate))
-                {
-                    slave.Propose(framework, candidate);
-                    framework.Allocate(candidate);
-                    return new OfferProposal(slave.Id, framework.Holder, candidate);
-                }
-            }
+            return null;
         }
 
-        return null;
+        slave.Propose(framework, chooser.Offer);
+        framework.Allocate(chooser.Offer);
+        _quota?.Take(framework.Role.Quota!, chooser.Offer);
+        return new OfferProposal(slave.Id, framework.Holder, chooser.Offer) { Basis = _quota is null ? null : slave.Basis };
     }
 
     private void MarkAll()

@@ -36,7 +36,7 @@ public sealed class OfferPacing(HierarchicalAllocator allocator, AllocatorIntake
         var requests = new OfferRequest[end - index];
         for (var i = 0; index < end; i++, index++)
         {
-            requests[i] = new OfferRequest(wave[index].Holder, wave[index].Resources);
+            requests[i] = wave[index].ToRequest();
         }
 
         return (slave, ImmutableCollectionsMarshal.AsImmutableArray(requests));

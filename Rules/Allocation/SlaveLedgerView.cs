@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Sessions;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Allocation;
@@ -12,4 +13,14 @@ namespace MesosOrleans.Allocation;
 /// <param name="Shares">Used and offered, one entry a framework and role.</param>
 /// <param name="Hostname">What the whitelist knows it by.</param>
 public sealed record SlaveLedgerView(
-    SlaveId SlaveId, bool Active, bool Checkpoint, Resources Total, ImmutableArray<FrameworkShare> Shares, string Hostname = "");
+    SlaveId SlaveId, bool Active, bool Checkpoint, Resources Total, ImmutableArray<FrameworkShare> Shares, string Hostname = "")
+{
+    /// <summary>The part of <see cref="Shares"/> that is offered.</summary>
+    public ImmutableArray<FrameworkShare> Offers { get; init; } = [];
+
+    /// <summary>The part of the total that must not be offered yet.</summary>
+    public Resources Withheld { get; init; }
+
+    /// <summary>The report's activation and version.</summary>
+    public Epoch Basis { get; init; }
+}

@@ -57,6 +57,8 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public static readonly AclAction StartMaintenances = new("start_maintenances", Principals, "machines") { IsOptIn = true };
     public static readonly AclAction StopMaintenances = new("stop_maintenances", Principals, "machines") { IsOptIn = true };
     public static readonly AclAction UpdateWeights = new("update_weights", Principals, "roles") { IsOptIn = true };
+    public static readonly AclAction UpdateQuotas = new("update_quotas", Principals, "roles");
+    public static readonly AclAction GetQuotas = new("get_quotas", Principals, "roles") { IsOptIn = true };
     public static readonly AclAction SetLogLevel = new("set_log_level", Principals, "level") { IsOptIn = true };
     public static readonly AclAction AccessMesosLogs = new("access_mesos_logs", Principals, "logs") { IsOptIn = true };
     public static readonly AclAction ViewFlags = new("view_flags", Principals, "flags") { IsOptIn = true };
@@ -69,7 +71,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     [
         RegisterFrameworks, RunTasks, ShutdownFrameworks, KillTasks, GetEndpoints, ChangeEndpoints, AccessSandboxes, ChangeLog, HttpGet,
         HttpPut, RegisterAgents, MarkAgentsGone, DrainAgents, DeactivateAgents, ReactivateAgents, UpdateWeights, SetLogLevel,
-        RunMachineActions, AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles,
+        RunMachineActions, AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles, UpdateQuotas, GetQuotas,
         GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
         ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes,
     ];
@@ -80,8 +82,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     /// <summary>Actions of Mesos 1.x that a silo never performs. A feature that adds one must move it to <see cref="All"/>.</summary>
     public static ImmutableArray<string> Absent { get; } =
     [
-        "create_block_disks",
-        "destroy_block_disks", "create_mount_disks", "destroy_mount_disks", "destroy_raw_disks", "get_quotas", "update_quotas",
+        "create_block_disks", "destroy_block_disks", "create_mount_disks", "destroy_mount_disks", "destroy_raw_disks",
         "set_quotas", "remove_quotas",
 
         // In Mesos too, only an agent's own --acls decide these.

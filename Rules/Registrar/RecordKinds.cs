@@ -2,6 +2,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
+using MesosOrleans.Quota;
 
 namespace MesosOrleans.Registrar;
 
@@ -49,6 +50,9 @@ public static class RecordKinds
     internal static readonly RecordKind<Roll> Roll = new("roll");
 
     internal static readonly RecordKind<DisruptionLedger> DisruptionLedger = new("disruption-ledger");
+
+    /// <summary>By role.</summary>
+    public static readonly RecordKind<RoleQuota> Quota = new("quota");
 
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");

@@ -41,6 +41,9 @@ public sealed class SlaveLedger
     /// <summary>The frameworks that use or are offered something, once for each role.</summary>
     public IEnumerable<FrameworkId> Holders => _held.Keys.Select(holder => holder.FrameworkId);
 
+    /// <summary>An offer has ended since the last report. If tasks used it up, <see cref="IsTold"/> is true all the same.</summary>
+    public bool HasEndedOffer { get; private set; }
+
     /// <summary>
     /// The last report still says all that the allocator must know. So it does when an offer was used up by a task: who holds what has not changed.
     /// </summary>
@@ -110,6 +113,7 @@ public sealed class SlaveLedger
         }
 
         Offered -= offer.Resources;
+        HasEndedOffer = true;
         LetGo(offer.Holder, offer.Resources);
         return offer.Resources;
     }
@@ -180,9 +184,11 @@ public sealed class SlaveLedger
             Total = Total,
             Withheld = Withheld,
             Shares = _told,
+            Offers = _offers.Count == 0 ? [] : [.. _offers.Values.Select(offer => new FrameworkShare(offer.Holder, offer.Resources))],
             Refusals = [.. _refusals],
         };
         _refusals.Clear();
+        HasEndedOffer = false;
         return report;
     }
 

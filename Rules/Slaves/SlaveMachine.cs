@@ -24,6 +24,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private readonly Dictionary<(FrameworkId, TaskId), KillPolicy?> _earlyKills = [];
     private readonly HashSet<FrameworkId> _offeredTo = [];
     private HashSet<FrameworkId>? _untold;
+    private LedgerReport? _lastReport;
     private ImmutableArray<TaskSummary> _history = [];
 
     public SlaveInfo Info { get; private set; } = info;
@@ -42,6 +43,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     public bool IsLedgerTold => _ledger.IsTold;
 
     public ImmutableArray<FrameworkId> FrameworksWithTasks => _tasks.Frameworks();
+
+    /// <inheritdoc cref="SlaveLedger.HasEndedOffer"/>
+    public bool HasEndedOffer => _ledger.HasEndedOffer;
 
     public int OfferCount => _ledger.OfferCount;
 
@@ -178,7 +182,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The allocator proposes; what the ledger has not is left out.</summary>
     public void Offer(ReadOnlySpan<OfferRequest> requests, SlaveEffects effects)
     {
-        foreach (var request in requests)
+        foreach (var request in IsOutdated(requests) ? [] : requests)
         {
             var (id, framework) = (newOfferId(), request.Holder.FrameworkId);
             if (!Connected || Removing || _drain is not null || !_ledger.TryOffer(id, request.Holder, request.Resources))
@@ -271,7 +275,13 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         effects.Ended.Add(framework);
     }
 
-    public LedgerReport ReportLedger() => _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with { Hostname = Info.Hostname, Drain = _drain, IsEmpty = _tasks.IsEmpty, TakesGrants = true };
+    public LedgerReport ReportLedger() => _lastReport = _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with { Hostname = Info.Hostname, Drain = _drain, IsEmpty = _tasks.IsEmpty, TakesGrants = true };
+
+    /// <summary>
+    /// The answer to requests that rest on an outdated report; null for others. A new report would outdate the allocator's next requests
+    /// in turn, and so on for ever.
+    /// </summary>
+    public LedgerReport? AnswerOutdated(ReadOnlySpan<OfferRequest> requests) => IsOutdated(requests) ? _lastReport : null;
 
     public SlaveView Describe(DateTimeOffset? registeredAt, DateTimeOffset? reregisteredAt) => Summarize(registeredAt, reregisteredAt) with
     {
@@ -302,6 +312,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             effects.Facts.Add((framework, new SlaveFact.Rescinded(id)));
         }
     }
+
+    private bool IsOutdated(ReadOnlySpan<OfferRequest> requests) =>
+        requests is [{ Basis: { } basis }, ..] && (basis.Activation != activation || basis.Number != _lastReport?.Version);
 
     private SlaveFact.TasksListed List(FrameworkId framework)
     {

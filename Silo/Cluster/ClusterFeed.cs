@@ -17,7 +17,8 @@ internal sealed class ClusterFeed(ClusterReader cluster, TimeProvider time, ILog
     public ImmutableArray<ClusterEvent> Events { get; private set; } = [];
 
     protected override async Task<ClusterModel> Read(CancellationToken cancelled) =>
-        ClusterModel.Of(await cluster.Read(cancelled, _ends), await cluster.ReadWeights(cancelled), _time.GetUtcNow());
+        ClusterModel.Of(
+            await cluster.Read(cancelled, _ends), await cluster.ReadWeights(cancelled), _time.GetUtcNow());
 
     protected override void Took(ClusterModel? before, ClusterModel now)
     {

@@ -5,6 +5,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Http.Operators;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Slaves;
 
@@ -76,6 +77,22 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
 
     /// <summary>The weights of all roles that have one; those of the flags if the allocator does not answer in time.</summary>
     public async Task<IReadOnlyDictionary<string, double>> ReadWeights(CancellationToken cancelled) => (await ReadOrders(cancelled)).Over(settings.Roles);
+
+    /// <summary>Quota and use of all roles, not filtered. Null if the allocator does not answer in time, or knows no quota.</summary>
+    public async Task<UsageReport?> ReadUsage(CancellationToken cancelled)
+    {
+        try
+        {
+            return await grains.FindQuota().WaitAsync(Patience, time, cancelled) is { } quota
+                ? await quota.ReadUsage().WaitAsync(Patience, time, cancelled)
+                : null;
+        }
+        catch (Exception e) when (!cancelled.IsCancellationRequested)
+        {
+            LogSilent(log, "allocator", e.Message);
+            return null;
+        }
+    }
 
     /// <summary>The admitted slaves without their executors and tasks.</summary>
     public Task<ImmutableArray<SlaveView>> SummarizeSlaves(RegistryView registry, CancellationToken cancelled) => Slaves(registry, static slave => slave.Summarize(), cancelled);

@@ -9,6 +9,7 @@ using MesosOrleans.Silo.Http.Later;
 using MesosOrleans.Silo.Http.Machines;
 using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Silo.Http.Operators;
+using MesosOrleans.Silo.Http.Quota;
 using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Silo.Http.Schedulers;
 using MesosOrleans.Silo.Telemetry;
@@ -31,6 +32,7 @@ internal static class MesosEndpoints
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
         services.AddSingleton<OperatorOperations>();
         services.AddSingleton<SessionCookie>();
+        services.AddSingleton<QuotaEndpoint>();
         services.AddSingleton<AgentPasses>();
         services.AddSingleton<ScheduleCalls>();
         services.AddSingleton<OperatorReads>();
@@ -69,6 +71,8 @@ internal static class MesosEndpoints
         app.MapTasks();
         app.MapSchedule();
         app.MapRoles();
+        QuotaEndpoint.Map(app);
+        WeightsEndpoint.Map(app);
         app.MapStats();
         app.MapRegistry();
         app.MapReplicas();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -39,6 +40,17 @@ internal static class JsonRequest
         return !Utf8.IsValid(body) ? throw new JsonException("the body is not valid Unicode; send UTF-8")
             : body.Length > CommentedBytesMax ? JsonDocument.Parse(body.ToArray(), Lenient)
             : JsonDocument.Parse(CommentedText.BlankCommentLines(Encoding.UTF8.GetString(body)), Lenient);
+    }
+
+    /// <inheritdoc cref="Read"/>
+    public static ImmutableArray<T> ReadArray<T>(MessageCodec<T> codec, ReadOnlySpan<byte> body, string contentType)
+    {
+        body = ToUtf8(body, CharsetOf(contentType));
+        var text = Utf8.IsValid(body) ? Encoding.UTF8.GetString(body) : throw new JsonException("the body is not valid UTF-8");
+        using var document = JsonDocument.Parse(CommentedText.BlankCommentLines(text), Lenient);
+        return document.RootElement.ValueKind == JsonValueKind.Array
+            ? [.. document.RootElement.EnumerateArray().Select(item => codec.FromJson(item, Dialect.V1))]
+            : throw new JsonException("expected an array");
     }
 
     private static string? CharsetOf(string contentType) =>

@@ -44,6 +44,8 @@ internal static class SiloRoutes
         ["/help/{**subject}"] = HttpAccess.Read,
         // Each call has a rule of its own besides.
         ["/master/api/v1"] = HttpAccess.Read,
+        ["/master/quota"] = HttpAccess.Read,
+        ["/master/weights"] = HttpAccess.Read,
         // What is nowhere: only who may read is told.
         ["/{*path:nonfile}"] = HttpAccess.Read,
         ["/{**path:file}"] = HttpAccess.Read,

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Http;
@@ -12,6 +14,17 @@ namespace MesosOrleans.Http;
 /// <param name="Held">Their unfinished tasks and their offers.</param>
 public sealed record RoleView(string Name, double Weight, ImmutableArray<FrameworkId> Frameworks, Resources Held)
 {
+    /// <summary>Null if the allocator did not tell.</summary>
+    public RoleUsage? Usage { get; init; }
+
+    /// <summary>Adds the usage, the roles that have only quota or reservations, and all ancestors, as Mesos 1.x lists them.</summary>
+    public static IEnumerable<RoleView> Complete(ImmutableArray<RoleView> roles, UsageReport? usage)
+    {
+        var known = roles.ToDictionary(role => role.Name);
+        return RolePath.WithAncestors(known.Keys.Concat(usage?.Roles.Keys.AsEnumerable() ?? [])).Select(name =>
+            known.GetValueOrDefault(name, new(name, 1, [], default)) with { Usage = usage?.Roles.GetValueOrDefault(name, new()) });
+    }
+
     /// <summary>All roles by their names: those that the operator has named, and those that frameworks have.</summary>
     /// <param name="roles">Weights by role; one that is not there has 1.</param>
     /// <param name="frameworks">The first page of each framework.</param>

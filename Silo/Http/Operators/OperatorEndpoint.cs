@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.Operators;
 using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Maintenance;
+using MesosOrleans.Silo.Http.Quota;
 using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
@@ -33,6 +34,8 @@ internal static class OperatorEndpoint
                     { Type: MasterCallType.Teardown } => writes.Teardown(http, call.Teardown!.FrameworkId),
                     { Type: MasterCallType.MarkAgentGone } => writes.MarkGone(http, call.MarkAgentGone!.SlaveId),
                     { Type: MasterCallType.UpdateWeights } => writes.SetWeights(http, call.UpdateWeights!.WeightInfos),
+                    { Type: MasterCallType.GetQuota or MasterCallType.UpdateQuota or MasterCallType.SetQuota or MasterCallType.RemoveQuota }
+                        => http.RequestServices.GetRequiredService<QuotaEndpoint>().AnswerCall(http, call, format),
                     { Type: MasterCallType.DrainAgent } => writes.Drain(http, call.DrainAgent!),
                     { Type: MasterCallType.DeactivateAgent } => writes.SetActive(http, call.DeactivateAgent!.SlaveId, false),
                     { Type: MasterCallType.ReactivateAgent } => writes.SetActive(http, call.ReactivateAgent!.SlaveId, true),

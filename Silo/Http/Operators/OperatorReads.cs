@@ -11,7 +11,7 @@ internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
     /// <summary>False: it is no question, or one that is not understood.</summary>
     public static bool Knows(MasterCallType type) => type is MasterCallType.GetState or MasterCallType.GetAgents or MasterCallType.GetFrameworks or MasterCallType.GetExecutors
         or MasterCallType.GetTasks or MasterCallType.GetRoles or MasterCallType.GetWeights or MasterCallType.GetMaster or MasterCallType.GetOperations
-        or MasterCallType.GetQuota;
+       ;
 
     /// <summary>The answer to a known question; null while nobody leads.</summary>
     public async Task<MasterResponse?> Answer(MasterCallType type, CancellationToken cancelled) =>
@@ -37,7 +37,6 @@ internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
             GetOperations = new([.. (await cluster.SummarizeSlaves(registry, cancelled))
                 .SelectMany(slave => slave.Operations, (slave, record) => record.ToPart(slave.Info.Id))]),
         },
-        MasterCallType.GetQuota => new() { Type = MasterResponseType.GetQuota, GetQuota = new StatusPart(BarePart.Instance) },
         _ => throw new ArgumentOutOfRangeException(nameof(type), type, "no question about the cluster"),
     };
 }

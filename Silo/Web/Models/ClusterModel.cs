@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Pages;
@@ -55,6 +57,7 @@ public sealed class ClusterModel
     /// <param name="view">What was read.</param>
     /// <param name="roles">Weights by role.</param>
     /// <param name="now">When.</param>
+    /// <param name="usage">The roles' quota and use, if the allocator told.</param>
     public static ClusterModel Of(ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(view);
@@ -90,7 +93,7 @@ public sealed class ClusterModel
             Tasks = tasks,
             States = states,
             Offers = [.. view.Frameworks.SelectMany(framework => framework.Offers.Select(offer => new OfferRow(offer, framework.Info.Name)))],
-            Roles = RolesOf(frameworks, roles, total),
+            Roles = RolesOf(frameworks, roles, total, usage?.Roles ?? []),
         };
     }
 
@@ -131,15 +134,23 @@ public sealed class ClusterModel
             view.Offers.Length, held, shares, Shares.Dominant(held, total));
     }
 
-    private static ImmutableArray<RoleRow> RolesOf(ImmutableArray<FrameworkRow> frameworks, IReadOnlyDictionary<string, double> roles, Resources total)
+    private static ImmutableArray<RoleRow> RolesOf(
+        ImmutableArray<FrameworkRow> frameworks, IReadOnlyDictionary<string, double> roles, Resources total,
+        Dictionary<string, RoleUsage> usage)
     {
         var live = frameworks.Where(row => row.State != FrameworkStanding.Completed).ToArray();
         var members = live.SelectMany(row => row.Info.AllRoles().Select(role => (Role: role, Row: row))).ToLookup(member => member.Role, member => member.Row);
-        var held = live.SelectMany(row => row.HeldAs).ToLookup(share => share.Holder.Role);
-        return [.. roles.Keys.Union(members.Select(role => role.Key)).Union(held.Select(role => role.Key)).Order(StringComparer.Ordinal).Select(role =>
+        var held = live.SelectMany(row => row.HeldAs)
+            .SelectMany(share => RolePath.Upwards(share.Holder.Role), (share, role) => (share, role))
+            .ToLookup(pair => pair.role, pair => pair.share);
+        string[] names = [.. roles.Keys, .. members.Select(role => role.Key), .. held.Select(role => role.Key), .. usage.Keys];
+        return [.. RolePath.WithAncestors(names).Select(role =>
         {
             var sum = FrameworkPages.Sum(held[role]);
-            return new RoleRow(role, roles.GetValueOrDefault(role, 1), [.. members[role]], sum, Shares.Dominant(sum, total));
+            return new RoleRow(role, roles.GetValueOrDefault(role, 1), [.. members[role]], sum, Shares.Dominant(sum, total))
+            {
+                Usage = usage.GetValueOrDefault(role),
+            };
         })];
     }
 }

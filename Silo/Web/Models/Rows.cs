@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 
@@ -83,10 +84,12 @@ public sealed record OfferRow(Offer Offer, string Framework);
 /// <param name="Name">The role.</param>
 /// <param name="Weight">In the allocation.</param>
 /// <param name="Frameworks">Those that have not ended.</param>
-/// <param name="Held">By them together.</param>
+/// <param name="Held">By them and by those of its descendants.</param>
 /// <param name="Share">Its dominant share, 0 to 1.</param>
 public sealed record RoleRow(string Name, double Weight, IReadOnlyList<FrameworkRow> Frameworks, Resources Held, double Share)
 {
     /// <summary>What the allocation compares: the share by the weight; the role with the least is offered first.</summary>
     public double WeightedShare => Share / Weight;
+
+    public RoleUsage? Usage { get; init; }
 }

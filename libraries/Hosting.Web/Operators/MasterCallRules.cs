@@ -44,6 +44,7 @@ internal static class MasterCallRules
         MasterCallType.SetLoggingLevel => HttpAccess.Change,
         MasterCallType.UpdateMaintenanceSchedule or MasterCallType.StartMaintenance or MasterCallType.StopMaintenance => HttpAccess.Known,
         MasterCallType.Teardown or MasterCallType.MarkAgentGone or MasterCallType.UpdateWeights or MasterCallType.DrainAgent or MasterCallType.DeactivateAgent or MasterCallType.ReactivateAgent => HttpAccess.Known,
+        MasterCallType.UpdateQuota or MasterCallType.SetQuota or MasterCallType.RemoveQuota => HttpAccess.Known,
         _ => HttpAccess.Read,
     };
 }

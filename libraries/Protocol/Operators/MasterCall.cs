@@ -62,7 +62,7 @@ internal sealed record MasterCall : IProcessCall
     public AgentCallPart? ReactivateAgent { get; init; }
 
     [Id(20)]
-    public BarePart? UpdateQuota { get; init; }
+    public UpdateQuotaCall? UpdateQuota { get; init; }
 
     [Id(16)]
     public TeardownCall? Teardown { get; init; }
@@ -71,10 +71,10 @@ internal sealed record MasterCall : IProcessCall
     public AgentCallPart? MarkAgentGone { get; init; }
 
     [Id(14)]
-    public BarePart? SetQuota { get; init; }
+    public SetQuotaCall? SetQuota { get; init; }
 
     [Id(15)]
-    public BarePart? RemoveQuota { get; init; }
+    public RemoveQuotaCall? RemoveQuota { get; init; }
 
     public ProcessCallType? OfProcess => Type is >= MasterCallType.GetHealth and <= MasterCallType.ReadFile ? (ProcessCallType)Type : null;
 }

@@ -46,7 +46,7 @@ internal sealed record MasterResponse
     public SchedulePart? GetMaintenanceSchedule { get; init; }
 
     [Id(19)]
-    public StatusPart? GetQuota { get; init; }
+    public QuotaPart? GetQuota { get; init; }
 }
 
 /// <summary>Kinds of answers; the numbers are not those of the calls.</summary>
@@ -252,7 +252,3 @@ internal sealed record MasterPart
     [Id(3)]
     public double? ElectedTime { get; init; }
 }
-
-/// <summary>Maintenance or quotas: there are none.</summary>
-[Message]
-internal sealed record StatusPart([property: Id(1)] BarePart Status);

@@ -175,6 +175,9 @@ public readonly partial record struct Resources
 
     internal Resources Select(Converter<Resource, Resource> change) => Of(Array.ConvertAll(ToEntries(), change));
 
+    /// <summary>The inverse of <see cref="Common"/>.</summary>
+    internal static Resources OfCommon(long cpus, long disk, long mem) => new(cpus, disk, mem, []);
+
     /// <summary>Not to be written to.</summary>
     internal Resource[] ToEntries() => ResourceEntries.Interleave(ResourceEntries.Of(_cpus, _disk, _mem), Rest);
 

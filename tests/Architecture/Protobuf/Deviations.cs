@@ -7,6 +7,8 @@ internal static class Deviations
     public static readonly HashSet<string> Required =
     [
         "TaskInfo.LimitsEntry.key", "TaskInfo.LimitsEntry.value", "Task.LimitsEntry.key", "Task.LimitsEntry.value",
+        "quota.QuotaConfig.GuaranteesEntry.key", "quota.QuotaConfig.GuaranteesEntry.value",
+        "quota.QuotaConfig.LimitsEntry.key", "quota.QuotaConfig.LimitsEntry.value",
         "scheduler.OfferConstraints.RoleConstraintsEntry.key", "scheduler.OfferConstraints.RoleConstraintsEntry.value",
     ];
 

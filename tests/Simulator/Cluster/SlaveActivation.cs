@@ -115,6 +115,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public LedgerReport Offer(ImmutableArray<OfferRequest> requests)
     {
+        if (Machine?.AnswerOutdated(requests.AsSpan()) is { } latest)
+            return Cluster.Machinery.Report(latest);
         Machine?.Offer(requests.AsSpan(), _effects);
         SendOffers();
         return ReportLedger();

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Terminal;
 using MesosOrleans.Tests.Unit.Cli.Cluster;
@@ -51,14 +52,21 @@ public sealed class ListingTextTests
     }
 
     [Fact]
-    public void Roles_are_those_of_the_flags_with_what_their_frameworks_hold() => Assert.Equal(
-        """
-        NAME  WEIGHT  FRAMEWORKS  CPUS  MEM  DISK
-        *     1       0           0     0    0
-        ads   2.5     1           0.1   8    0
-        web   1       0           0     0    0
+    public void Roles_are_listed_with_their_quota_if_the_silo_knows_it()
+    {
+        var document = JsonElement.Parse("""
+            {"roles":[{"name":"*","weight":1,"frameworks":[],"resources":{"cpus":0,"mem":0,"disk":0}},
+              {"name":"ads","weight":2.5,"frameworks":["F0"],"resources":{"cpus":0.1,"mem":8,"disk":0},"reserved":{"disk":5},
+               "quota":{"guarantee":{},"limit":{"cpus":4,"gpus":0}}}]}
+            """);
+        Assert.Equal(
+            """
+            NAME  WEIGHT  FRAMEWORKS  CPUS  MEM  DISK  RESERVED  GUARANTEE  LIMIT
+            *     1       0           0     0    0     -         -          -
+            ads   2.5     1           0.1   8    0     disk:5    -          cpus:4;gpus:0
 
-        """, Table(AllListings.Roles));
+            """, ListingText.Table(AllListings.Roles, AllListings.Roles.Rows(document, false), new Paint(isOn: false)));
+    }
 
     [Fact]
     public void As_json_each_row_is_as_the_silo_wrote_it()

@@ -41,7 +41,8 @@ public sealed class MasterAnswersTests
     public void A_part_of_which_there_is_nothing_is_there_and_empty()
     {
         Assert.Equal("""{"type":"GET_TASKS","get_tasks":{}}""", Json(new MasterResponse { Type = MasterResponseType.GetTasks, GetTasks = new TasksPart() }));
-        Assert.Equal("""{"type":"GET_QUOTA","get_quota":{"status":{}}}""", Json(new MasterResponse { Type = MasterResponseType.GetQuota, GetQuota = new StatusPart(BarePart.Instance) }));
+        Assert.Equal("""{"type":"GET_QUOTA","get_quota":{"status":{}}}""",
+            Json(new MasterResponse { Type = MasterResponseType.GetQuota, GetQuota = new(new QuotaStatus()) }));
         // The type, and a message of no length.
         Assert.Equal("080C6A00", Convert.ToHexString(MasterResponseCodec.Instance.ToProtobuf(new MasterResponse { Type = MasterResponseType.GetTasks, GetTasks = new TasksPart() }, Dialect.V1)));
     }

@@ -1,0 +1,70 @@
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Allocation;
+
+/// <summary>
+/// The free reservations of one slave, grouped by role. An allocation asks for many roles' part of a slave, and the groups spare it
+/// a walk over every labelled entry for each of them.
+/// </summary>
+internal sealed class FreeReservations
+{
+    private readonly (string Role, Resources Free)[] _groups;
+
+    private FreeReservations((string, Resources)[] groups) => _groups = groups;
+
+    public bool IsEmpty => Array.TrueForAll(_groups, static group => group.Free.IsEmpty);
+
+    /// <summary>Null if nothing is reserved.</summary>
+    public static FreeReservations? Of(Resources available)
+    {
+        (string Role, Resources Free)[] groups = [];
+        foreach (var entry in available.Others)
+        {
+            if (entry.Role != Resource.AnyRole && !Has(groups, entry.Role))
+            {
+                groups = [.. groups, (entry.Role, available.ForRole(entry.Role))];
+            }
+        }
+
+        return groups.Length == 0 ? null : new(groups);
+    }
+
+    /// <summary>What is reserved for the role or one of its ancestors.</summary>
+    public Resources For(string role)
+    {
+        Resources sum = default;
+        foreach (ref readonly var group in _groups.AsSpan())
+        {
+            if (!group.Free.IsEmpty && RolePath.IsWithin(role, group.Role))
+            {
+                sum += group.Free;
+            }
+        }
+
+        return sum;
+    }
+
+    public void Remove(string role, Resources taken)
+    {
+        foreach (ref var group in _groups.AsSpan())
+        {
+            if (RolePath.IsWithin(role, group.Role))
+            {
+                group.Free -= taken;
+            }
+        }
+    }
+
+    private static bool Has((string Role, Resources Free)[] groups, string role)
+    {
+        foreach (ref readonly var group in groups.AsSpan())
+        {
+            if (group.Role == role)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
