@@ -24,20 +24,28 @@ internal sealed class AllocatorBench
     private readonly Dictionary<FrameworkId, string> _roles = [];
     private readonly HashSet<(FrameworkId Framework, SlaveId Slave)> _refused = [];
     private readonly SlaveLedgerView[] _slaves;
+    private readonly Percentiles _allocateTimes = new();
+    private readonly Percentiles _ledgerTimes = new();
 
-    public AllocatorBench(int slaves, int frameworks, int roles)
+    public AllocatorBench(int slaves, int frameworks, int roles, QuotaLoad? load = null)
     {
         _weights = Enumerable.Range(0, roles).ToDictionary(number => $"role-{number}", number => 1.0 + (number % 3));
         _allocator = new HierarchicalAllocator(new AllocatorSettings(
             new Dictionary<string, double>(_weights) { ["*"] = 1 }, TimeSpan.FromSeconds(1)));
         _slaves = [.. Enumerable.Range(0, slaves).Select(number =>
             new SlaveLedgerView(new SlaveId($"S-{number}"), true, true, Sizes[number % Sizes.Length], []))];
+        if (load is not null)
+        {
+            _slaves = [.. _slaves.Select((slave, number) => slave with { Total = load.Reserve(slave.Total, number, roles) })];
+            _allocator.SetQuotas(QuotaLoad.QuotasOf(_weights.Keys, Sum(_slaves.Select(slave => slave.Total))));
+        }
+
         GiveBack();
         foreach (var number in Enumerable.Range(0, frameworks))
         {
             var id = new FrameworkId($"F-{number:0000}");
             _roles.Add(id, $"role-{number % roles}");
-            _allocator.SetFramework(id, [(_roles[id], true)], false);
+            _allocator.SetFramework(id, [(_roles[id], true)], false, ResourceFeatures.All);
             RefuseHalf(id);
         }
     }
@@ -48,22 +56,18 @@ internal sealed class AllocatorBench
         var (roles, allocations) = (flags.Get(BenchFlags.RoleCount), flags.Get(BenchFlags.Allocations));
         var bench = new AllocatorBench(slaves, frameworks, roles);
         bench.Check(bench._allocator.Allocate(bench._now));
-        var times = new Percentiles();
+        var load = new QuotaLoad(flags.Get(BenchFlags.Reservations), flags.Get(BenchFlags.ReservedRoles));
+        var loaded = flags.Get(BenchFlags.Quota) ? new AllocatorBench(slaves, frameworks, roles, load) : null;
+        var loadedOffers = loaded?.CheckQuota(loaded._allocator.Allocate(loaded._now));
         for (var i = 0; i < allocations; i++)
         {
             cancel.ThrowIfCancellationRequested();
-            bench.GiveBack();
-            GC.Collect();
-            var begin = TimeProvider.System.GetTimestamp();
-            var proposals = bench._allocator.Allocate(bench._now).Count;
-            times.Add(TimeProvider.System.GetElapsedTime(begin).TotalMilliseconds);
-            if (proposals < slaves)
-            {
-                throw new InvalidOperationException($"allocation {i} proposes {proposals} of {slaves} slaves");
-            }
+            bench.Measure();
+            loaded?.Measure();
         }
 
-        return Task.FromResult(new JsonObject
+        var times = bench._allocateTimes;
+        var result = new JsonObject
         {
             ["bench"] = "allocator",
             ["slaves"] = slaves,
@@ -73,7 +77,17 @@ internal sealed class AllocatorBench
             ["allocations"] = allocations,
             ["allocate_p50_ms"] = times.At(0.5),
             ["allocate_max_ms"] = times.At(1),
-        });
+            ["ledgers_p50_ms"] = bench._ledgerTimes.At(0.5),
+        };
+        if (loaded is not null)
+        {
+            result["quota_offers"] = loadedOffers;
+            result["quota_allocate_p50_ms"] = loaded._allocateTimes.At(0.5);
+            result["quota_ledgers_p50_ms"] = loaded._ledgerTimes.At(0.5);
+            result["quota_ratio"] = Math.Round(loaded._allocateTimes.At(0.5) / Math.Max(times.At(0.5), 0.001), 2);
+        }
+
+        return Task.FromResult(result);
     }
 
     /// <summary>Gives all slaves back and allocates them. How many are proposed.</summary>
@@ -81,6 +95,31 @@ internal sealed class AllocatorBench
     {
         GiveBack();
         return _allocator.Allocate(_now).Count;
+    }
+
+    /// <summary>Times the intake of all ledgers, and then the allocation.</summary>
+    private void Measure()
+    {
+        var begin = TimeProvider.System.GetTimestamp();
+        GiveBack();
+        _ledgerTimes.Add(TimeProvider.System.GetElapsedTime(begin).TotalMilliseconds);
+        GC.Collect();
+        begin = TimeProvider.System.GetTimestamp();
+        var proposals = _allocator.Allocate(_now).Count;
+        _allocateTimes.Add(TimeProvider.System.GetElapsedTime(begin).TotalMilliseconds);
+        Demand(proposals >= _slaves.Length, $"it proposes {proposals} of {_slaves.Length} slaves");
+    }
+
+    /// <summary>Returns the number of proposals.</summary>
+    private int CheckQuota(IReadOnlyList<OfferProposal> proposals)
+    {
+        Demand(proposals.DistinctBy(proposal => proposal.SlaveId).Count() == _slaves.Length, "a slave is proposed to nobody");
+        foreach (var (role, quota) in _allocator.Quotas)
+        {
+            Demand(QuotaLoad.IsWithinQuota(proposals, role, quota), $"{role} gets less than its guarantee or more than its limit");
+        }
+
+        return proposals.Count;
     }
 
     /// <summary>All slaves are free again, and are looked at by the next allocation.</summary>

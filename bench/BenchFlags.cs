@@ -74,12 +74,21 @@ internal static class BenchFlags
     public static readonly Flag<int> RoleCount =
         Flag.Integer("roles", 20, "Number of roles, with different weights.", min: 1).FromCommandLineOnly();
 
+    public static readonly Flag<bool> Quota = Flag.Bool(
+        "quota", false, "Also times the cluster with quota on each role and reservations on each agent.").FromCommandLineOnly();
+
+    public static readonly Flag<int> Reservations =
+        Flag.Integer("reservations", 10, "With --quota: labelled reservations on each agent.", max: 1000).FromCommandLineOnly();
+
+    public static readonly Flag<int> ReservedRoles =
+        Flag.Integer("reserved_roles", 1, "With --quota: roles that share an agent's reservations.", 1, 1000).FromCommandLineOnly();
+
     public static readonly Flag<int> Allocations =
         Flag.Integer("allocations", 20, "Number of full allocations to time.", min: 1).FromCommandLineOnly();
 
     public static readonly FlagSet Allocator = new(
         "mesos bench allocator", "Times a full allocation in which each framework refuses half of the agents.",
-        [AllocatedSlaves, Frameworks, RoleCount, Allocations]);
+        [AllocatedSlaves, Frameworks, RoleCount, Allocations, Quota, Reservations, ReservedRoles]);
 
     public static readonly Flag<int> StateSlaves =
         Flag.Integer("slaves", 10_000, "Number of emulated agents.", min: 1).FromCommandLineOnly();

@@ -36,6 +36,9 @@ public sealed class SlaveLedger
     /// <summary>Rises with each change and each report.</summary>
     public long Version { get; private set; }
 
+    /// <summary>Used and offered.</summary>
+    public IReadOnlyDictionary<FrameworkRole, Resources> Held => _held;
+
     public int OfferCount => _offers.Count;
 
     /// <summary>The frameworks that use or are offered something, once for each role.</summary>

@@ -47,6 +47,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <inheritdoc cref="SlaveLedger.HasEndedOffer"/>
     public bool HasEndedOffer => _ledger.HasEndedOffer;
 
+    public IReadOnlyDictionary<FrameworkRole, Resources> Held => _ledger.Held;
+
     public int OfferCount => _ledger.OfferCount;
 
     public IEnumerable<FrameworkId> Holders => _ledger.Holders;

@@ -70,6 +70,8 @@ internal static class BenchRuns
             new Measure("the same of 1,000 slaves, ms", "allocate_p50_ms")),
         new("allocator --slaves=50000", "--allocations=2",
             new Measure("the same of 50,000 slaves, ms", "allocate_p50_ms")),
+        new("allocator --quota", "--allocations=5",
+            new Measure("allocation with quota and reservations, times the plain one", "quota_ratio", 3)),
         new("slaves --count=5000 --replicas=3", "--count=2000",
             new Measure("slaves register over three replicas of the log, s", "registered_s", 1.5),
             new Measure("of that, the process of the agents connects, s", "connect_s")),

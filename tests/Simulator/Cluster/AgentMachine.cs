@@ -50,6 +50,8 @@ internal sealed class AgentMachine
         }
     }
 
+    public Resources ResourcesOf(LaunchModel launch) => _tasks[(launch.Framework, launch.Task)].Resources;
+
     public void Launch(FrameworkInfo framework, TaskInfo task, LaunchModel launch)
     {
         var id = framework.Id!.Value;

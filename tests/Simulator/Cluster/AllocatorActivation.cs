@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
@@ -12,6 +13,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
     private readonly HierarchicalAllocator _allocator;
     private readonly AllocatorIntake _intake;
     private readonly OfferPacing _pacing;
+    private readonly QuotaAudit _audit;
     private int _missing;
     private bool _raised;
     private int _alarms;
@@ -19,9 +21,13 @@ internal sealed class AllocatorActivation : SimulatedActivation
     public AllocatorActivation(SimulatedCluster cluster, SimulatedProcess silo)
         : base(cluster, silo)
     {
-        _allocator = new HierarchicalAllocator(new AllocatorSettings(cluster.Settings.Roles, cluster.Settings.AllocationInterval));
+        _allocator = new HierarchicalAllocator(new AllocatorSettings(cluster.Settings.Roles, cluster.Settings.AllocationInterval)
+        {
+            ImplicitRoles = cluster.Settings.ImplicitRoles,
+        });
         _intake = new AllocatorIntake(_allocator);
         _pacing = new OfferPacing(_allocator, _intake);
+        _audit = new QuotaAudit(_allocator, _intake);
     }
 
     public ImmutableArray<OfferRequest> ReportLedger(LedgerReport report)
@@ -51,6 +57,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
     public bool RemoveSlave(SlaveId slave)
     {
         _intake.RemoveSlave(slave);
+        SetAlarm();
         return true;
     }
 
@@ -118,10 +125,40 @@ internal sealed class AllocatorActivation : SimulatedActivation
         {
             if (--_missing > 0 || failed)
                 return;
+            if (Cluster.Quota is { } quota)
+            {
+                _allocator.SetQuotas(Cluster.Machinery.Quotas(quota.Stored));
+                Audit([], registry);
+                Every(TimeSpan.FromSeconds(1), () => MaintainQuota(quota));
+            }
+
             _pacing.IsReady = true;
             Raise();
         }
     }
+
+    private void MaintainQuota(QuotaModel quota)
+    {
+        quota.TightenIfDue(_allocator);
+        _allocator.SetQuotas(Cluster.Machinery.Quotas(quota.Stored));
+        foreach (var slave in _allocator.PlanRescinds())
+            Ask(() => Cluster.Silos.Slave(slave).Runs(grain => grain.RescindOffers()), _ => { });
+        if (_audit.IsDue(World.GetUtcNow()))
+        {
+            var known = _audit.Begin(World.GetUtcNow());
+            Ask(
+                () => Cluster.Silos.Registrar().Hears((RegistrarActivation grain, Action<RegistryReading> reply) => grain.Read(reply)),
+                reading => Audit(known, reading));
+        }
+
+        SetAlarm();
+        if (_allocator.HasMore)
+            Raise();
+    }
+
+    private void Audit(SlaveId[] known, RegistryReading reading) => _audit.Finish(
+        known, [.. reading.Slaves.Select(slave => Cluster.Machinery.Audited(reading.Registry.Slaves[slave].Info))],
+        reading.Unreachable.Contains);
 
     private void Raise()
     {
@@ -141,7 +178,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
         for (var next = 0; next < wave.Count;)
         {
             var (slave, requests) = OfferPacing.NextCall(wave, ref next);
-            Propose(slave, requests);
+            Propose(slave, ImmutableArray.CreateRange(requests, Cluster.Machinery.Request));
         }
 
         if (_allocator.HasMore)

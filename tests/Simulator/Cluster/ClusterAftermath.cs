@@ -74,6 +74,8 @@ internal static class ClusterAftermath
     /// <summary>Every resource is in an offer that its framework knows (invariant 4: nothing is lost either).</summary>
     private static string? Unoffered(SimulatedCluster cluster, IReadOnlyList<FrameworkUser> users)
     {
+        if (cluster.Quota?.Unsettled() is { } problem)
+            return problem;
         if (users.All(user => user.IsOver))
             return null;
         var known = users.Where(user => !user.IsOver).SelectMany(user => user.Scheduler!.Offers.Keys).ToHashSet();
@@ -83,7 +85,8 @@ internal static class ClusterAftermath
             if (slave.Machine is not { Connected: true, Removing: false } machine)
                 continue;
             outstanding += machine.OfferCount;
-            if (AllocationSlave.IsOfUse(machine.Total - machine.Offered) && users.Any(user => !user.IsOver && (!user.Info.Checkpoint || machine.Info.Checkpoint)))
+            if (AllocationSlave.IsOfUse(machine.Total - machine.Offered) && users.Any(user => !user.IsOver
+                && cluster.Quota?.HasRoom(user.Info.Role) != false && (!user.Info.Checkpoint || machine.Info.Checkpoint)))
                 return $"invariant 7: of {slave.Id} only {machine.Offered} of {machine.Total} is offered";
         }
 

@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Partitions;
+using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -38,6 +41,15 @@ internal sealed record ClusterMachinery
     public Func<SlaveRetention, SlaveRetention> ReadOutage { get; init; } = record => record;
 
     public Func<SlaveRetention, SlaveRetention, DateTimeOffset?, SlaveRetention> UpdateRetention { get; init; } = RetentionRules.Update;
+
+    /// <summary>What the allocator reads of the stored quotas.</summary>
+    public Func<ImmutableDictionary<string, RoleQuota>, ImmutableDictionary<string, RoleQuota>> Quotas { get; init; } = quotas => quotas;
+
+    /// <summary>What the allocator reads of an admitted slave.</summary>
+    public Func<SlaveInfo, SlaveInfo> Audited { get; init; } = info => info;
+
+    /// <summary>What a slave grain hears of a proposal.</summary>
+    public Func<OfferRequest, OfferRequest> Request { get; init; } = request => request;
 
     /// <summary>The decision to remove a slave.</summary>
     public Action<SlaveMachine, SlaveEffects> BeginRemoval { get; init; } = (machine, effects) => machine.BeginRemoval(effects);

@@ -47,6 +47,8 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
 
     public ImmutableArray<FrameworkPlan> Frameworks { get; init; } = [];
 
+    public QuotaPlan? Quota { get; init; }
+
     /// <summary>Half of the silos hear late that another one was declared dead, and call it until then.</summary>
     public bool NewsIsLate { get; init; }
 

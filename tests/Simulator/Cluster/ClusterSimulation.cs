@@ -26,6 +26,7 @@ internal sealed class ClusterSimulation
         _scenario = scenario;
         _trace = traced ? [] : null;
         _cluster = new SimulatedCluster(scenario, machinery, traced ? _trace!.Add : null);
+        _cluster.Quota = scenario.Quota is { } quota ? new QuotaModel(_cluster, quota, _machines, _users) : null;
         var random = _cluster.World.Random;
         for (var i = 0; i < scenario.Slaves; i++)
             _machines.Add(new AgentMachine(_cluster, i, Resources.Parse($"cpus:{random.Next(2, 6)};mem:{random.Next(2, 6) * 128}"), random.Next(4) > 0));

@@ -7,10 +7,11 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 internal static class ClusterSimulationCommand
 {
     private static readonly Flag<bool> Large = Flag.Bool("large", false, "Simulates clusters of 2,000 agents and 40 frameworks.");
+    private static readonly Flag<bool> Quota = Flag.Bool("quota", false, "Simulates small clusters with nested roles and quota.");
     private static readonly FlagSet Flags = new(
         "mesos sim cluster",
         "Simulates a cluster with crashes, pauses, partitions, and delayed, lost or duplicated messages. On a violation, prints the "
-        + "seed and the shortest trace found, and exits with 1.", [SimulationCommand.Seeds, SimulationCommand.From, Large]);
+        + "seed and the shortest trace found, and exits with 1.", [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota]);
 
     /// <param name="args">Flags.</param>
     /// <param name="machinery">The product as it is, or as tests have broken it.</param>
@@ -19,9 +20,12 @@ internal static class ClusterSimulationCommand
     {
         if (!ProgramFlags.Read(Flags, args, out var flags, out var exitCode))
             return exitCode;
+        if (flags.Get(Quota) && flags.Get(Large))
+            return ProgramFlags.Refuse(Flags.Name, "give either --quota or --large");
 
         var (from, count) = (flags.Get(SimulationCommand.From), flags.Get(SimulationCommand.Seeds));
-        Func<int, ClusterScenario> scenario = flags.Get(Large) ? ClusterScenario.Large : ClusterScenario.Of;
+        Func<int, ClusterScenario> scenario = flags.Get(Quota) ? QuotaPlan.Scenario
+            : flags.Get(Large) ? ClusterScenario.Large : ClusterScenario.Of;
         var began = Stopwatch.GetTimestamp();
         var failed = Search(from, count, scenario, machinery, out var outcomes);
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;

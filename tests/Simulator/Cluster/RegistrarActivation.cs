@@ -8,7 +8,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>What the registry held at one moment.</summary>
-internal readonly record struct RegistryReading(ImmutableArray<SlaveId> Slaves, ImmutableArray<FrameworkId> Frameworks);
+internal readonly record struct RegistryReading(
+    ImmutableArray<SlaveId> Slaves, ImmutableArray<FrameworkId> Frameworks, Registry Registry, ImmutableArray<SlaveId> Unreachable);
 
 /// <summary>
 /// What the registrar grain does, around the same rules. Its log is one value here that takes from the newest activation only: what an older one is asked is never answered, as its append fails.
@@ -83,7 +84,9 @@ internal sealed class RegistrarActivation : SimulatedActivation
     public void Find(SlaveId slave, Action<SlaveInfo?> answer) => Confirmed(() => answer(InfoOf(slave)));
 
     public void Read(Action<RegistryReading> answer) => Confirmed(() =>
-        answer(new RegistryReading([.. Cluster.Records.Slaves], [.. Cluster.Records.Frameworks])));
+        answer(new RegistryReading(
+            [.. Cluster.Records.Slaves], [.. Cluster.Records.Frameworks], Cluster.Records.Registry,
+            [.. Cluster.Records.Unreachable.Keys])));
 
     public void AddFramework(FrameworkId framework, Action<bool> answer) => Confirmed(() =>
     {

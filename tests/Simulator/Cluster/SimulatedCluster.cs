@@ -28,6 +28,9 @@ internal sealed class SimulatedCluster
 
     public ClusterModel Model { get; }
 
+    /// <summary>Null in a run without quota.</summary>
+    public QuotaModel? Quota { get; set; }
+
     public DurableRecords Records { get; }
 
     public SimulatedSilos Silos { get; }

@@ -122,6 +122,12 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         return ReportLedger();
     }
 
+    public void RescindOffers()
+    {
+        Machine?.RescindAll(_effects);
+        CarryOut();
+    }
+
     public LedgerReport ReportLedger() => Cluster.Machinery.Report(_lifecycle.ReportLedger());
 
     public bool Wake(SlaveInfo info)
@@ -217,6 +223,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         {
             Cluster.Machinery.SlaveStep(Machine, _effects);
             Cluster.Model.Stepped(Machine, _effects, Silo.Name);
+            Cluster.Quota?.Stepped(_effects);
         }
 
         foreach (var command in _effects.Commands)
