@@ -277,7 +277,13 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         effects.Ended.Add(framework);
     }
 
-    public LedgerReport ReportLedger() => _lastReport = _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with { Hostname = Info.Hostname, Drain = _drain, IsEmpty = _tasks.IsEmpty, TakesGrants = true };
+    public LedgerReport ReportLedger() => _lastReport = _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with
+    {
+        Hostname = Info.Hostname,
+        Drain = _drain,
+        IsEmpty = _tasks.IsEmpty,
+        TakesGrants = true,
+    };
 
     /// <summary>
     /// The answer to requests that rest on an outdated report; null for others. A new report would outdate the allocator's next requests

@@ -18,7 +18,8 @@ internal sealed class ClusterFeed(ClusterReader cluster, TimeProvider time, ILog
 
     protected override async Task<ClusterModel> Read(CancellationToken cancelled) =>
         ClusterModel.Of(
-            await cluster.Read(cancelled, _ends), await cluster.ReadWeights(cancelled), _time.GetUtcNow());
+            await cluster.Read(cancelled, _ends), await cluster.ReadWeights(cancelled), _time.GetUtcNow(),
+            usage: await cluster.ReadUsage(cancelled));
 
     protected override void Took(ClusterModel? before, ClusterModel now)
     {

@@ -19,7 +19,7 @@ internal static class RolesEndpoint
     public static async Task<ImmutableArray<RoleView>> Read(ClusterReader cluster, CancellationToken cancelled)
     {
         var usage = cluster.ReadUsage(cancelled);
-        return [.. RoleView.Complete(await ReadFlat(cluster, cancelled), await usage).Where(role => cluster.Filter.ShowsRole(role.Name))];
+        return [.. RoleView.Complete(await ReadFlat(cluster, cancelled), await usage)];
     }
 
     private static async Task<ImmutableArray<RoleView>> ReadFlat(ClusterReader cluster, CancellationToken cancelled) =>

@@ -58,7 +58,8 @@ public sealed class ClusterModel
     /// <param name="roles">Weights by role.</param>
     /// <param name="now">When.</param>
     /// <param name="usage">The roles' quota and use, if the allocator told.</param>
-    public static ClusterModel Of(ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now)
+    public static ClusterModel Of(
+        ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now, UsageReport? usage = null)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(roles);

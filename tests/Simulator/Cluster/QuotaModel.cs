@@ -6,7 +6,7 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
-/// <summary>Holds the stored quotas, and checks them against the slaves' ledgers and the running tasks, never the allocator's sums.</summary>
+/// <summary>Holds the stored quotas, and checks them against the slaves' ledgers and the running tasks.</summary>
 internal sealed class QuotaModel(SimulatedCluster cluster, QuotaPlan plan, IReadOnlyList<AgentMachine> machines, List<FrameworkUser> users)
 {
     /// <summary>Proposals made under the former limits may still be on their way.</summary>
@@ -35,7 +35,7 @@ internal sealed class QuotaModel(SimulatedCluster cluster, QuotaPlan plan, IRead
         foreach (var (_, fact) in effects.Facts)
         {
             if (plan.IsStrict && fact is SlaveFact.Offered { Offer: var offer } && Room(quotas, offer.Role) is < 0 and var room)
-                cluster.Model.Violate(10, $"the offer of {offer.Resources} on {offer.SlaveId} takes {offer.Role} {-room} CPUs past a limit");
+                cluster.Model.Violate(10, $"an offer on {offer.SlaveId} takes {offer.Role} {-room} CPUs past a limit");
         }
     }
 

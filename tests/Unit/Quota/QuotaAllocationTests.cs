@@ -168,7 +168,8 @@ public sealed class QuotaAllocationTests
         Assert.Equal([0], _scene.Cpus("db"));
 
         var audit = new QuotaAudit(_scene.Allocator, _scene.Intake);
-        SlaveInfo[] both = [.. _scene.Allocator.SlaveIds.Select(id => new SlaveInfo { Id = id, Hostname = "h", Resources = Parse("cpus:4") })];
+        SlaveInfo[] both =
+            [.. _scene.Allocator.SlaveIds.Select(id => new SlaveInfo { Id = id, Hostname = "h", Resources = Parse("cpus:4") })];
         audit.Finish(audit.Begin(_scene.Now), isUnreachable ? both : both[..1], id => id.Value == "s1");
         Assert.Equal([4], _scene.Cpus("db"));
     }

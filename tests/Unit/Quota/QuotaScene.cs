@@ -30,7 +30,8 @@ internal sealed class QuotaScene
         new() { Guarantees = Amounts(guarantee), Limits = Amounts(limit) };
 
     public static ImmutableDictionary<string, double> Amounts(string text) => text.Split(';', StringSplitOptions.RemoveEmptyEntries)
-        .Select(item => item.Split(':')).ToImmutableDictionary(item => item[0], item => double.Parse(item[1], CultureInfo.InvariantCulture));
+        .Select(item => item.Split(':'))
+        .ToImmutableDictionary(item => item[0], item => double.Parse(item[1], CultureInfo.InvariantCulture));
 
     public void Quota(string role, string guarantee = "", string limit = "") =>
         Allocator.SetQuotas(QuotaRules.Apply(Allocator.Quotas, new([new(role, QuotaOf(guarantee, limit))])));
