@@ -15,8 +15,9 @@ public sealed class SandboxCommandTests(LocalCluster cluster)
     public async Task The_files_of_a_task_are_listed_and_printed_also_after_its_end()
     {
         await using var framework = await TestFramework.Subscribe(cluster.Master);
-        await framework.Launch(TestFramework.Command("writer-7f3a", "for i in $(seq 20); do echo line $i; done; mkdir d; printf 'a\\0b' > d/f"));
-        await framework.Reaches("writer-7f3a", TaskState.Finished);
+        await framework.Launch(
+            TestFramework.Command("writer-7f-of-lines", "for i in $(seq 20); do echo line $i; done; mkdir d; printf 'a\\0b' > d/f"));
+        await framework.Reaches("writer-7f-of-lines", TaskState.Finished);
 
         Assert.Equal("d stderr stdout", (await Mesos.Run("ls", Master, "writer-7f")).Printed.Replace('\n', ' '));
         Assert.Contains("drwx", (await Mesos.Run("ls", Master, "-l", "writer-7f")).Printed, StringComparison.Ordinal);
@@ -24,7 +25,9 @@ public sealed class SandboxCommandTests(LocalCluster cluster)
         Assert.Equal(3, (int)json.Single()!["size"]!);
 
         Assert.EndsWith("line 20", (await Mesos.Run("cat", Master, "writer-7f")).Printed, StringComparison.Ordinal);
-        Assert.Equal("a\0b", (await Mesos.Run("cat", Master, "--task=7f3a", "--file=d/f")).Printed);
+        // Other tasks of this cluster have random hexadecimal IDs, so the part of the ID must not be hexadecimal.
+        var binary = await Mesos.Run("cat", Master, "--task=of-lines", "--file=d/f");
+        Assert.Equal(("a\0b", ""), (binary.Printed, binary.Errors));
         Assert.Equal("line 19\nline 20", (await Mesos.Run("tail", Master, "-n", "2", "writer-7f", "stdout")).Printed);
         Assert.Equal("line 20", (await Mesos.Run("tail", Master, "-n1", "-f", "writer-7f")).Printed);
     }
