@@ -18,7 +18,7 @@ internal sealed record AgentMaster(Lazy<Task<MasterConnection>> Connection, Time
         var credential = flags.Get(SecurityFlags.Credential) is { } path
             ? CredentialsStore.WatchOne(path, TimeProvider.System, logging.CreateLogger<CredentialsStore>())
             : null;
-        var address = string.Join(',', flags.Get(AgentFlags.Master));
+        var address = AgentMasterKind.TextOf(flags.Get(AgentFlags.Master));
         var options = new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = credential, Tls = tls };
         var connection = new Lazy<Task<MasterConnection>>(() => Task.Run(() => MasterConnection.Connect(address, options)));
         // A clean-up needs no master, and should not say that it waits for one.

@@ -9,6 +9,7 @@ using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
+using MesosOrleans.Silo.Announcement;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Membership;
@@ -73,6 +74,8 @@ internal static class SiloHosting
         var assembly = typeof(SiloHosting).Assembly;
         services.AddSingleton(flags);
         services.AddSingleton(addresses);
+        services.AddSingleton<AnnouncementService>();
+        services.AddHostedService(provider => provider.GetRequiredService<AnnouncementService>());
         services.AddSingleton<ISiloGateways>(provider =>
             new SiloGateways(
                 provider.GetRequiredService<ISiloStatusOracle>(), provider.GetRequiredService<IClusterMembershipService>(), cluster, addresses));

@@ -26,6 +26,7 @@ mesos_need_for_tests() {
     mesos_need "ls -d /usr/lib/postgresql/*/bin/initdb /usr/pgsql*/bin/initdb || command -v initdb" \
         "of which the tests start servers of their own" postgresql
     mesos_need "test -x /usr/sbin/pgbouncer || command -v pgbouncer" "which the tests put in front of PostgreSQL" pgbouncer
+    mesos_need "test -e /usr/share/java/zookeeper.jar" "in which silos announce themselves" zookeeper
     mesos_need "command -v ip" "which makes the network namespaces of the tests" iproute2
     mesos_need "test -x /lib/systemd/systemd" "which starts the silo of a test" systemd
     mesos_need "command -v python3" "which runs an executor that is not ours" python3

@@ -11,8 +11,9 @@ namespace MesosOrleans.Cli.Cluster;
 /// <summary>Asks the silos over HTTP; of several, the first that answers.</summary>
 internal sealed class MasterHttp : IDisposable
 {
-    private readonly IReadOnlyList<Uri> _masters;
+    private readonly MasterLocator _locator;
     private readonly HttpClient _http;
+    private IReadOnlyList<Uri>? _masters;
 
     /// <exception cref="CliException">The address is malformed.</exception>
     /// <exception cref="CredentialsException">The file of <c>--credential</c> cannot be used.</exception>
@@ -31,7 +32,7 @@ internal sealed class MasterHttp : IDisposable
         _http = new HttpClient(Tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = TimeSpan.FromSeconds(10) };
         try
         {
-            _masters = MasterAddress.Parse(masters, Tls is not null);
+            _locator = new MasterLocator(masters, Tls is not null);
         }
         catch (FormatException problem)
         {
@@ -99,6 +100,9 @@ internal sealed class MasterHttp : IDisposable
     /// <exception cref="MasterUnreachableException">No silo answers.</exception>
     public Task<string> StateText(CancellationToken cancel) => Text("master/state.json", cancel);
 
+    /// <exception cref="MasterUnreachableException">ZooKeeper names no master.</exception>
+    public async Task<IReadOnlyList<Uri>> Addresses(CancellationToken cancel) => _masters ??= await _locator.Resolve(cancel);
+
     public void Dispose() => _http.Dispose();
 
     private Task<string> Text(string path, CancellationToken cancel) => First(async master =>
@@ -131,14 +135,16 @@ internal sealed class MasterHttp : IDisposable
         }
         catch (JsonException problem)
         {
-            throw new CliException($"what answers at {_masters[0].Authority} is no silo: /{path} is not understood ({problem.Message})");
+            throw new CliException(
+                $"what answers at {(await Addresses(cancel))[0].Authority} is no silo: /{path} is not understood ({problem.Message})");
         }
     }
 
     private async Task<T> First<T>(Func<Uri, Task<T>> ask, CancellationToken cancel)
     {
         HttpRequestException? first = null;
-        foreach (var master in _masters)
+        var masters = await Addresses(cancel);
+        foreach (var master in masters)
         {
             try
             {
@@ -154,6 +160,7 @@ internal sealed class MasterHttp : IDisposable
             }
         }
 
-        throw new MasterUnreachableException(_masters, first!);
+        _masters = null;
+        throw new MasterUnreachableException(masters, first!);
     }
 }

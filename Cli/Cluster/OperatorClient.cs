@@ -24,14 +24,13 @@ internal sealed class OperatorClient : IDisposable
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HttpClient _http;
-    private IReadOnlyList<Uri> _silos;
+    private IReadOnlyList<Uri>? _silos;
     private Credential? _credential;
 
     /// <param name="values">Of a set that has <see cref="ClusterFlags.Master"/> and <see cref="ClusterFlags.Access"/>.</param>
     public OperatorClient(FlagValues values)
     {
         Master = new MasterHttp(values);
-        _silos = MasterAddress.Parse(values.Get(ClusterFlags.Master), Master.Tls is not null);
         _credential = Master.Credential;
         var handler = Master.Tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
         handler.ConnectTimeout = ConnectTimeout;
@@ -58,7 +57,7 @@ internal sealed class OperatorClient : IDisposable
         }
         catch (Exception e) when (e is JsonException or MessageException)
         {
-            throw new CliException($"the answer of {_silos[0].Authority} is not understood ({e.Message}); check --master");
+            throw new CliException($"the answer of {_silos![0].Authority} is not understood ({e.Message}); check --master");
         }
     }
 
@@ -123,7 +122,7 @@ internal sealed class OperatorClient : IDisposable
     private async Task<HttpResponseMessage> SendToFirst(HttpMethod method, string path, byte[]? json, CancellationToken cancel)
     {
         HttpRequestException? first = null;
-        foreach (var silo in _silos)
+        foreach (var silo in _silos ??= await Master.Addresses(cancel))
         {
             using var request = new HttpRequestMessage(method, new Uri(silo, path));
             request.Headers.Accept.ParseAdd(JsonType);

@@ -59,7 +59,7 @@ internal static class DoctorCommand
         }
 
         using var tls = TlsFlags.IdentityOf(values);
-        foreach (var master in values.Get(Master) is { } masters ? MasterAddress.Parse(masters, tls is not null) : [])
+        foreach (var master in values.Get(Master) is { } masters ? await new MasterLocator(masters, tls is not null).Resolve(cancel) : [])
         {
             findings.Add(await ClusterProbe.Master(master, tls, TimeProvider.System, cancel));
         }

@@ -48,13 +48,14 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    private static readonly TimeSpan LookupPause = TimeSpan.FromSeconds(1);
+
     /// <summary>How long all that are asked in doubt are waited for.</summary>
     private static readonly TimeSpan Doubting = TimeSpan.FromSeconds(2);
 
     /// <summary>After so many questions to one silo all are asked: half a minute without news.</summary>
     private const int QuestionsToOne = 6;
 
-    private readonly IReadOnlyList<Uri> _configured;
     private readonly HttpClient _http;
     private readonly string _scheme;
     private readonly CancellationTokenSource _end = new();
@@ -63,6 +64,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     private IList<Uri> _known = [];
     private string _version = "";
     private bool _isDoubted;
+    private bool _hasLookedUp;
     private int _questions;
     private CancellationTokenSource? _question;
 
@@ -70,7 +72,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <param name="tls">How they are asked over TLS; null: they are not.</param>
     public GatewayDirectory(IReadOnlyList<Uri> masters, TlsIdentity? tls = null)
     {
-        (_configured, _order) = (masters, masters);
+        (Configured, _order) = (masters, masters);
         _scheme = tls is null ? "http" : "https";
         _http = new HttpClient(tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
     }
@@ -80,6 +82,12 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 
     /// <inheritdoc/>
     public bool IsUpdatable => true;
+
+    /// <summary>The addresses that were given, or last read from <see cref="Locator"/>.</summary>
+    internal IReadOnlyList<Uri> Configured { get; private set; }
+
+    /// <summary>Asked for new addresses when none of the known ones answers.</summary>
+    internal MasterLocator? Locator { get; init; }
 
     /// <summary>More than one gateway was heard of last.</summary>
     internal bool HasSeveral => _known.Count > 1;
@@ -222,7 +230,20 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
             }
         }
 
-        throw new MasterUnreachableException(_configured, first!);
+        if (Locator is not null)
+        {
+            // Each lookup opens a session, so a cluster of waiting agents must not ask without a pause.
+            await Task.Delay(_hasLookedUp ? LookupPause : TimeSpan.Zero, cancel);
+            _hasLookedUp = true;
+            Configured = await Locator.Resolve(cancel);
+            if (Configured.Except(_order).Any())
+            {
+                _order = [.. Configured.Union(_order)];
+                return await Fetch(hold, cancel);
+            }
+        }
+
+        throw new MasterUnreachableException(Configured, first!);
     }
 
     private async Task<(Uri Master, GatewayDocument Document)> Ask(Uri master, TimeSpan hold, CancellationToken cancel)
@@ -239,7 +260,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
         _version = document.Version ?? "";
         _known = [.. document.Gateways.Select(gateway => IPEndPoint.Parse(gateway).ToGatewayUri())];
         var told = (document.Masters ?? []).Select(master => new Uri($"{_scheme}://{master}/"));
-        _order = [answered, .. told.Concat(_configured).Where(master => master != answered).Distinct()];
+        _order = [answered, .. told.Concat(Configured).Where(master => master != answered).Distinct()];
     }
 }
 

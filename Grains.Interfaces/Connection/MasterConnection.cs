@@ -64,7 +64,7 @@ public sealed partial class MasterConnection : IAsyncDisposable
     internal bool HasSeveralSilos => _directory.HasSeveral;
 
     /// <summary>Connects.</summary>
-    /// <param name="master">See <see cref="MasterAddress"/>.</param>
+    /// <param name="master">See <see cref="MasterAddress"/>; or the <c>zk://</c> URL where the silos announce themselves.</param>
     /// <param name="options">Defaults if null.</param>
     /// <param name="cancel">Ends the waiting.</param>
     /// <exception cref="FormatException">The address is malformed.</exception>
@@ -73,8 +73,8 @@ public sealed partial class MasterConnection : IAsyncDisposable
     public static async Task<MasterConnection> Connect(string master, MasterConnectionOptions? options = null, CancellationToken cancel = default)
     {
         options ??= new MasterConnectionOptions();
-        var masters = MasterAddress.Parse(master, options.Tls is not null);
-        var directory = new GatewayDirectory(masters, options.Tls);
+        var locator = new MasterLocator(master, options.Tls is not null);
+        var directory = new GatewayDirectory(locator.Listed, options.Tls) { Locator = locator.Listed.Count == 0 ? locator : null };
         var credential = options.CurrentCredential ?? (options.Credential is { } only ? () => only : null);
         var authentication = new ClientAuthentication(credential, TimeProvider.System, options.Logging.CreateLogger<ClientAuthentication>());
         MasterConnection? connection = null;
@@ -94,7 +94,7 @@ public sealed partial class MasterConnection : IAsyncDisposable
         catch (OrleansException problem)
         {
             // It answers over HTTP, and its gateway does not: it has just ended, or is too busy.
-            throw new MasterUnreachableException(masters, problem);
+            throw new MasterUnreachableException(directory.Configured, problem);
         }
         finally
         {

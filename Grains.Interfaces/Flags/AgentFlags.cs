@@ -7,8 +7,8 @@ namespace MesosOrleans.Flags;
 public static class AgentFlags
 {
     /// <summary>The silos' HTTP addresses, at least one; everything else about the cluster is asked there.</summary>
-    public static readonly Flag<ImmutableArray<HostPort>> Master = Flag.Required("master", FlagKinds.HostPorts,
-        "Comma-separated HTTP addresses of silos. One must answer; the agent fails over automatically.");
+    public static readonly Flag<ImmutableArray<HostPort>> Master = Flag.Required("master", AgentMasterKind.Kind,
+        "Comma-separated HTTP addresses of silos, or a zk:// URL. One must answer; the agent fails over automatically.");
 
     /// <inheritdoc cref="ProcessFlags.Ip"/>
     public static readonly Flag<IPAddress> Ip = ProcessFlags.Ip;

@@ -23,7 +23,7 @@ internal static class EnsembleRequest
             http.DefaultRequestHeaders.Add("Authorization", BasicHeader.Write(credential));
 
         HttpRequestException? first = null;
-        foreach (var master in MasterAddress.Parse(flags.Get(LogFlags.Master)!, tls is not null))
+        foreach (var master in await new MasterLocator(flags.Get(LogFlags.Master)!, tls is not null).Resolve(cancellation))
         {
             try
             {

@@ -77,6 +77,7 @@ internal static class LogCommand
 
     // What is not listed here is a bug of ours and keeps its stack trace.
     private static bool IsExpected(Exception problem) => problem is StoreException or NoAnswerException or NoQuorumException or LogAbsentException
+        or Connection.MasterUnreachableException
         or DemotedException or LogDivergedException or EnsembleChangeException or WorkDirectoryException or ClusterDatabaseException or HttpRequestException or CredentialsException or TlsException
         or InvalidDataException or IOException or UnauthorizedAccessException;
 

@@ -32,8 +32,7 @@ internal static class LogFlags
         "Replica name, as shown by 'mesos log status'. A new replica can also be a connection string with its own user and password.")
         .AsSecret().FromCommandLineOnly();
 
-    public static readonly Flag<string?> Master = Flag.Optional("master", new FlagKind<string>("HOST:PORT", "HOST:PORT of a silo, for example 127.0.0.1:5050", text =>
-        MasterAddress.Parse(text).Count > 0 ? text : ""),
+    public static readonly Flag<string?> Master = Flag.Optional("master", MasterLocator.Kind,
         "Comma-separated HTTP addresses of silos. If no database is given, a silo makes the change, subject to the change_log ACL.");
 
     public static readonly Flag<TimeSpan?> Timeout = Flag.OptionalValue("timeout", FlagKinds.Duration(Shortest, Longest, TimeSpan.FromSeconds(10)),

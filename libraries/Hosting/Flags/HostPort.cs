@@ -12,6 +12,9 @@ public sealed record HostPort(string Host, int Port)
     /// <summary>The base of the process's HTTP paths, without a final slash.</summary>
     public string Url => $"http://{this}";
 
+    /// <summary>The <c>zk://</c> URL whose first server this is; null for a plain address.</summary>
+    internal string? ZooKeeperUrl { get; init; }
+
     /// <summary>
     /// Reads <c>HOST:PORT</c>, <c>[IPv6]:PORT</c>, or the form that Mesos logs print, <c>master@HOST:PORT</c>.
     /// </summary>
@@ -22,7 +25,7 @@ public sealed record HostPort(string Host, int Port)
         ArgumentNullException.ThrowIfNull(text);
         if (text.StartsWith("zk://", StringComparison.Ordinal))
         {
-            throw new FormatException($"'{text}' names a ZooKeeper, which is not needed here: {Expected}");
+            throw new FormatException($"'{text}' names a ZooKeeper, which cannot be used here: {Expected}");
         }
 
         var address = text.StartsWith("master@", StringComparison.Ordinal) ? text["master@".Length..] : text;

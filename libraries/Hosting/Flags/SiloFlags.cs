@@ -152,6 +152,7 @@ public static class SiloFlags
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
         .. PartitionFlags.All,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All,
+        .. ZooKeeperFlags.All,
         .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)

@@ -31,6 +31,7 @@ internal static class FuzzTargets
         FuzzTarget.Format("roles", RolesText.Parse, roles => string.Join(',', roles), "ads,search", ""),
         FuzzTarget.Format("whitelist", Whitelist.Parse, null, "a.example\nb.example\n"),
         FuzzTarget.Format("host-port", HostPort.Parse, null, "127.0.0.1:5050", "[::1]:5050", "master@a.example:5050"),
+        FuzzTarget.Format("zookeeper-url", ZooKeeper.ZooKeeperUrl.Parse, null, "zk://user:secret@a.example:2181,[::1]/mesos/a"),
         FuzzTarget.Format("master-address", text => MasterAddress.Parse(text), null, "127.0.0.1:5050,http://a.example:5051/"),
         FuzzTarget.Text("observe-form", text => ObserveForm.Read(text, out var problem) is not null || (problem.Length > 0 ? false : throw new InvalidOperationException("it is refused without a word")),
             "monitor=m&hosts=a,b&level=ok", "monitor=%41+b&hosts=a%2Cb&level=OK"),

@@ -41,7 +41,6 @@ public sealed class MesosFlagTableTests
     [InlineData("agent", "MESOS_ENFORCE_CONTAINER_PORTS=1 --no-enforce_container_ports", "--enforce_container_ports has no effect")]
     [InlineData("agent", "--isolation=docker/runtime", "docker/runtime in --isolation")]
     [InlineData("agent", "--docker_stop_timeout=9secs", "--docker_stop_timeout has no effect")]
-    [InlineData("silo", "--zk=zk://h/mesos --cluster_database=Host=h", "--zk has no effect")]
     public void A_setting_without_effect_gets_one_line(string program, string settings, string line) =>
         Assert.StartsWith(line, Assert.Single(Parse(program, settings).Warnings), StringComparison.Ordinal);
 

@@ -50,7 +50,7 @@ internal static class MesosFlagsPage
             .Select(group => $"| {string.Join(", ", group)} | {group.Key} |"));
 
     private static string Exemption(MesosFlag row) =>
-        row.ReplacedBy is { } ours ? $" without `--{ours}`" : row.Harmless.Count > 0 ? $" unless {Code(row.Harmless)}" : "";
+        row.Harmless.Count > 0 ? $" unless {Code(row.Harmless)}" : "";
 
     private static string Code(IEnumerable<string> words) =>
         string.Join(", ", words.Select(word => $"`{word.Replace("|", "\\|", StringComparison.Ordinal)}`"));

@@ -33,9 +33,6 @@ internal sealed record MesosFlag(MesosPrograms Programs, string Name, FlagSuppor
     /// <summary>The values of a refused flag that ask for what we do anyway.</summary>
     public IReadOnlyList<string> Harmless { get; init; } = [];
 
-    /// <summary>Our flag that does this one's job. A refused flag is accepted beside it.</summary>
-    public string? ReplacedBy { get; init; }
-
     /// <summary>A definition that lets the parser read a flag which the program lacks.</summary>
     public Flag ToPlaceholder() => IsBoolean ? Flag.Bool(Name, false, Reason) : Flag.Text(Name, Reason);
 

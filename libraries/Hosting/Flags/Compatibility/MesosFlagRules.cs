@@ -14,10 +14,9 @@ internal static class MesosFlagRules
         List<string> warnings = [], refusals = [];
         foreach (var given in unsupported)
         {
-            // No message shows the value: --zk can hold a password.
+            // No message shows the value, which can hold a secret.
             var row = MesosFlagTable.Find(values.Set.Programs, given.Flag.Name)!;
-            var isReplaced = row.ReplacedBy is { } name && values.Set.TryGet(name, out var ours) && values.IsGiven(ours);
-            if (row.Refuses(given.Raw) && !isReplaced)
+            if (row.Refuses(given.Raw))
             {
                 refusals.Add(Refusal(given.Origin, row.Reason));
             }

@@ -19,6 +19,7 @@ internal static class MesosFlagTable
         .. Honoured(Both,
             "advertise_ip advertise_port authenticate_http_readonly authenticate_http_readwrite|authenticate_http help hostname "
             + "hostname_lookup ip ip_discovery_command log_dir logging_level port quiet version work_dir"),
+        .. Honoured(Master, "zk zk_session_timeout"),
         .. Honoured(Master,
             "acls agent_ping_timeout|slave_ping_timeout agent_reregister_timeout|slave_reregister_timeout allocation_interval "
             + "authenticate_agents|authenticate_slaves authenticate_frameworks|authenticate authenticate_http_frameworks cluster "
@@ -40,7 +41,7 @@ internal static class MesosFlagTable
         .. Accepted(Both, "initialize_driver_logging?", "there is no glog to set up"),
         .. Accepted(Both, "external_log_file", "only the log in --log_dir is served over HTTP"),
         .. Accepted(Both, "memory_profiling?", "there is no jemalloc; use dotnet-gcdump"),
-        .. Accepted(Both, "zk_session_timeout", "ZooKeeper is not used; silos watch each other with --silo_probe_timeout"),
+        .. Accepted(Agent, "zk_session_timeout", "the agent reads ZooKeeper when it needs a master, and keeps no session"),
         .. Accepted(Master, "webui_dir", "the web UI is part of the program"),
         .. Accepted(Master, "allocator_agent_recovery_factor allocator_recovery_timeout",
             "offers never pause; absent agents count against quota limits"),
@@ -94,8 +95,6 @@ internal static class MesosFlagTable
         .. Refused(Master, "authorizers", NoAccessModules, "local"),
         .. Refused(Master, "http_framework_authenticators", NoAccessModules, "basic"),
         .. Refused(Master, "rate_limits", "rates cannot be set for each principal; see --max_open_per_client", "{}"),
-        .. Refused(Master, "zk", "silos find each other through --cluster_database, and without it each silo is a cluster of its own")
-            .Select(row => row with { ReplacedBy = "cluster_database" }),
         .. Refused(Master, "require_agent_domain?", NoDomains, "false"),
         .. Refused(Master, "fair_sharing_excluded_resource_names", "every scalar resource counts in the fair share"),
         .. Refused(Master, "filter_gpu_resources?", "agents with GPUs are offered to all frameworks; reserve them for a role", "false"),
