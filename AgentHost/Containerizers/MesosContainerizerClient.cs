@@ -80,6 +80,7 @@ internal sealed class MesosContainerizerClient(
     private static LaunchSpec LaunchOf(ContainerSpec spec, UserAccount? account, IEnumerable<IIsolation> isolations) => new()
     {
         Argv = spec.Arguments is { } arguments ? [spec.Command, .. arguments.Skip(1)] : ["/bin/sh", "-c", spec.Command],
+        Argv0 = spec.Arguments?.FirstOrDefault(),
         Environment = LoginVariables.Add(spec.Environment, account),
         WorkingDirectory = spec.Directory,
         StdoutPath = SandboxPath.OutputName,

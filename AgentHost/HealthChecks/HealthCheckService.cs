@@ -109,7 +109,8 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
             environment[variable.Name] = variable.Reveal();
         }
 
-        string[] words = command.Shell ? ["/bin/sh", "-c", command.Value] : [command.Value, .. command.Arguments.Skip(1)];
+        var words = ProgramName.ExecWords(command, ContainerizerHosting.LibexecDirectory)
+            ?? (command.Shell ? ["/bin/sh", "-c", command.Value] : [command.Value, .. command.Arguments.Skip(1)]);
         var account = target.User is { } user
             ? UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more")
             : null;

@@ -13,11 +13,13 @@ internal static class IgnoredFields
         {
             AddCommand(fields, "executor.command", executor.Command);
             AddContainer(fields, "executor.container", executor.Container, HasImage(plan, executor.Command, executor.Container));
+            if (LosesName(plan, executor.Command, executor.Container)) fields.Add("executor.command.arguments[0]");
             // A custom executor receives the rest of the task and decides what it means.
             if (executor.Type is not ExecutorType.Default) return fields;
         }
 
         AddCommand(fields, "command", task.Command);
+        if (task.Executor is null && LosesName(plan, task.Command, task.Container)) fields.Add("command.arguments[0]");
         AddCommand(fields, "health_check.command", HealthCheckKind.Of(task)?.Command, isCheck: true);
         AddCommand(fields, "check.command.command", task.Check?.Command?.Command, isCheck: true);
         AddContainer(fields, "container", task.Container, task.Executor is null && HasImage(plan, task.Command, task.Container));
@@ -26,6 +28,11 @@ internal static class IgnoredFields
 
     private static bool HasImage(ContainerizerPlan plan, CommandInfo? command, ContainerInfo? container) =>
         container is not null && plan.Choose(command?.Container, container, out _) != ContainerizerPlan.Mesos;
+
+    // An external containerizer gets a shell command, which cannot set argv[0]. The arguments of a Docker container hold no name.
+    private static bool LosesName(ContainerizerPlan plan, CommandInfo? command, ContainerInfo? container) =>
+        ProgramName.IsCustom(command) && container?.Type is not ContainerType.Docker
+        && plan.Choose(command!.Container, container, out _) == ContainerizerPlan.External;
 
     private static void AddCommand(List<string> fields, string path, CommandInfo? command, bool isCheck = false)
     {

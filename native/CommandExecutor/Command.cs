@@ -27,20 +27,22 @@ internal sealed class Command
     /// <param name="argv">The program, sought in PATH, and its arguments.</param>
     /// <param name="more">Variables that it finds beside this process's, or in their place.</param>
     /// <param name="reason">Why it cannot be started.</param>
+    /// <param name="argv0">The name that the program sees as its own; null for the first word.</param>
     /// <returns>Null if it cannot.</returns>
-    public static unsafe Command? Start(IReadOnlyList<string> argv, IEnumerable<KeyValuePair<string, string>> more, out string? reason)
+    public static unsafe Command? Start(
+        IReadOnlyList<string> argv, IEnumerable<KeyValuePair<string, string>> more, out string? reason, string? argv0 = null)
     {
         Native.AdoptOrphans();
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "");
         foreach (var (name, value) in more) environment[name] = value;
-        using var arguments = new NativeStrings(argv);
+        using var arguments = new NativeStrings([argv[0], argv0 ?? argv[0], .. argv.Skip(1)]);
         using var variables = new NativeStrings([.. environment.Select(variable => $"{variable.Key}={variable.Value}")]);
         var attributes = stackalloc byte[Native.StructSize];
         Native.InitSessionAttributes(attributes);
         lock (Gate)
         {
             int pid;
-            var errno = Native.posix_spawnp(&pid, arguments.Pointers[0], null, attributes, arguments.Pointers, variables.Pointers);
+            var errno = Native.posix_spawnp(&pid, arguments.Pointers[0], null, attributes, arguments.Pointers + 1, variables.Pointers);
             reason = errno == 0 ? null : $"cannot start {argv[0]}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})";
             if (errno != 0) return null;
             var command = new Command(pid);

@@ -14,6 +14,7 @@ internal sealed record ExecutorArguments(IReadOnlyList<string>? Words, bool IsGr
 
           --group             runs the tasks of groups, and kills the others of a group in which one fails
           --override WORD...  runs these words in place of the task's command, without a shell; what follows belongs to them
+          --exec FILE ARG...  only executes FILE, with the first ARG as its name
           --help              shows this
         """;
 

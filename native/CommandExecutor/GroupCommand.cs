@@ -17,7 +17,11 @@ internal static class GroupCommand
         """;
 
     /// <summary>The program, sought in PATH, and its arguments.</summary>
-    public static string[] Words(TaskInfo task) => ["/bin/sh", "-c", Script, Path.Combine(AppContext.BaseDirectory, "mesos-fetcher"), .. TaskCommand.Words(task.Command)];
+    public static string[] Words(TaskInfo task) =>
+    [
+        "/bin/sh", "-c", Script, Path.Combine(AppContext.BaseDirectory, "mesos-fetcher"),
+        .. ProgramName.ExecWords(task.Command, AppContext.BaseDirectory) ?? TaskCommand.Words(task.Command),
+    ];
 
     /// <summary>What the task finds beside the executor's variables.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Variables(TaskInfo task)

@@ -18,6 +18,7 @@ internal static class Program
 
     private static async Task<int> Main(string[] args)
     {
+        if (args is [ProgramName.ExecOption, var program, _, ..]) return Exec.Run(program, args[2..]);
         if (ExecutorArguments.Parse(args, out var error) is not { } arguments)
         {
             await (error is null ? Console.Out : Console.Error).WriteLineAsync(error is null ? ExecutorArguments.Usage : $"mesos-executor: {error}");
@@ -73,7 +74,8 @@ internal static class Program
                         break;
                     case ExecutorEvent.Launch { Task: var task }:
                         policyOfTask = task.KillPolicy;
-                        command = Command.Start(arguments.Words ?? TaskCommand.Words(task.Command), [], out var reason);
+                        var name = arguments.Words is null ? ProgramName.Of(task.Command) : null;
+                        command = Command.Start(arguments.Words ?? TaskCommand.Words(task.Command), [], out var reason, name);
                         told = Tell(executor, task.TaskId, command, reason, over);
                         break;
                     case ExecutorEvent.Kill { Policy: var policy } when command is not null:

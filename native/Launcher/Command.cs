@@ -46,8 +46,10 @@ internal static unsafe class Command
         var pid = 0;
         if (errno == 0)
         {
-            errno = Native.posix_spawnp(&pid, argv[0], actions, attributes, argv, environment);
-            if (errno != 0) failure = "cannot start " + Marshal.PtrToStringUTF8((nint)argv[0]);
+            var program = argv[0];
+            if (user?.Argv0 is { } name) argv[0] = (byte*)Marshal.StringToCoTaskMemUTF8(name);
+            errno = Native.posix_spawnp(&pid, program, actions, attributes, argv, environment);
+            if (errno != 0) failure = "cannot start " + Marshal.PtrToStringUTF8((nint)program);
         }
 
         if (user is not null) Account.GiveBack();

@@ -7,7 +7,7 @@ internal sealed class LauncherArguments
 {
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
-        + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] -- ARGV...\n"
+        + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
     public int ControlFd { get; private set; } = -1;
@@ -37,6 +37,9 @@ internal sealed class LauncherArguments
     public bool GoesOn { get; private set; }
 
     public string[] Command { get; private set; } = [];
+
+    /// <summary>The name that the program sees as its own; null for the first word of <see cref="Command"/>.</summary>
+    public string? Argv0 { get; private set; }
 
     public bool Checkpoint => RunDirectory.Length > 0;
 
@@ -78,6 +81,7 @@ internal sealed class LauncherArguments
             case "--cgroup-home": CgroupHomes.Add(value); return value.Length > 0;
             case "--mount": Mounts.Add(value); return value.IndexOf(':') > 0;
             case "--pid-namespace": PidNamespace = true; return equals < 0;
+            case "--argv0": Argv0 = value; return equals >= 0;
             case "--goes-on": GoesOn = true; return equals < 0;
             default: return false;
         }

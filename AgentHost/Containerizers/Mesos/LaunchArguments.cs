@@ -34,6 +34,7 @@ internal static class LaunchArguments
         if (spec.Isolation.PidNamespace) yield return "--pid-namespace";
         foreach (var mount in spec.Isolation.Mounts) yield return $"--mount={mount.Source}:{mount.Target}";
         if (spec.GoesOn) yield return "--goes-on";
+        if (spec.Argv0 is { } name) yield return $"--argv0={name}";
         yield return "--";
         foreach (var argument in spec.Argv) yield return argument;
     }

@@ -6,6 +6,9 @@ internal sealed record LaunchSpec
     /// <summary>The program, looked up in the PATH of <see cref="Environment"/> unless it has a slash, and its arguments.</summary>
     public required IReadOnlyList<string> Argv { get; init; }
 
+    /// <summary>The name that the program sees as its own; null for the first word of <see cref="Argv"/>.</summary>
+    public string? Argv0 { get; init; }
+
     /// <summary>All of it: nothing of the agent's own environment is added.</summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 
