@@ -17,6 +17,8 @@ internal static class ContainerizerHosting
     public static IServiceCollection AddContainerizers(this IServiceCollection services, FlagValues flags, string workDirectory)
     {
         var plan = ContainerizerPlan.Of(flags);
+        if (flags.Get(ContainerizerFlags.StartsExecutor) && flags.Get(ContainerizerFlags.ContainerizerPath) is null)
+            throw new ContainerizerException("--containerizer_starts_executor describes the program of --containerizer_path; give both");
         services.AddSingleton(plan).AddSingleton(given => new ContainerMonitorService(
             flags.Get(IsolationFlags.ResourceMonitoringInterval), TimeProvider.System, given.GetRequiredService<ILogger<ContainerMonitorService>>()));
         if (plan.HasMesos)
@@ -43,6 +45,7 @@ internal static class ContainerizerHosting
                     FrameworksHome = flags.Get(SandboxFlags.FrameworksHome),
                     FetcherVariables = FetcherProgram.VariablesOf(FetcherHosting.SettingsOf(flags, workDirectory)),
                     DefaultImage = flags.Get(ContainerizerFlags.DefaultContainerImage),
+                    StartsExecutor = flags.Get(ContainerizerFlags.StartsExecutor),
                     Timeout = flags.Get(ContainerizerFlags.ContainerizerTimeout),
                 })
                 .AddSingleton<ExternalCalls>()

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Threading.Channels;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
@@ -37,7 +38,7 @@ internal interface IContainerEvents
 /// </summary>
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
-    VolumeAttachments volumes) : IDisposable
+    VolumeAttachments volumes, ExternalSettings? external = null) : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
@@ -218,7 +219,7 @@ internal sealed partial class ContainerRunsService(
         if (container.Pid is null)
         {
             var marker = Path.Combine(run.Sandbox!.Directory, ExecutorMarker.Name);
-            end = end with { ExecutorFailure = OutputFileStore.Tail(marker, 0, ErrorBytesMax) };
+            end = end with { ExecutorFailure = OutputFileStore.Tail(marker, 0, ErrorBytesMax) ?? DetectAbsence(run.Sandbox) };
         }
 
         var errors = !end.IsLimitation && run.Sandbox is { } sandbox && TaskOutcome.WantsReason(end.Exit) ? OutputFileStore.Tail(sandbox.Errors, 0, ErrorBytesMax) : null;
@@ -233,6 +234,9 @@ internal sealed partial class ContainerRunsService(
 
         Interlocked.Decrement(ref _releasing);
     }
+
+    private string? DetectAbsence(SandboxPath sandbox) => external is null ? null : ExecutorAbsence.Detect(
+        external.ExecutorPath, external.StartsExecutor, OutputFileStore.Tail(sandbox.Errors, 0, ExecutorAbsence.ErrorBytesMax));
 
     private Task End(Run run, ContainerTermination end, string? errors)
     {

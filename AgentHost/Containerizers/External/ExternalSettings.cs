@@ -35,6 +35,9 @@ internal sealed record ExternalSettings
     /// <summary><c>--default_container_image</c>; null for none.</summary>
     public string? DefaultImage { get; init; }
 
+    /// <summary><c>--containerizer_starts_executor</c>.</summary>
+    public bool StartsExecutor { get; init; }
+
     /// <summary><c>--containerizer_timeout</c>.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 

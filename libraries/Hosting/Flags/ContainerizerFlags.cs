@@ -31,7 +31,10 @@ public static class ContainerizerFlags
         "JSON object of variables that executors and tasks get in place of the agent's own. A command task in an image gets neither.")
         .AsSecret();
 
+    internal static readonly Flag<bool> StartsExecutor = Flag.Bool("containerizer_starts_executor", false,
+        "Declares that --containerizer_path starts mesos-executor for command tasks. A task then finishes only if that executor says so.");
+
     /// <summary>All of them.</summary>
     public static ImmutableArray<Flag> All { get; } =
-        [Containerizers, ContainerizerPath, DefaultContainerImage, ContainerizerTimeout, ExecutorEnvironmentVariables];
+        [Containerizers, ContainerizerPath, DefaultContainerImage, ContainerizerTimeout, ExecutorEnvironmentVariables, StartsExecutor];
 }
