@@ -33,6 +33,8 @@ internal sealed partial class AgentService(
     /// <summary>The tasks' time under <c>--kill_tasks_on_exit</c>. <c>mesos local</c> kills an agent after 10 s.</summary>
     private static readonly TimeSpan ExitGrace = TimeSpan.FromSeconds(6);
 
+    private static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan UnregisterTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>With the slave's ID as soon as it is admitted.</summary>
@@ -183,6 +185,7 @@ internal sealed partial class AgentService(
     {
         LogLeaving(_log);
         await executors.EndAll(all: true, TimeSpan.MaxValue);
+        if (session is not null) await AwaitAcknowledgements(session);
         using var timeout = new CancellationTokenSource(UnregisterTimeout, time);
         try
         {
@@ -199,6 +202,16 @@ internal sealed partial class AgentService(
 
         recovery.ForgetSlave(Info.Id);
         End(0);
+    }
+
+    /// <summary>Only the agent resends updates, so a scheduler that is reconnecting needs it to stay for a while.</summary>
+    private async Task AwaitAcknowledgements(AgentSession session)
+    {
+        var began = time.GetTimestamp();
+        while (session.Read(ledger => ledger.Count > 0) && time.GetElapsedTime(began) < AcknowledgementTimeout)
+        {
+            await Task.Delay(PollInterval, time);
+        }
     }
 
     private async Task Announce(Task registered)

@@ -74,7 +74,11 @@ internal sealed partial class ContainerRunsService(
     {
         var run = new Run(spec.Id) { Sandbox = sandbox, Spec = spec, Claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses) };
         _runs.TryAdd(spec.Id, run);
-        _starts.Writer.TryWrite(run);
+        if (!_starts.Writer.TryWrite(run))
+        {
+            const string Message = "The task could not be started: the agent is shutting down";
+            _ = End(run, new ContainerTermination(IsLimitation: true, Message, TaskExit.Lost(Message)), null);
+        }
     }
 
     /// <summary>Gives a container more volumes once it runs. If it ends first, its end settles the tasks.</summary>

@@ -197,6 +197,15 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
         }
     }
 
+    /// <summary>Looks at the ledger while nothing changes it.</summary>
+    internal T Read<T>(Func<AgentLedger, T> look)
+    {
+        lock (_gate)
+        {
+            return look(_ledger);
+        }
+    }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
