@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
@@ -25,6 +26,7 @@ internal static class ContainerizerHosting
         {
             // Opened now, so that what cannot be is told before anything else; by a factory, so that it is disposed with the host.
             var isolators = IsolatorHosting.Open(flags, TimeProvider.System);
+            services.AddSingleton(given => SystemdSlice.Open(flags, given.GetRequiredService<ILogger<SystemdSlice>>()));
             services.AddSingleton(_ => isolators).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
         }
 

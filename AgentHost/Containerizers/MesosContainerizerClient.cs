@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Fetcher;
@@ -14,8 +15,10 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="fetcher">Fetches URIs.</param>
 /// <param name="monitor">Is told of every container.</param>
 /// <param name="time">For statistics.</param>
+/// <param name="slice">Takes the commands that outlive the agent.</param>
 internal sealed class MesosContainerizerClient(
-    SpareLaunchersService launcher, IsolatorSet isolators, IFetcher fetcher, ContainerMonitorService monitor, TimeProvider time) : IContainerizer
+    SpareLaunchersService launcher, IsolatorSet isolators, IFetcher fetcher, ContainerMonitorService monitor, TimeProvider time,
+    SystemdSlice? slice = null) : IContainerizer
 {
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
@@ -28,7 +31,9 @@ internal sealed class MesosContainerizerClient(
         {
             foreach (var isolator in isolators.All) isolations.Add(isolator.Prepare(spec));
             await Fetch(spec, account, cancel);
-            task = launcher.Launch(LaunchOf(spec, account, isolations));
+            var launch = LaunchOf(spec, account, isolations);
+            if (spec.Checkpoint && slice is not null) launch = launch with { Isolation = slice.AddTo(launch.Isolation) };
+            task = launcher.Launch(launch);
             var pid = await task.Started.WaitAsync(cancel);
             return Monitored(spec, new MesosContainer(spec, pid, task, isolations.ToImmutable(), time));
         }

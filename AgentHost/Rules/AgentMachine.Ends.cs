@@ -250,7 +250,7 @@ internal sealed partial class AgentMachine
             framework.Holders.Remove(task);
         }
 
-        Enqueue(framework.Completed, executor, AgentFramework.CompletedExecutorsMax);
+        Enqueue(framework.Completed, executor, rules.CompletedExecutorsMax);
         if (Keeps(framework))
         {
             effects.Checkpoints.Add(new CheckpointChange.ExecutorDone(KeyOf(executor)));

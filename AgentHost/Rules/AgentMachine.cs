@@ -355,11 +355,10 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
 
     private static void Enqueue<T>(Queue<T> history, T item, int max)
     {
-        if (history.Count == max)
+        history.Enqueue(item);
+        if (history.Count > max)
         {
             history.Dequeue();
         }
-
-        history.Enqueue(item);
     }
 }

@@ -27,6 +27,9 @@ internal sealed record AgentRules
     /// <summary><c>--executor_shutdown_grace_period</c>.</summary>
     public TimeSpan ShutdownGracePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary><c>--max_completed_executors_per_framework</c>.</summary>
+    public int CompletedExecutorsMax { get; init; } = AgentFramework.CompletedExecutorsMax;
+
     /// <summary>Whether containers may be an external program's: then the executor of a command task may be a process, which subscribes.</summary>
     public bool HasExternal { get; init; }
 

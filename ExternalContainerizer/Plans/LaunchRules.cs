@@ -83,6 +83,8 @@ internal static class LaunchRules
     private static ImmutableSortedDictionary<string, string> Environment(ContainerizerLaunch launch, CommandInfo command, Func<string, string?> variable)
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        // The executor of a command task carries the agent's --executor_environment_variables.
+        foreach (var given in launch.ExecutorInfo?.Command.Environment ?? []) variables[given.Name] = given.Value;
         foreach (var name in Handed)
         {
             // A path in the sandbox is another one inside.

@@ -85,12 +85,21 @@ public static class AgentFlags
     public static readonly Flag<TimeSpan> RegistrationBackoffFactor = Flag.Duration("registration_backoff_factor", "1secs",
         "Maximum random delay between finding the masters and first registering. At most 1mins.", max: TimeSpan.FromMinutes(1));
 
+    internal static readonly Flag<bool> SystemdEnableSupport = Flag.Bool("systemd_enable_support", true,
+        "If the agent is a systemd service of root, starts checkpointing tasks in mesos_executors.slice, where they outlive the unit.");
+
+    internal static readonly Flag<string> SystemdRuntimeDirectory = Flag.Text("systemd_runtime_directory", "/run/systemd/system",
+        "Directory that exists if systemd runs this machine.");
+
+    internal static readonly Flag<int> MaxCompletedExecutors = Flag.Integer("max_completed_executors_per_framework", 150,
+        "Number of ended executors that the agent keeps for a framework.", min: 0);
+
     /// <summary>All of them.</summary>
     public static readonly FlagSet Set = new FlagSet("mesos agent", "Runs an agent: it offers this machine to a cluster and runs its tasks.",
     [
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
-        KillTasksOnExit, ReconfigurationPolicy,
+        KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors,
         .. MachineFlags.OfAgent,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials, SecurityFlags.Insecure,

@@ -28,7 +28,7 @@ public static class ContainerizerFlags
 
     internal static readonly Flag<ImmutableSortedDictionary<string, string>?> ExecutorEnvironmentVariables = Flag.Optional(
         "executor_environment_variables", VariablesText.Kind,
-        "JSON object of variables that executors and tasks get in place of the agent's own. A command task in an image gets neither.")
+        "JSON object of variables that executors and tasks get in place of the agent's own.")
         .AsSecret();
 
     internal static readonly Flag<bool> StartsExecutor = Flag.Bool("containerizer_starts_executor", false,

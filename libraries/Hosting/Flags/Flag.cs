@@ -133,6 +133,9 @@ public sealed class Flag<T> : Flag
 
     internal Flag<T> Implying(Flag<bool> other) => new(this) { Implied = other };
 
+    /// <summary>For a flag whose absence means something other than any value: help and endpoints show no default.</summary>
+    internal Flag<T> WithoutShownDefault() => new(this) { DefaultText = null };
+
     internal Flag<T> AsRequired() => new(this) { IsRequired = true };
 
     internal override object? Convert(string text) => _parse(text);

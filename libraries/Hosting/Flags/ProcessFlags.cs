@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace MesosOrleans.Flags;
 
@@ -36,7 +37,8 @@ public static class ProcessFlags
         "HTTP port that other machines use to reach this process, if it is not --port.");
 
     internal static readonly Flag<bool> HostnameLookup = Flag.Bool("hostname_lookup", true,
-        "Uses the system's host name if --hostname is not given. If false, uses the advertised IP address.");
+        "Without --hostname: true looks up the name of the advertised address, and false uses the address. "
+        + "If unset, --advertise_ip is looked up, or else the system's host name is used.").WithoutShownDefault();
 
     internal static readonly Flag<string?> IpDiscoveryCommand = Flag.Optional("ip_discovery_command", FlagKinds.Word,
         "Shell command that prints the address to listen on, in place of --ip.");
@@ -58,8 +60,23 @@ public static class ProcessFlags
     }
 
     /// <summary>As <see cref="AdvertisedName"/>, for a caller that has resolved a wildcard <c>--ip</c> to one address.</summary>
-    internal static string HostnameOf(FlagValues values, IPAddress advertised) => values.Get(Hostname)
-        ?? (!values.GetOrDefault(HostnameLookup) ? advertised.ToString()
-            : IPAddress.IsLoopback(values.GetOrDefault(AdvertiseIp) ?? values.Get(Ip)) ? "localhost"
-            : Dns.GetHostName());
+    internal static string HostnameOf(FlagValues values, IPAddress advertised, Func<IPAddress, IPHostEntry>? resolve = null)
+    {
+        if (values.Get(Hostname) is { } given) return given;
+        if (!values.GetOrDefault(HostnameLookup)) return advertised.ToString();
+        if (IPAddress.IsLoopback(values.GetOrDefault(AdvertiseIp) ?? values.Get(Ip))) return "localhost";
+
+        // Release 0.1.0 had neither flag. Its machines keep their names, which whitelists and certificates contain.
+        var isAsked = new Flag[] { HostnameLookup, AdvertiseIp }.Any(flag => values.Set.Flags.Contains(flag) && values.IsGiven(flag));
+        if (!isAsked || advertised.Equals(IPAddress.Any) || advertised.Equals(IPAddress.IPv6Any)) return Dns.GetHostName();
+        try
+        {
+            return (resolve ?? Dns.GetHostEntry)(advertised).HostName;
+        }
+        catch (SocketException)
+        {
+            // As in Mesos, an address without a name stands for itself.
+            return advertised.ToString();
+        }
+    }
 }

@@ -37,7 +37,7 @@ public sealed class MesosFlagTableTests
         Assert.Equal(value, Parse(program, settings).Shown[flag]);
 
     [Theory]
-    [InlineData("agent", "--no-systemd_enable_support", "--systemd_enable_support has no effect")]
+    [InlineData("agent", "--no-network_cni_metrics", "--network_cni_metrics has no effect")]
     [InlineData("agent", "MESOS_ENFORCE_CONTAINER_PORTS=1 --no-enforce_container_ports", "--enforce_container_ports has no effect")]
     [InlineData("agent", "--isolation=docker/runtime", "docker/runtime in --isolation")]
     [InlineData("agent", "--docker_stop_timeout=9secs", "--docker_stop_timeout has no effect")]

@@ -17,7 +17,7 @@ public sealed class ProgramSetsTests
         Assert.Empty(values.Get(SiloFlags.Roles));
         Assert.Empty(values.Get(SiloFlags.Weights));
         Assert.Equal(
-            "allocation_interval=1secs authenticate=false authenticate_http=false authenticate_slaves=false gateway_port=0 help=false hostname_lookup=true insecure=false ip=127.0.0.1 log_auto_initialize=true log_name=registry logging_level=INFO "
+            "allocation_interval=1secs authenticate=false authenticate_http=false authenticate_slaves=false gateway_port=0 help=false insecure=false ip=127.0.0.1 log_auto_initialize=true log_name=registry logging_level=INFO "
             + "low_priority_gc=false max_completed_frameworks=50 max_completed_tasks_per_framework=1000 "
             + "max_open_per_client=5000 max_request_body=1MB "
             + "max_slave_ping_timeouts=5 orleans_dashboard=false port=5050 quiet=false recovery_slave_removal_limit=100% registry=replicated_log registry_fetch_timeout=1mins "
@@ -42,16 +42,16 @@ public sealed class ProgramSetsTests
         Assert.Equal([new HostPort("localhost", 5050)], values.Get(AgentFlags.Master));
         Assert.Equal(["posix/cpu", "posix/mem"], values.Get(IsolationFlags.Isolation));
         Assert.Equal(
-            "authenticate_http=false authenticate_http_executors=false cgroups_enable_cfs=false cgroups_hierarchy=/sys/fs/cgroup cgroups_limit_swap=false cgroups_root=mesos checkpoint=true container_disk_watch_interval=15secs "
+            "authenticate_http=false cgroups_enable_cfs=false cgroups_hierarchy=/sys/fs/cgroup cgroups_limit_swap=false cgroups_root=mesos checkpoint=true container_disk_watch_interval=15secs "
             + "containerizer_starts_executor=false containerizer_timeout=1mins "
             + "default_role=* disk_watch_interval=1mins docker_remove_delay=0ns docker_stop_timeout=3secs enforce_container_disk_quota=false "
             + "executor_registration_timeout=1mins executor_reregistration_timeout=2secs executor_shutdown_grace_period=5secs "
             + "fetcher_cache_size=2GB fetcher_size_limit=1TB fetcher_stall_timeout=1mins "
             + "frameworks_home= gc_delay=1weeks gc_disk_headroom=0.1 hadoop_home= "
-            + "help=false hostname_lookup=true insecure=false ip=127.0.0.1 isolation=posix/cpu,posix/mem "
+            + "help=false insecure=false ip=127.0.0.1 isolation=posix/cpu,posix/mem "
             + "kill_tasks_on_exit=false launcher=posix logging_level=INFO "
-            + "master=localhost:5050 max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
-            + "switch_user=true version=false work_dir=/tmp/mesos",
+            + "master=localhost:5050 max_completed_executors_per_framework=150 max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
+            + "switch_user=true systemd_enable_support=true systemd_runtime_directory=/run/systemd/system version=false work_dir=/tmp/mesos",
             string.Join(' ', values.Shown.Select(one => $"{one.Key}={one.Value}")));
     }
 

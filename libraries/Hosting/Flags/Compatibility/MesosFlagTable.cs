@@ -35,6 +35,7 @@ internal static class MesosFlagTable
             + "executor_environment_variables executor_registration_timeout executor_reregistration_timeout "
             + "executor_shutdown_grace_period fetcher_cache_dir fetcher_cache_size fetcher_stall_timeout frameworks_home gc_delay "
             + "gc_disk_headroom hadoop_home http_credentials isolation launcher master recover recovery_timeout "
+            + "max_completed_executors_per_framework systemd_enable_support systemd_runtime_directory "
             + "reconfiguration_policy registration_backoff_factor resources strict switch_user"),
 
         .. Accepted(Both, "logbufsecs", "log lines are written at once"),
@@ -54,8 +55,6 @@ internal static class MesosFlagTable
             "authentication uses the timeouts and retries of the connection"),
         .. Accepted(Agent, "launcher_dir", "the helper programs are installed beside the agent"),
         .. Accepted(Agent, "runtime_dir", "the agent keeps all state in --work_dir, and detects a reboot by the boot ID"),
-        .. Accepted(Agent, "systemd_enable_support? systemd_runtime_directory",
-            "the agent makes no systemd slice; tasks outlive it if its unit has KillMode=process, as the bundled unit does"),
         .. Accepted(Agent, "agent_features", "the agent's capabilities are fixed"),
         .. Accepted(Agent, "appc_simple_discovery_uri_prefix appc_store_dir", "appc images are not supported"),
         .. Accepted(Agent, "cgroups_cpu_enable_pids_and_tids_count?", "the cgroup isolators do not count processes and threads"),
@@ -71,7 +70,6 @@ internal static class MesosFlagTable
         .. Accepted(Agent, "gc_non_executor_container_sandboxes?", "the sandboxes of a task group are deleted with that of its executor"),
         .. Accepted(Agent, "http_heartbeat_interval", "there are no attached output streams"),
         .. Accepted(Agent, "jwt_secret_key|executor_secret_key", "the agent makes its own key for executor tokens"),
-        .. Accepted(Agent, "max_completed_executors_per_framework", "the agent lists the last 150 ended executors of a framework"),
         .. Accepted(Agent, "network_cni_metrics? network_cni_root_dir_persist?", "CNI networks are not supported"),
         .. Accepted(Agent, "oversubscribed_resources_interval qos_correction_interval_min revocable_cpu_low_priority?",
             "there are no revocable resources"),
