@@ -4,6 +4,7 @@ using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
@@ -51,6 +52,8 @@ internal sealed partial class AgentService(
 
     /// <summary>Null until the masters are found.</summary>
     public AgentSession? Session => _session;
+
+    public SlaveDrain? Drain => _session?.Read(ledger => ledger.FindDrain());
 
     private SlaveInfo Info => _session?.Info ?? _info;
 

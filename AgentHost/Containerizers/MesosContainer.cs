@@ -76,6 +76,7 @@ internal sealed class MesosContainer : IContainer
             CpusLimit = resources.Cpus,
             MemLimitBytes = (ulong)(Math.Max(0, resources.Milli("mem")) * 1024 * 1024 / 1000),
         };
+        usage = usage with { CpusSoftLimit = usage.CpusLimit, MemSoftLimitBytes = usage.MemLimitBytes };
         foreach (var isolation in _isolations) usage = isolation.Usage(usage);
         return Task.FromResult(usage);
     }

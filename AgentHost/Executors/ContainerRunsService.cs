@@ -63,6 +63,13 @@ internal sealed partial class ContainerRunsService(
     /// <summary>A container that runs; null if there is none of this name. For whoever looks at what it uses.</summary>
     public IContainer? Find(ContainerId id) => _runs.TryGetValue(id, out var run) ? run.Container : null;
 
+    /// <summary>The containerizer's operations that have not completed.</summary>
+    public IEnumerable<(string Operation, ContainerId Container)> Pending() =>
+        from run in _runs.Values
+        let operation = run.PendingOperation()
+        where operation is not null
+        select (operation, run.Id);
+
     /// <summary>Begins to start containers.</summary>
     public void Begin(IContainerEvents events)
     {
@@ -292,6 +299,14 @@ internal sealed partial class ContainerRunsService(
         public CancellationTokenSource Cancel { get; } = new();
 
         public IContainer? Container { get; private set; }
+
+        public string? PendingOperation()
+        {
+            lock (_gate)
+            {
+                return _isKilled ? "destroy" : Container is null ? "launch" : _isResizing ? "update" : null;
+            }
+        }
 
         /// <summary>It runs. False: it was to be ended meanwhile, which is now under way.</summary>
         public bool Begun(IContainer container)

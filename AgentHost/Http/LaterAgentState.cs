@@ -2,8 +2,10 @@ using System.Text;
 using System.Text.Json;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Allocation;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
+using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -26,7 +28,7 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
     private readonly FrameworkCopy[] _completed = [.. machine.CompletedFrameworks.Select(CopyFramework)];
     private readonly Resources _allocated = machine.LiveExecutors.Aggregate(Resources.Empty, (sum, executor) => sum + executor.Resources);
 
-    public void Write(Utf8JsonWriter json)
+    public void Write(Utf8JsonWriter json, SlaveDrain? drain = null)
     {
         var info = agent.Info;
         json.WriteStartObject();
@@ -42,6 +44,13 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
         json.WriteString("master_hostname", agent.MasterHostname);
         json.WriteIfSet("log_dir", agent.LogDir);
         json.WriteStrings("capabilities", LaterJson.AgentCapabilities);
+        if (drain is not null)
+        {
+            json.WriteMessage(
+                "drain_config", DrainConfigPartCodec.Instance, new(drain.MarksGone) { MaxGracePeriod = drain.MaxGracePeriod });
+            json.WriteNumber("estimated_drain_start_time_seconds", drain.Since.ToUnixTimeSeconds());
+        }
+
         json.WriteAttributes(info.Attributes);
         json.WriteResources("resources", info.Resources);
         json.WriteByReservation("", agent.Total, json.WriteResources);

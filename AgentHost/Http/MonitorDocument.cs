@@ -47,6 +47,12 @@ internal sealed record MonitorDocument(
             MemLimitBytes = statistics.MemLimitBytes,
             MemMappedFileBytes = statistics.MemMappedFileBytes,
             MemRssBytes = statistics.MemRssBytes,
+            MemTotalBytes = statistics.MemTotalBytes,
+            MemSoftLimitBytes = statistics.MemSoftLimitBytes,
+            MemCacheBytes = statistics.MemCacheBytes,
+            MemSwapBytes = statistics.MemSwapBytes,
+            MemUnevictableBytes = statistics.MemUnevictableBytes,
+            CpusSoftLimit = statistics.CpusSoftLimit,
             Timestamp = statistics.Timestamp,
         });
     }
@@ -93,6 +99,24 @@ internal sealed record StatisticsDocument
 
     [JsonPropertyName("mem_rss_bytes")]
     public ulong? MemRssBytes { get; init; }
+
+    [JsonPropertyName("mem_total_bytes")]
+    public ulong? MemTotalBytes { get; init; }
+
+    [JsonPropertyName("mem_soft_limit_bytes")]
+    public ulong? MemSoftLimitBytes { get; init; }
+
+    [JsonPropertyName("mem_cache_bytes")]
+    public ulong? MemCacheBytes { get; init; }
+
+    [JsonPropertyName("mem_swap_bytes")]
+    public ulong? MemSwapBytes { get; init; }
+
+    [JsonPropertyName("mem_unevictable_bytes")]
+    public ulong? MemUnevictableBytes { get; init; }
+
+    [JsonPropertyName("cpus_soft_limit")]
+    public double? CpusSoftLimit { get; init; }
 
     [JsonPropertyName("timestamp")]
     public double Timestamp { get; init; }

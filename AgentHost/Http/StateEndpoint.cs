@@ -23,7 +23,7 @@ internal static class StateEndpoint
 
             var state = executors.Read(machine => new LaterAgentState(machine, agent.Identity));
             using var body = JsonBody.Begin(http, jsonp);
-            state.Write(body.Json);
+            state.Write(body.Json, agent.Drain);
             await body.End();
         }).WithHelp("/slave(1)/state", Summary, Jsonp);
     }

@@ -26,6 +26,10 @@ internal static class DockerStatistics
             MemAnonBytes = Number("total_rss") ?? Number("anon"),
             MemFileBytes = Number("total_cache") ?? Number("file"),
             MemMappedFileBytes = Number("total_mapped_file") ?? Number("file_mapped"),
+            MemTotalBytes = memory?.Usage,
+            MemCacheBytes = Number("total_cache") ?? Number("file"),
+            MemSwapBytes = Number("total_swap"),
+            MemUnevictableBytes = Number("total_unevictable") ?? Number("unevictable"),
         };
 
         ulong? Number(string name) =>

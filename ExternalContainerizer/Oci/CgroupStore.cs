@@ -44,6 +44,10 @@ internal sealed class CgroupStore(string containerId)
             MemFileBytes = memory.MemFileBytes,
             MemAnonBytes = memory.MemAnonBytes,
             MemMappedFileBytes = memory.MemMappedFileBytes,
+            MemTotalBytes = memory.MemRssBytes,
+            MemCacheBytes = memory.MemFileBytes,
+            MemSwapBytes = memory.MemSwapBytes,
+            MemUnevictableBytes = memory.MemUnevictableBytes,
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
 using MesosOrleans.Values;
@@ -161,6 +162,11 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
     /// <summary>The next update that the masters are to be told for the first time. To be asked until there is none, after each update and each acknowledgement.</summary>
     public bool TryTakeDue([MaybeNullWhen(false)] out StatusUpdate update) => _due.TryDequeue(out update);
 
+    /// <summary>The newest drain whose tasks are still here. As in Mesos, the agent forgets a drain with its last task.</summary>
+    internal SlaveDrain? FindDrain() => _tasks.Values.Select(entry => entry.Drain).OfType<SlaveDrain>().MaxBy(drain => drain.Since);
+
+    internal void RecordDrain(FrameworkId framework, TaskId task, SlaveDrain drain) => _tasks[(framework, task)].Drain = drain;
+
     /// <summary>Whether any update waits for its acknowledgement. Looks at each task.</summary>
     public bool HasUnacknowledged()
     {
@@ -269,6 +275,8 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
         public FrameworkInfo Framework { get; } = framework;
 
         public TaskSummary Task { get; set; } = task;
+
+        public SlaveDrain? Drain { get; set; }
 
         public StatusUpdateStream Updates { get; } = new(window);
 

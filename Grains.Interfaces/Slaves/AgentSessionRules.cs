@@ -49,6 +49,7 @@ internal static class AgentSessionRules
             case AgentCommand.Kill kill when !ledger.Runs(kill.FrameworkId, kill.TaskId):
                 break;
             case AgentCommand.Kill { Drain: { } drain } kill:
+                ledger.RecordDrain(kill.FrameworkId, kill.TaskId, drain);
                 work.Drain(kill.FrameworkId, kill.TaskId, drain.MaxGracePeriod);
                 break;
             case AgentCommand.Kill kill:

@@ -77,6 +77,10 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
                 MemFileBytes = memory.MemFileBytes,
                 MemAnonBytes = memory.MemAnonBytes,
                 MemMappedFileBytes = memory.MemMappedFileBytes,
+                MemTotalBytes = memory.MemRssBytes,
+                MemCacheBytes = memory.MemFileBytes,
+                MemSwapBytes = memory.MemSwapBytes,
+                MemUnevictableBytes = memory.MemUnevictableBytes,
             };
         }
 

@@ -67,6 +67,7 @@ public sealed class MesosPath
         return "/" + string.Join('/', parts.Take(parts switch
         {
             [Help, ..] => parts.Length,
+            [_, "containerizer", "debug", ..] => 3,
             [_, Api, _, var api, ..] when Apis.Contains(api) => 4,
             [_, Api, ..] => 3,
             ["master", "maintenance" or "machine" or "machines", ..] => 3,

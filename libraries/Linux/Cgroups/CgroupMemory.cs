@@ -44,6 +44,8 @@ internal sealed record CgroupMemory(CgroupVersion Version)
         MemFileBytes = ControlText.Of(stat, Version == CgroupVersion.V1 ? "total_cache" : "file"),
         MemAnonBytes = ControlText.Of(stat, Version == CgroupVersion.V1 ? "total_rss" : "anon"),
         MemMappedFileBytes = ControlText.Of(stat, Version == CgroupVersion.V1 ? "total_mapped_file" : "file_mapped"),
+        MemSwapBytes = ControlText.Of(stat, "total_swap"),
+        MemUnevictableBytes = ControlText.Of(stat, Version == CgroupVersion.V1 ? "total_unevictable" : "unevictable"),
     };
 
     /// <summary>The words of Mesos.</summary>
@@ -56,4 +58,5 @@ internal sealed record CgroupMemory(CgroupVersion Version)
 }
 
 /// <summary>A value is null if its file could not be read.</summary>
-internal readonly record struct MemoryUsage(ulong? MemRssBytes, ulong? MemFileBytes, ulong? MemAnonBytes, ulong? MemMappedFileBytes);
+internal readonly record struct MemoryUsage(
+    ulong? MemRssBytes, ulong? MemFileBytes, ulong? MemAnonBytes, ulong? MemMappedFileBytes, ulong? MemSwapBytes, ulong? MemUnevictableBytes);

@@ -61,4 +61,28 @@ public sealed record ResourceStatistics
     /// <summary>Bytes of disk in its sandbox (since Mesos 0.22).</summary>
     [Id(127), Wire(V1 = 27)]
     public ulong? DiskUsedBytes { get; init; }
+
+    /// <summary>Bytes of memory, including the page cache (Mesos 1.x).</summary>
+    [Id(136), Wire(V0 = 36, V1 = 36)]
+    public ulong? MemTotalBytes { get; init; }
+
+    /// <summary>Bytes of memory that the container requested (Mesos 1.x).</summary>
+    [Id(138), Wire(V1 = 38)]
+    public ulong? MemSoftLimitBytes { get; init; }
+
+    /// <summary>Bytes of the page cache (Mesos 1.x).</summary>
+    [Id(139), Wire(V0 = 39, V1 = 39)]
+    public ulong? MemCacheBytes { get; init; }
+
+    /// <summary>Bytes of swap (Mesos 1.x).</summary>
+    [Id(140), Wire(V0 = 40, V1 = 40)]
+    public ulong? MemSwapBytes { get; init; }
+
+    /// <summary>Bytes that the kernel cannot reclaim (Mesos 1.x).</summary>
+    [Id(141), Wire(V0 = 41, V1 = 41)]
+    public ulong? MemUnevictableBytes { get; init; }
+
+    /// <summary>The CPUs that the container requested (Mesos 1.x).</summary>
+    [Id(145), Wire(V1 = 45)]
+    public double? CpusSoftLimit { get; init; }
 }

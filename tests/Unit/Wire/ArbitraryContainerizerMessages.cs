@@ -162,5 +162,9 @@ internal static class ArbitraryContainerizerMessages
         MemFileBytes = bytes,
         MemAnonBytes = bytes,
         MemMappedFileBytes = bytes,
+        MemTotalBytes = bytes,
+        MemCacheBytes = bytes,
+        MemSwapBytes = bytes,
+        MemUnevictableBytes = bytes,
     });
 }

@@ -1,0 +1,36 @@
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Http.Later;
+using MesosOrleans.Web;
+
+namespace MesosOrleans.AgentHost.Http;
+
+/// <summary>Shows which containers are stuck, and in which operation (Mesos 1.11 <c>src/slave/http.cpp</c>).</summary>
+internal static class ContainerizerDebugEndpoint
+{
+    public const string Route = "/slave(1)/containerizer/debug";
+
+    public static void MapContainerizerDebug(this IEndpointRouteBuilder app, ContainerRunsService containers) =>
+        app.Map(Route, async (HttpContext http, string? jsonp) =>
+        {
+            if (JsonResult.ProblemOf(jsonp) is { } problem)
+            {
+                await problem.ExecuteAsync(http);
+                return;
+            }
+
+            using var body = JsonBody.Begin(http, jsonp);
+            var json = body.Json;
+            json.WriteStartObject();
+            json.WriteArray("pending", containers.Pending(), pending =>
+            {
+                json.WriteStartObject();
+                json.WriteString("operation", $"containerizer::{pending.Operation}");
+                json.WriteStartObject("args");
+                json.WriteString("containerId", pending.Container.Value);
+                json.WriteEndObject();
+                json.WriteEndObject();
+            });
+            json.WriteEndObject();
+            await body.End();
+        }).WithHelp(Route, "The containers that are being launched, updated or destroyed.");
+}
