@@ -57,7 +57,8 @@ public static class SecurityFlags
     /// <summary>Whether executors have to show the secret that their agent gave them (a flag of Mesos 1.3, where it is off unless told).</summary>
     public static readonly Flag<bool> AuthenticateHttpExecutors = Flag.Bool("authenticate_http_executors", false,
         "Requires executors to send MESOS_EXECUTOR_AUTHENTICATION_TOKEN. If unset, a call without a token must come from the executor's "
-        + "container or user. An explicit false lets anyone impersonate an executor. A wrong token is always refused.").WithoutShownDefault();
+        + "container or user. An explicit false lets anyone impersonate an executor. A wrong token is always refused.")
+        .WithoutShownDefault();
 
     /// <summary>Who may do what, as JSON or the path of a file with it.</summary>
     public static readonly Flag<string?> Acls = Flag.Optional("acls", new FlagKind<string>("JSON|PATH", "JSON, or the path of a file with it, for example {\"permissive\": false}", text => text),

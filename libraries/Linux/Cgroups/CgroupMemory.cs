@@ -59,4 +59,5 @@ internal sealed record CgroupMemory(CgroupVersion Version)
 
 /// <summary>A value is null if its file could not be read.</summary>
 internal readonly record struct MemoryUsage(
-    ulong? MemRssBytes, ulong? MemFileBytes, ulong? MemAnonBytes, ulong? MemMappedFileBytes, ulong? MemSwapBytes, ulong? MemUnevictableBytes);
+    ulong? MemRssBytes, ulong? MemFileBytes, ulong? MemAnonBytes, ulong? MemMappedFileBytes,
+    ulong? MemSwapBytes, ulong? MemUnevictableBytes);

@@ -50,8 +50,10 @@ public sealed class ProgramSetsTests
             + "frameworks_home= gc_delay=1weeks gc_disk_headroom=0.1 hadoop_home= "
             + "help=false insecure=false ip=127.0.0.1 isolation=posix/cpu,posix/mem "
             + "kill_tasks_on_exit=false launcher=posix logging_level=INFO "
-            + "master=localhost:5050 max_completed_executors_per_framework=150 max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
-            + "switch_user=true systemd_enable_support=true systemd_runtime_directory=/run/systemd/system version=false work_dir=/tmp/mesos",
+            + "master=localhost:5050 max_completed_executors_per_framework=150 "
+            + "max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
+            + "switch_user=true systemd_enable_support=true systemd_runtime_directory=/run/systemd/system "
+            + "version=false work_dir=/tmp/mesos",
             string.Join(' ', values.Shown.Select(one => $"{one.Key}={one.Value}")));
     }
 
