@@ -76,6 +76,8 @@ public sealed partial class AuthorizationService
     /// <summary>Whose sandboxes a principal (null: one that nobody knows) may read. The agents keep to it, and write down refusals.</summary>
     public SandboxRights SandboxesOf(string? principal) => Authorizer.SandboxesOf(_current(), principal);
 
+    public ViewFilter ViewOf(string? principal) => new(_current(), principal);
+
     /// <summary>Asks <c>get_endpoints</c> about a path under both of its spellings.</summary>
     public bool AllowsEndpoint(string? principal, string? path) =>
         Allows(AclAction.GetEndpoints, principal, EndpointAliases.Resolve(_current(), principal, path));

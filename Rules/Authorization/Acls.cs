@@ -76,7 +76,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes,
     ];
 
-    /// <summary>The actions by which Mesos filters the cluster's state. A silo refuses the whole answer instead.</summary>
+    /// <summary>The actions by which <see cref="ViewFilter"/> filters the cluster's state.</summary>
     public static ImmutableArray<AclAction> Views { get; } = [ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles];
 
     /// <summary>Actions of Mesos 1.x that a silo never performs. A feature that adds one must move it to <see cref="All"/>.</summary>
@@ -142,7 +142,7 @@ public sealed record Acls
 
         if (AclAction.Views.Where(Rules.ContainsKey).ToList() is [_, ..] views)
         {
-            yield return $"answers are not filtered by {string.Join(", ", views)}: a principal that may not view everything gets 403";
+            yield return $"a principal restricted by {string.Join(", ", views)} gets 403 from the web UI and for agent passes";
         }
 
         if (!Permissive && AclAction.All.Where(AllowsByDefault).ToList() is [_, ..] open)

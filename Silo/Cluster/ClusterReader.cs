@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Authorization;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
@@ -7,6 +8,7 @@ using MesosOrleans.Http.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Http;
@@ -25,6 +27,19 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
 
     /// <summary>A registrar that does not answer by then is recovering, or on a silo that is not yet known to be lost.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>What this reader leaves out.</summary>
+    public ViewFilter Filter { get; private set; } = ViewFilter.None;
+
+    /// <summary>ASP.NET calls this for an endpoint's parameter, so every endpoint reads only what its caller may view.</summary>
+    public static ValueTask<ClusterReader?> BindAsync(HttpContext http) => new(For(http));
+
+    public static ClusterReader For(HttpContext http)
+    {
+        var reader = (ClusterReader)http.RequestServices.GetRequiredService<ClusterReader>().MemberwiseClone();
+        reader.Filter = ActionAuthorization.ViewOf(http);
+        return reader;
+    }
 
     /// <summary>Everything; its size is that of the cluster.</summary>
     /// <param name="cancelled">Nobody wants it any more.</param>
@@ -60,7 +75,7 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
 
     /// <summary>The registry; null if the registrar does not answer in time.</summary>
     public async Task<RegistryView?> ReadRegistry(CancellationToken cancelled) =>
-        await ReadUntrimmedRegistry(cancelled) is { } registry ? settings.History.Trim(registry) : null;
+        await ReadUntrimmedRegistry(cancelled) is { } registry ? Filter.Apply(settings.History.Trim(registry)) : null;
 
     private async Task<RegistryView?> ReadUntrimmedRegistry(CancellationToken cancelled)
     {
@@ -76,7 +91,8 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     }
 
     /// <summary>The weights of all roles that have one; those of the flags if the allocator does not answer in time.</summary>
-    public async Task<IReadOnlyDictionary<string, double>> ReadWeights(CancellationToken cancelled) => (await ReadOrders(cancelled)).Over(settings.Roles);
+    public async Task<IReadOnlyDictionary<string, double>> ReadWeights(CancellationToken cancelled) =>
+        (await ReadOrders(cancelled)).Over(settings.Roles).Where(role => Filter.ShowsRole(role.Key)).ToDictionary();
 
     /// <summary>Quota and use of all roles, not filtered. Null if the allocator does not answer in time, or knows no quota.</summary>
     public async Task<UsageReport?> ReadUsage(CancellationToken cancelled)
@@ -114,6 +130,21 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     /// <summary>A framework in pages. One that does not answer has none; one that stops answering breaks the document off.</summary>
     public async IAsyncEnumerable<FrameworkPage> Pages(FrameworkId framework, EndsMark? follow = null)
     {
+        FrameworkInfo? info = null;
+        await foreach (var page in AllPages(framework, follow))
+        {
+            info ??= page.Framework!.Info;
+            if (!Filter.Shows(info))
+            {
+                yield break;
+            }
+
+            yield return Filter.HidesAny ? Filter.Apply(page, info) : page;
+        }
+    }
+
+    private async IAsyncEnumerable<FrameworkPage> AllPages(FrameworkId framework, EndsMark? follow = null)
+    {
         await using var pages = grains.Framework(framework).ReadPages(follow).WithBatchSize(1).GetAsyncEnumerator();
         if (!await HasAny(framework, pages))
         {
@@ -127,14 +158,14 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
         while (await pages.MoveNextAsync());
     }
 
-    /// <summary>The first page of each framework, for who needs no tasks.</summary>
+    /// <summary>The first page of each framework, for who needs no tasks. Not filtered: a role's sums cover hidden frameworks.</summary>
     public async Task<ImmutableArray<FrameworkPage>> FirstPages(RegistryView registry, CancellationToken cancelled)
     {
         var first = new FrameworkPage?[registry.Frameworks.Length];
         var options = new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancelled };
         await Parallel.ForAsync(0, first.Length, options, async (i, _) =>
         {
-            await foreach (var page in Pages(registry.Frameworks[i]))
+            await foreach (var page in AllPages(registry.Frameworks[i]))
             {
                 first[i] = page;
                 break;
@@ -198,6 +229,13 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
             {
                 await Task.Delay(Rest, time, cancelled);
             }
+        }
+
+        if (Filter.HidesAny)
+        {
+            var heads = slaves.Any(slave => slave.Executors.Length + slave.Tasks.Length > 0) ? await FirstPages(registry, cancelled) : [];
+            var frameworks = heads.Select(page => page.Framework!.Info).ToDictionary(info => info.Id!.Value);
+            return [.. slaves.Select(slave => Filter.Apply(slave, frameworks))];
         }
 
         return System.Runtime.InteropServices.ImmutableCollectionsMarshal.AsImmutableArray(slaves);

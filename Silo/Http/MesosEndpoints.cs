@@ -35,7 +35,6 @@ internal static class MesosEndpoints
         services.AddSingleton<QuotaEndpoint>();
         services.AddSingleton<AgentPasses>();
         services.AddSingleton<ScheduleCalls>();
-        services.AddSingleton<OperatorReads>();
         services.AddSingleton<OperatorWrites>();
         services.AddSingleton<OperatorStreams>();
         return services;

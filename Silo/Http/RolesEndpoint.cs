@@ -19,11 +19,14 @@ internal static class RolesEndpoint
     public static async Task<ImmutableArray<RoleView>> Read(ClusterReader cluster, CancellationToken cancelled)
     {
         var usage = cluster.ReadUsage(cancelled);
-        return [.. RoleView.Complete(await ReadFlat(cluster, cancelled), await usage)];
+        return [.. RoleView.Complete(await ReadFlat(cluster, cancelled), await usage).Where(role => cluster.Filter.ShowsRole(role.Name))];
     }
 
     private static async Task<ImmutableArray<RoleView>> ReadFlat(ClusterReader cluster, CancellationToken cancelled) =>
-        RoleView.Of(await cluster.ReadWeights(cancelled), await cluster.ReadRegistry(cancelled) is { } registry ? await cluster.FirstPages(registry, cancelled) : []);
+        RoleView.Of(
+                await cluster.ReadWeights(cancelled),
+                await cluster.ReadRegistry(cancelled) is { } registry ? await cluster.FirstPages(registry, cancelled) : [])
+            .RemoveAll(role => !cluster.Filter.ShowsRole(role.Name));
 
     private static void Map(WebApplication app, string path, Func<ClusterReader, CancellationToken, Task<ImmutableArray<RoleView>>> read) =>
         app.Map(path, async Task<IResult> (ClusterReader cluster, string? jsonp, CancellationToken cancelled) =>

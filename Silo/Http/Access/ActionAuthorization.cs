@@ -59,6 +59,9 @@ internal static class ActionAuthorization
             ? silo
             : silo with { ShownFlags = ImmutableDictionary<string, string>.Empty };
 
+    /// <summary>Routes that filter their answers by this need no <c>view_*</c> action below.</summary>
+    public static ViewFilter ViewOf(HttpContext http) => Service(http).ViewOf(http.Principal());
+
     // The route's pattern decides, because many spellings of a path lead to one route.
     private static ImmutableArray<AclAction> ActionsOf(string? route) => route switch
     {
@@ -68,12 +71,9 @@ internal static class ActionAuthorization
         "/master/machines/undrain" => [AclAction.ReactivateAgents],
         _ when IsBelow(route, "master/machines/") => [AclAction.DrainAgents, AclAction.RunMachineActions],
         "/logging/toggle" => [AclAction.SetLogLevel],
-        "/master/roles" or "/master/roles.json" or "/master/weights" or "/master/slaves" => [AclAction.ViewRoles],
-        "/master/state-summary" or "/registrar(1)/registry" => [AclAction.ViewFrameworks, AclAction.ViewRoles],
-        "/master/tasks" or "/master/tasks.json" => [AclAction.ViewFrameworks, AclAction.ViewTasks],
-        "/master/frameworks" => [AclAction.ViewFrameworks, AclAction.ViewTasks, AclAction.ViewExecutors],
+        "/registrar(1)/registry" => [AclAction.ViewFrameworks, AclAction.ViewRoles],
         // A pass opens an agent's state.
-        "/master/state" or "/master/state.json" or "/master/passes" => AclAction.Views,
+        "/master/passes" => AclAction.Views,
         _ when IsBelow(route, "files") => [AclAction.AccessMesosLogs],
         _ when IsBelow(route, "ui") || IsBelow(route, "_blazor") => AclAction.Views,
         _ when IsBelow(route, "dashboard") => [.. AclAction.Views, AclAction.AccessMesosLogs],
@@ -85,11 +85,6 @@ internal static class ActionAuthorization
         MasterCallType.GetFlags => [AclAction.ViewFlags],
         MasterCallType.SetLoggingLevel => [AclAction.SetLogLevel],
         MasterCallType.ListFiles or MasterCallType.ReadFile => [AclAction.AccessMesosLogs],
-        MasterCallType.GetRoles or MasterCallType.GetWeights or MasterCallType.GetAgents => [AclAction.ViewRoles],
-        MasterCallType.GetFrameworks => [AclAction.ViewFrameworks],
-        MasterCallType.GetTasks => [AclAction.ViewFrameworks, AclAction.ViewTasks],
-        MasterCallType.GetExecutors => [AclAction.ViewFrameworks, AclAction.ViewExecutors],
-        MasterCallType.GetState or MasterCallType.Subscribe => AclAction.Views,
         MasterCallType.UpdateMaintenanceSchedule => [AclAction.UpdateSchedules],
         MasterCallType.StartMaintenance => [AclAction.StartMaintenances],
         MasterCallType.StopMaintenance => [AclAction.StopMaintenances],

@@ -8,6 +8,10 @@ namespace MesosOrleans.Silo.Http.Operators;
 /// <summary>What operators may ask of the cluster.</summary>
 internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
 {
+    /// <summary>ASP.NET calls this for an endpoint's parameter. The answers hold only what the caller may view.</summary>
+    public static ValueTask<OperatorReads?> BindAsync(HttpContext http) =>
+        new(ActivatorUtilities.CreateInstance<OperatorReads>(http.RequestServices, ClusterReader.For(http)));
+
     /// <summary>False: it is no question, or one that is not understood.</summary>
     public static bool Knows(MasterCallType type) => type is MasterCallType.GetState or MasterCallType.GetAgents or MasterCallType.GetFrameworks or MasterCallType.GetExecutors
         or MasterCallType.GetTasks or MasterCallType.GetRoles or MasterCallType.GetWeights or MasterCallType.GetMaster or MasterCallType.GetOperations

@@ -1,3 +1,4 @@
+using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Operators;
 using MesosOrleans.Metrics;
@@ -12,7 +13,7 @@ namespace MesosOrleans.Silo.Http.Operators;
 /// Tells everybody who has subscribed how the cluster is, and then what changes, by the readings that the web UI lives of: one for all who look, about once a second. Who does not read is cut off, and held nobody up.
 /// </summary>
 internal sealed partial class OperatorStreams(
-    ClusterFeed cluster, ClusterReader reader, StreamMemory together, MasterInstruments instruments, TimeProvider time,
+    ClusterFeed cluster, MasterSettings settings, StreamMemory together, MasterInstruments instruments, TimeProvider time,
     ILogger<OperatorStreams> log)
 {
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(15);
@@ -25,6 +26,9 @@ internal sealed partial class OperatorStreams(
 
     private readonly Lock _gate = new();
     private readonly List<EventStream<MasterEvent>> _streams = [];
+
+    // A subscriber that may not view everything follows filtered readings by itself.
+    private readonly Dictionary<EventStream<MasterEvent>, (ViewFilter Filter, ClusterFollower Follower)> _restricted = [];
     private ClusterFollower? _follower;
     private ClusterView? _taken;
 
@@ -40,13 +44,14 @@ internal sealed partial class OperatorStreams(
             return;
         }
 
+        var reader = ClusterReader.For(http);
         // There are no events about executors, so theirs may be another moment than that of the rest.
         var executors = MasterAnswers.Executors(await reader.ReadSlaves(model.View.Registry, http.RequestAborted));
         var stream = new EventStream<MasterEvent>(MasterEventCodec.Instance, format, together, EventsMax);
         instruments.OperatorStreams.Add(1);
         try
         {
-            Join(stream, executors);
+            Join(stream, executors, reader.Filter);
             await stream.Answer(http, MasterEvent.Heartbeat, HeartbeatInterval, time);
             if (stream.IsOverrun)
             {
@@ -60,7 +65,7 @@ internal sealed partial class OperatorStreams(
         }
     }
 
-    private void Join(EventStream<MasterEvent> stream, ExecutorsPart executors)
+    private void Join(EventStream<MasterEvent> stream, ExecutorsPart executors, ViewFilter filter)
     {
         lock (_gate)
         {
@@ -70,7 +75,14 @@ internal sealed partial class OperatorStreams(
                 _follower = new ClusterFollower(_taken);
             }
 
-            var state = MasterAnswers.State(_follower.Known, executors);
+            var known = _follower.Known;
+            if (filter.HidesAny)
+            {
+                known = known.Filtered(filter);
+                _restricted.Add(stream, (filter, new ClusterFollower(known)));
+            }
+
+            var state = MasterAnswers.State(known.Trimmed(settings.History), executors);
             stream.Send(new() { Type = MasterEventType.Subscribed, Subscribed = new SubscribedPart { GetState = state, HeartbeatIntervalSeconds = HeartbeatInterval.TotalSeconds } });
             stream.Send(MasterEvent.Heartbeat);
             _streams.Add(stream);
@@ -82,6 +94,7 @@ internal sealed partial class OperatorStreams(
         lock (_gate)
         {
             _streams.Remove(stream);
+            _restricted.Remove(stream);
             if (_streams.Count == 0)
             {
                 (_follower, _taken) = (null, null);
@@ -108,9 +121,15 @@ internal sealed partial class OperatorStreams(
                 return;
             }
 
-            foreach (var happening in events)
+            foreach (var stream in _streams)
             {
-                foreach (var stream in _streams)
+                var shown = _restricted.TryGetValue(stream, out var own) ? own.Follower.Take(view.Filtered(own.Filter)) : events;
+                if (shown is null)
+                {
+                    stream.Close();
+                }
+
+                foreach (var happening in shown ?? [])
                 {
                     stream.Send(happening);
                 }

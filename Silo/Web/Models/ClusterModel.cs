@@ -58,11 +58,15 @@ public sealed class ClusterModel
     /// <param name="roles">Weights by role.</param>
     /// <param name="now">When.</param>
     /// <param name="usage">The roles' quota and use, if the allocator told.</param>
+    /// <param name="history">Limits the rows. <see cref="View"/> stays whole, because event streams need every end.</param>
     public static ClusterModel Of(
-        ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now, UsageReport? usage = null)
+        ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now, UsageReport? usage = null,
+        HistoryLimits? history = null)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(roles);
+        var whole = view;
+        view = history is null ? view : view.Trimmed(history);
         Resources total = default, used = default, offered = default;
         foreach (var slave in view.Slaves)
         {
@@ -83,7 +87,7 @@ public sealed class ClusterModel
         return new ClusterModel
         {
             At = now,
-            View = view,
+            View = whole,
             Leader = view.Registry.Master,
             RemovedSlaves = view.Registry.RemovedSlaves,
             Bars = ResourceBar.Of(total, used, offered),

@@ -138,10 +138,10 @@ public static class SiloFlags
         + "Calls then wait less for a CPU, but the silo can stall if other processes keep the machine busy.");
 
     internal static readonly Flag<int> MaxCompletedFrameworks = Flag.Integer("max_completed_frameworks", 50,
-        "Number of ended frameworks that the endpoints list. Memory, the web UI and event streams keep at least 50.");
+        "Number of ended frameworks that are listed. A silo keeps at least 50 in memory, so that event streams miss no end.");
 
     internal static readonly Flag<int> MaxCompletedTasksPerFramework = Flag.Integer("max_completed_tasks_per_framework", 1000,
-        "Number of ended tasks that the endpoints list for a framework. Memory, the web UI and event streams keep at least 1000.");
+        "Number of ended tasks that are listed for a framework. A silo keeps at least 1000 in memory, to recognize repeated updates.");
 
     /// <summary>All of them.</summary>
     public static readonly FlagSet Set = new FlagSet(

@@ -22,17 +22,11 @@ public sealed class MesosSettingsTests(MesosSettingsTests.Installation site) : I
     [InlineData("SET_LOGGING_LEVEL", """ "level":0,"duration":{"nanoseconds":1000}""", "set_log_level")]
     [InlineData("LIST_FILES", "\"path\":\"/master/log\"", "access_mesos_logs")]
     [InlineData("GET_FLAGS", "", "view_flags")]
-    [InlineData("GET_TASKS", "", "view_tasks")]
-    [InlineData("GET_EXECUTORS", "", "view_executors")]
-    [InlineData("GET_ROLES", "", "view_roles")]
     [InlineData("/flags", null, "view_flags")]
     [InlineData("/logging/toggle", null, "set_log_level")]
     [InlineData("/files/read.json?path=/master/log", null, "access_mesos_logs")]
-    [InlineData("/state.json", null, "view_tasks")]
-    [InlineData("/master/tasks/ignored", null, "view_tasks")]
     [InlineData("/master/passes", null, "view_tasks")]
     [InlineData("/ui/tasks", null, "view_tasks")]
-    [InlineData("/roles", null, "view_roles")]
     public async Task A_rule_refuses_only_the_principal_that_it_names(string request, string? part, string action)
     {
         var (path, body) = part is null ? (request, null) : ("/api/v1", OperatorApi.Call(request, part));
