@@ -7,6 +7,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -148,7 +149,7 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
         executor.State == ExecutorState.Terminated ? Resources.Empty : executor.Resources,
         [.. executor.Queued.Values.Select(task => task.Info)],
         [.. executor.Launched.Values.Select(task => task.Summary)],
-        [.. executor.Completed.Concat(executor.Ended.Values).Select(task => task.Summary)]);
+        [.. executor.Completed.Concat(executor.Ended.Values).Select(task => task.Summary.AsListed(executor.Framework.Info))]);
 
     private sealed record FrameworkCopy(FrameworkInfo Info, ExecutorCopy[] Executors, ExecutorCopy[] Completed);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.AgentHost.Executors;
 
@@ -277,6 +278,7 @@ internal sealed partial class AgentMachine
         }
 
         Counted(task.State);
+        GoneTasks += (ToldState)update.Status.AsListed(executor.Framework.Info).State == ToldState.Gone ? 1 : 0;
         if (Keeps(executor.Framework))
         {
             effects.Checkpoints.Add(new CheckpointChange.Update(KeyOf(executor), update));

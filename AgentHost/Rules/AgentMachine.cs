@@ -50,6 +50,9 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
     /// <summary>How many tasks have come into a state since the agent was started.</summary>
     public long Count(TaskState state) => _counts.GetValueOrDefault(state);
 
+    /// <summary>The lost tasks that Mesos 1.x calls TASK_GONE.</summary>
+    public long GoneTasks { get; private set; }
+
     public long TerminatedExecutors { get; private set; }
 
     /// <summary>Containers that could not be started.</summary>

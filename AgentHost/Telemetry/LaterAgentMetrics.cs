@@ -18,6 +18,8 @@ internal sealed class LaterAgentMetrics(
     [
         new("slave/tasks_killing", "Running tasks that are being killed.", source => source.OfMachine(machine =>
             machine.LiveExecutors.Sum(executor => executor.Launched.Values.Count(task => task.State == TaskState.Killing)))),
+        new("slave/tasks_gone", "Partition-aware tasks that are known not to run.",
+            source => source.OfMachine(machine => machine.GoneTasks), IsCounter: true),
         new("slave/executors_registering", "Executors that are starting.", source => source.Count(ExecutorState.Registering)),
         new("slave/executors_running", "Executors that run.", source => source.Count(ExecutorState.Running)),
         new("slave/executors_terminating", "Executors that were told to end.", source => source.Count(ExecutorState.Terminating)),

@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Protocol;
 using MesosOrleans.Silo.Http.Later;
+using MesosOrleans.Tasks;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -16,18 +18,20 @@ internal static class TasksEndpoint
     public static void MapTasks(this WebApplication app)
     {
         Map(app, "/master/tasks.json", static (json, task) => JsonSerializer.Serialize(json, TaskDocument.Of(task), StateJson.Default.TaskDocument));
-        Map(app, "/master/tasks", LaterState.WriteTask);
+        Map(app, "/master/tasks", LaterState.WriteTask, isLater: true);
     }
 
-    private static void Map(WebApplication app, string path, Action<Utf8JsonWriter, TaskSummary> write) =>
+    private static void Map(WebApplication app, string path, Action<Utf8JsonWriter, TaskSummary> write, bool isLater = false) =>
         app.Map(path, (HttpContext http, ClusterReader cluster, string? limit, string? offset, string? order, string? jsonp) =>
-            Answer(http, cluster, new TaskSelection(Number(limit, DefaultLimit), Number(offset, 0), order == "asc"), write, jsonp)).WithHelp(
+            Answer(http, cluster, new TaskSelection(Number(limit, DefaultLimit), Number(offset, 0), order == "asc"), write, jsonp, isLater))
+            .WithHelp(
             path,
             "Tasks by the time of their first status, the newest first.",
             "limit=NUMBER (100). offset=NUMBER (0): how many are passed over. order=asc: the oldest first. "
             + RegistryFilter.Framework.Help + "task_id=ID: only tasks with this ID. jsonp=NAME: the answer as the script NAME(document);");
 
-    private static async Task Answer(HttpContext http, ClusterReader cluster, TaskSelection tasks, Action<Utf8JsonWriter, TaskSummary> write, string? jsonp)
+    private static async Task Answer(
+        HttpContext http, ClusterReader cluster, TaskSelection tasks, Action<Utf8JsonWriter, TaskSummary> write, string? jsonp, bool isLater)
     {
         if (JsonResult.ProblemOf(jsonp) is { } problem)
         {
@@ -41,16 +45,18 @@ internal static class TasksEndpoint
         foreach (var ended in registry?.Completed ?? [])
         {
             Add(tasks, ended.Tasks.AsSpan(), taskId);
-            Add(tasks, ended.CompletedTasks.AsSpan(), taskId);
+            Add(tasks, Listed(ended.CompletedTasks, ended.Info), taskId);
         }
 
         foreach (var id in registry?.Frameworks ?? [])
         {
+            FrameworkInfo? info = null;
             await foreach (var page in cluster.Pages(id).WithCancellation(cancelled))
             {
+                info ??= page.Framework!.Info;
                 Add(tasks, page.Tasks.AsSpan(), taskId);
                 Add(tasks, (page.Framework?.UnreachableTasks ?? []).AsSpan(), taskId);
-                Add(tasks, page.CompletedTasks.AsSpan(), taskId);
+                Add(tasks, Listed(page.CompletedTasks, info), taskId);
             }
         }
 
@@ -66,6 +72,9 @@ internal static class TasksEndpoint
         body.Json.WriteEndArray();
         body.Json.WriteEndObject();
         await body.End();
+
+        ReadOnlySpan<TaskSummary> Listed(ImmutableArray<TaskSummary> ended, FrameworkInfo framework) =>
+            isLater ? ended.Select(task => task.AsListed(framework)).ToArray() : ended.AsSpan();
     }
 
     private static void Add(TaskSelection tasks, ReadOnlySpan<TaskSummary> more, string? taskId)

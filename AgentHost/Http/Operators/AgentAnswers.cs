@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.AgentHost.Http.Operators;
 
@@ -17,12 +18,12 @@ internal static class AgentAnswers
         {
             QueuedTasks = [.. live.SelectMany(executor => executor.Queued.Values).Select(task => task.Summary)],
             LaunchedTasks = [.. live.SelectMany(executor => executor.Launched.Values).Select(task => task.Summary)],
-            TerminatedTasks = [.. live.SelectMany(executor => executor.Ended.Values).Select(task => task.Summary)],
+            TerminatedTasks = [.. live.SelectMany(executor => Listed(executor, executor.Ended.Values))],
             CompletedTasks =
             [
-                .. live.Concat(Completed(machine)).SelectMany(executor => executor.Completed).Select(task => task.Summary),
+                .. live.Concat(Completed(machine)).SelectMany(executor => Listed(executor, executor.Completed)),
                 // A removed framework never acknowledges the ends of its tasks.
-                .. Completed(machine).SelectMany(executor => executor.Ended.Values).Select(task => task.Summary),
+                .. Completed(machine).SelectMany(executor => Listed(executor, executor.Ended.Values)),
             ],
         };
     }
@@ -55,4 +56,7 @@ internal static class AgentAnswers
         machine.Frameworks.SelectMany(framework => framework.Completed).Concat(machine.CompletedFrameworks.SelectMany(framework => framework.Completed));
 
     private static AgentExecutorPart Of(AgentExecutor executor) => new(executor.Info with { FrameworkId = executor.Framework.Id, Command = executor.Info.Command.Concealed() });
+
+    private static IEnumerable<TaskSummary> Listed(AgentExecutor executor, IEnumerable<AgentTask> ended) =>
+        ended.Select(task => task.Summary.AsListed(executor.Framework.Info));
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Http.Later;
@@ -27,7 +28,7 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json, ILookup<FrameworkI
 
         foreach (var task in page.CompletedTasks)
         {
-            json.WriteTask(task);
+            json.WriteTask(task.AsListed(_framework!.Info));
         }
 
         foreach (var offer in page.Offers)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Http.Later;
@@ -34,7 +35,7 @@ public sealed class SummaryWriter(Utf8JsonWriter json, ILookup<FrameworkId?, Pla
 
         foreach (var task in page.CompletedTasks.AddRange(page.Framework?.UnreachableTasks ?? []))
         {
-            Add(task);
+            Add(task.AsListed(_framework!.Info));
         }
 
         foreach (var offer in page.Offers)

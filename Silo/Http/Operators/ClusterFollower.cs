@@ -3,6 +3,7 @@ using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Http.Operators;
 
@@ -85,7 +86,16 @@ internal sealed class ClusterFollower
             events.Add(new() { Type = MasterEventType.FrameworkUpdated, FrameworkUpdated = new FrameworkNewsPart(MasterAnswers.Framework(framework)) });
         }
 
+        var first = events.Count;
         _frameworks[id] = new Followed(framework, FollowedTasks.Take(former?.Tasks, framework, events, ref _misses));
+        for (var i = first; i < events.Count; i++)
+        {
+            if (events[i].TaskUpdated is { State: TaskState.Lost } lost)
+            {
+                var status = lost.Status.AsListed(framework.Info);
+                events[i] = events[i] with { TaskUpdated = lost with { Status = status, State = status.State } };
+            }
+        }
     }
 
     /// <summary>Frameworks that have ended since, with the last words on their tasks.</summary>

@@ -3,6 +3,7 @@ using MesosOrleans.Frameworks;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Http.Operators;
@@ -25,12 +26,12 @@ internal static class MasterAnswers
         foreach (var framework in view.Frameworks)
         {
             tasks.AddRange(framework.Tasks);
-            completed.AddRange(framework.CompletedTasks);
+            completed.AddRange(framework.CompletedTasks.Select(task => task.AsListed(framework.Info)));
         }
 
         foreach (var framework in view.Registry.Completed)
         {
-            completed.AddRange(framework.CompletedTasks);
+            completed.AddRange(framework.CompletedTasks.Select(task => task.AsListed(framework.Info)));
             completed.AddRange(framework.Tasks);
         }
 

@@ -1,9 +1,10 @@
+using System.Text;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Protocol;
 
 /// <summary>The life of a task; the numbers are those of Mesos's protobuf.</summary>
-[GenerateSerializer, WireEnum("TASK_")]
+[GenerateSerializer, WireEnum("TASK_", Superset = nameof(ToldState))]
 public enum TaskState
 {
     /// <summary>Accepted by the masters, its executor does not run it yet.</summary>
@@ -56,6 +57,6 @@ public static class TaskStates
         TaskState.Killed => "TASK_KILLED",
         TaskState.Lost => "TASK_LOST",
         TaskState.Unreachable => "TASK_UNREACHABLE",
-        _ => throw new ArgumentOutOfRangeException(nameof(state), state, "not a task state"),
+        _ => Encoding.UTF8.GetString(TaskStateNames.Of(state, v1: false)),
     };
 }

@@ -55,4 +55,7 @@ public sealed class WireEnumAttribute(string prefix = "") : Attribute
 {
     /// <summary>What stands before each name.</summary>
     public string Prefix => prefix;
+
+    /// <summary>An enum of the same namespace that names further values. They can be written, but are never read.</summary>
+    public string? Superset { get; set; }
 }
