@@ -26,6 +26,9 @@ public sealed record MasterSettings
 
     public HistoryLimits History { get; init; } = new();
 
+    /// <summary><c>--publish_per_framework_metrics</c>.</summary>
+    public bool PublishesFrameworkMetrics { get; init; } = true;
+
     public bool RegistryStrict { get; init; }
 
     public TimeSpan RegistryFetchTimeout { get; init; } = TimeSpan.FromMinutes(1);

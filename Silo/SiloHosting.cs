@@ -174,6 +174,7 @@ internal static class SiloHosting
             RootSubmissions = flags.Get(SiloFlags.RootSubmissions),
             MaxOpenPerClient = flags.Get(ProcessFlags.MaxOpenPerClient),
             Roles = (roles.IsEmpty ? weights.Keys : roles).Append("*").Distinct().ToDictionary(role => role, role => weights.GetValueOrDefault(role, 1)),
+            PublishesFrameworkMetrics = flags.Get(SiloFlags.PublishPerFrameworkMetrics),
             History = new HistoryLimits(flags.Get(SiloFlags.MaxCompletedFrameworks), flags.Get(SiloFlags.MaxCompletedTasksPerFramework))
             {
                 UnreachableTasks = flags.Get(PartitionFlags.MaxUnreachableTasks),

@@ -158,6 +158,7 @@ public sealed partial class FrameworkGrain
             CarryOut();
             _completed = View(_state.State.Info!) with { Active = false, UnregisteredAt = _time.GetUtcNow() };
             _gauges.Show(false, false, false);
+            _metrics.Show(null, null, false);
         }
 
         // What does not arrive in this time is waited for from tick to tick.

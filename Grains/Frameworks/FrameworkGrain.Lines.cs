@@ -96,6 +96,8 @@ public sealed partial class FrameworkGrain
             }
         }
 
+        _metrics.Show(_completed is null ? _state.State.Info : null, _state.State.Principal, _scheduler is not null);
+        _metrics.Count(_effects);
         _effects.Clear();
         _gauges.Show(_state.State.Info is not null && _completed is null, _machine.Active, _scheduler is not null);
         Pace();
@@ -233,6 +235,7 @@ public sealed partial class FrameworkGrain
 
     private async Task TellAllocator()
     {
+        _metrics.ShowRoles(_state.State.Info?.AllRoles() ?? [], _machine.IsSuppressed);
         if (_lifecycle.ReportToAllocator(_state.State) is { } report)
         {
             await GrainFactory.Allocator().SetFramework(report);

@@ -33,6 +33,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private readonly Pump _allocator;
     private readonly Pump _offersEnd;
     private readonly FrameworkGauges _gauges;
+    private readonly FrameworkMetrics _metrics = new();
     private readonly LaunchTimes _launches;
     private readonly TokenBucket _allowance;
     private readonly InverseOfferBook _inverseOffers;
@@ -84,6 +85,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _machine.Operations.Allows = (action, target) => _authorization.Allows(action, Principal, target);
         _lifecycle = new FrameworkLifecycle(Id, _machine);
         await _state.Load();
+        _instruments.Frameworks[_metrics] = Id;
         this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(FrameworkPings.Interval, FrameworkPings.Interval) { KeepAlive = true });
     }
 
@@ -93,6 +95,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _offersEnd.Stop();
         _scheduler?.Events.Close();
         _slaves.Close();
+        _instruments.Frameworks.TryRemove(_metrics, out _);
         _gauges.Clear(_machine.Unfinished());
         return Task.CompletedTask;
     }
@@ -131,6 +134,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         _inverseOffers.SetActive(false);
         var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
         _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
+        _metrics.CountSubscription();
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
         CarryOut();
         _allocator.Raise();
@@ -149,6 +153,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         while (!IsCrowded && line.Calls.TryTakeOne(calls, out var call))
         {
             _instruments.Count(call);
+            _metrics.Count(call);
             var result = _lifecycle.Submit(_state.State, call, Now, _effects);
             _inverseOffers.Submit(call, _time.GetUtcNow());
             _allowance.Spend(result.Cost);

@@ -41,11 +41,14 @@ internal static class LaterMetricNames
 
     public static bool IsShown(string key) => Keys.Contains(key)
         || key.StartsWith("allocator/mesos/", StringComparison.Ordinal)
+        || key.StartsWith(FrameworkMetrics.Prefix, StringComparison.Ordinal)
+        || key.StartsWith(FrameworkMetrics.PrincipalPrefix, StringComparison.Ordinal)
         || (key.StartsWith("master/task_", StringComparison.Ordinal) && key.Contains("/reason_", StringComparison.Ordinal));
 
     /// <summary>Adds the keys that follow from other values.</summary>
     public static void Derive(IReadOnlyDictionary<string, double> values, IDictionary<string, double> shown)
     {
+        FrameworkMetrics.AddZeros(values.Keys, shown);
         foreach (var (key, source) in Aliases)
         {
             if (values.TryGetValue(source, out var value))

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
@@ -229,6 +230,21 @@ public sealed class MasterInstruments
     internal OperationInstruments Operations { get; }
 
     internal TaskEndInstruments TaskEnds { get; }
+
+    /// <summary>The counters of the framework grains on this silo.</summary>
+    internal ConcurrentDictionary<FrameworkMetrics, FrameworkId> Frameworks { get; } = new();
+
+    /// <summary>The keys of principals, and of single frameworks if asked. None is marked as a counter, so they end with a silo.</summary>
+    public IEnumerable<MetricValue> ReadFrameworks(bool perFramework)
+    {
+        Dictionary<string, double> values = [];
+        foreach (var (metrics, id) in Frameworks)
+        {
+            metrics.AddTo(values, id, perFramework);
+        }
+
+        return values.Select(value => new MetricValue(value.Key, value.Value, false));
+    }
 
     /// <summary>A scheduler's call has come.</summary>
     public void Count(SchedulerCall call)

@@ -62,6 +62,8 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
         return [.. info.AllRoles().Select(role => new RoleReport(role, Active && !IsBehind && !_wishes.IsSuppressed(role), _wishes.RevivedAt(role)))];
     }
 
+    public bool IsSuppressed(string role) => _wishes.IsSuppressed(role);
+
     /// <summary>A scheduler subscribes with the tasks of whose end it does not know. All offers are given back; everything that it has not acknowledged comes again.</summary>
     /// <param name="epoch">The number of the new session.</param>
     /// <param name="unfinished">Of the scheduler.</param>

@@ -9,7 +9,8 @@ namespace MesosOrleans.Silo.Telemetry;
 /// silo that is asked.
 /// </summary>
 internal sealed partial class ClusterMetrics(
-    IGrainFactory grains, Leadership leadership, SnapshotReader own, ILocalSiloDetails silo, TimeProvider time, ILogger<ClusterMetrics> log)
+    IGrainFactory grains, Leadership leadership, SnapshotReader own, ILocalSiloDetails silo, TimeProvider time,
+    MasterInstruments instruments, MasterSettings settings, ILogger<ClusterMetrics> log)
 {
     /// <summary>What has not come by then is lost with a silo: the answer is what is known.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -39,6 +40,7 @@ internal sealed partial class ClusterMetrics(
     {
         try
         {
+            values = [.. values, .. instruments.ReadFrameworks(settings.PublishesFrameworkMetrics)];
             _known = await grains.GetGrain<IClusterMetricsGrain>(GrainKeys.Pool).Push(silo.SiloAddress, [.. values.Where(value => IsOfCluster(value.Key))]).WaitAsync(longest, time);
         }
         catch (Exception e)
@@ -49,6 +51,7 @@ internal sealed partial class ClusterMetrics(
 
     private static bool IsOfCluster(string key) =>
         (key.StartsWith("master/", StringComparison.Ordinal) && key is not ("master/elected" or "master/uptime_secs"))
+        || key.StartsWith("frameworks/", StringComparison.Ordinal)
         || key.StartsWith("allocator/", StringComparison.Ordinal)
         || key.StartsWith("registrar/", StringComparison.Ordinal);
 

@@ -137,6 +137,9 @@ public static class SiloFlags
         "Lowers the priority of .NET's background garbage collection once the heap reaches 256 MB (Linux only). "
         + "Calls then wait less for a CPU, but the silo can stall if other processes keep the machine busy.");
 
+    internal static readonly Flag<bool> PublishPerFrameworkMetrics = Flag.Bool("publish_per_framework_metrics", true,
+        "Shows about 50 keys for each framework in /metrics/snapshot.");
+
     internal static readonly Flag<int> MaxCompletedFrameworks = Flag.Integer("max_completed_frameworks", 50,
         "Number of ended frameworks that are listed. A silo keeps at least 50 in memory, so that event streams miss no end.");
 
@@ -153,7 +156,7 @@ public static class SiloFlags
         .. PartitionFlags.All,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All,
         .. ZooKeeperFlags.All,
-        .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework,
+        .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework, PublishPerFrameworkMetrics,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
         .WithRule(MachineFlags.DestructiveActionsAreUsed)

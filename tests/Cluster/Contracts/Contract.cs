@@ -117,7 +117,10 @@ internal sealed record Contract(string Program, string Path, IReadOnlyList<Contr
     }
 
     private string NameOf(string path, string name) =>
-        Fields.Any(field => field.Path == path + "{}") ? path + "{}" : path.Length == 0 ? name : $"{path}.{name}";
+        Fields.Any(field => field.Path == path + "{}") ? path + "{}" : path.Length == 0 ? Wildcard(name) ?? name : $"{path}.{name}";
+
+    private string? Wildcard(string key) => Fields.Select(field => field.Path)
+        .FirstOrDefault(path => path.EndsWith("/**", StringComparison.Ordinal) && key.StartsWith(path[..^2], StringComparison.Ordinal));
 
     private static void Note(string path, JsonNode? node, Dictionary<string, HashSet<string>> seen)
     {

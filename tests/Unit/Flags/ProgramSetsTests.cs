@@ -20,7 +20,8 @@ public sealed class ProgramSetsTests
             "allocation_interval=1secs authenticate=false authenticate_http=false authenticate_slaves=false gateway_port=0 help=false insecure=false ip=127.0.0.1 log_auto_initialize=true log_name=registry logging_level=INFO "
             + "low_priority_gc=false max_completed_frameworks=50 max_completed_tasks_per_framework=1000 "
             + "max_open_per_client=5000 max_request_body=1MB "
-            + "max_slave_ping_timeouts=5 orleans_dashboard=false port=5050 quiet=false recovery_slave_removal_limit=100% registry=replicated_log registry_fetch_timeout=1mins "
+            + "max_slave_ping_timeouts=5 orleans_dashboard=false port=5050 publish_per_framework_metrics=true "
+            + "quiet=false recovery_slave_removal_limit=100% registry=replicated_log registry_fetch_timeout=1mins "
             + "registry_store_timeout=5secs registry_strict=false roles= root_submissions=true silo_port=0 silo_probe_timeout=800ms slave_ping_timeout=15secs "
             + "slave_reregister_timeout=10mins "
             + "version=false weights= whitelist=* work_dir=/w",

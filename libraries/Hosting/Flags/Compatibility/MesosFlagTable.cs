@@ -27,6 +27,7 @@ internal static class MesosFlagTable
             + "registry_max_agent_age registry_max_agent_count "
             + "credentials log_auto_initialize max_agent_ping_timeouts|max_slave_ping_timeouts max_completed_frameworks "
             + "max_completed_tasks_per_framework offer_timeout quorum recovery_agent_removal_limit|recovery_slave_removal_limit "
+            + "publish_per_framework_metrics "
             + "registry registry_fetch_timeout registry_store_timeout registry_strict roles root_submissions weights whitelist"),
         .. Honoured(Agent,
             "agent_subsystems|slave_subsystems attributes authenticate_http_executors cgroups_enable_cfs cgroups_hierarchy "
@@ -49,7 +50,6 @@ internal static class MesosFlagTable
         .. Accepted(Master, "authentication_v0_timeout", "authentication uses the timeouts and retries of the connection"),
         .. Accepted(Master, "max_operator_event_stream_subscribers", "--max_open_per_client limits event streams"),
         .. Accepted(Master, "offer_constraints_re2_max_mem offer_constraints_re2_max_program_size", "RE2 is not used"),
-        .. Accepted(Master, "publish_per_framework_metrics?", "the set of metrics is fixed"),
         .. Accepted(Master, "max_executors_per_agent|max_executors_per_slave", "it only configures an isolator that --isolation refuses"),
         .. Accepted(Agent, "authentication_backoff_factor authentication_timeout_max authentication_timeout_min",
             "authentication uses the timeouts and retries of the connection"),
