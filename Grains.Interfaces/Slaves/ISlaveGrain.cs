@@ -231,6 +231,14 @@ public sealed record SlaveView
     [Id(40)]
     public DateTimeOffset? UnreachableSince { get; init; }
 
+    /// <summary>Who holds <see cref="Used"/> and <see cref="Offered"/>. A silo of version 0.1.0 sends none.</summary>
+    [Id(50)]
+    internal ImmutableArray<FrameworkShare> HeldShares { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The offers among <see cref="HeldShares"/>.</summary>
+    [Id(51)]
+    internal ImmutableArray<FrameworkShare> OfferedShares { get => field.IsDefault ? [] : field; init; } = [];
+
     /// <summary>The resources of <see cref="Info"/> with the dynamic reservations and volumes.</summary>
     public Values.Resources Total { get => ConvertedTotal ?? Info.Resources; init => ConvertedTotal = value; }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -53,6 +54,8 @@ public sealed class ViewFilter(Acls acls, string? principal)
             Total = Apply(slave.Total),
             Used = Apply(slave.Used),
             Offered = Apply(slave.Offered),
+            HeldShares = Apply(slave.HeldShares),
+            OfferedShares = Apply(slave.OfferedShares),
             Reservations = [.. slave.Reservations.Where(use => Shows(use.Resource))],
             Operations = [.. slave.Operations.Where(one => one.Operation.Resources.List.Concat(one.Operation.Source.List).All(Shows))],
             Tasks = [.. slave.Tasks.Where(task => IsShown(AclAction.ViewTasks, task.FrameworkId, task.User))],
@@ -65,6 +68,9 @@ public sealed class ViewFilter(Acls acls, string? principal)
 
     private ImmutableArray<TaskSummary> Apply(ImmutableArray<TaskSummary> tasks, FrameworkInfo framework) =>
         [.. tasks.Where(task => Allows(AclAction.ViewTasks, UserOf(task.User, framework)))];
+
+    private ImmutableArray<FrameworkShare> Apply(ImmutableArray<FrameworkShare> shares) =>
+        [.. shares.Where(share => ShowsRole(share.Holder.Role)).Select(share => share with { Resources = Apply(share.Resources) })];
 
     private SlaveInfo Apply(SlaveInfo info) => info with { Resources = Apply(info.Resources) };
 

@@ -112,10 +112,17 @@ public sealed partial class FrameworkMachine
         for (var index = 0; index < accept.Tasks.Length; index++)
         {
             var said = accept.Tasks[index];
-            var task = said with { Role = role, Executor = said.Executor is { } executor ? executor with { FrameworkId = executor.FrameworkId ?? id, Role = role } : null };
+            var task = said with
+            {
+                Role = role,
+                AllocatedRole = null,
+                Executor = said.Executor is { } executor
+                    ? executor with { FrameworkId = executor.FrameworkId ?? id, Role = role, AllocatedRole = null }
+                    : null,
+            };
             if (task.Group is null || task.Group != last.Group)
             {
-                last = (task.Group, task.Group is { } group ? RefusalOf(group, accept.Tasks, slave) : RefusalOf(task, slave));
+                last = (task.Group, task.Group is { } group ? RefusalOf(group, accept.Tasks, slave, role) : RefusalOf(said, slave, role));
             }
 
             if ((FrameworkOperations.LaunchRefusal(accept.Operations, index) ?? last.Refusal) is { } refusal)
@@ -140,13 +147,14 @@ public sealed partial class FrameworkMachine
         { FormerEnds = formerEnds.ToImmutable(), Operations = PlacedOperation.Among(operations, kept) }));
     }
 
-    private (string Message, TaskStatusReason Reason)? RefusalOf(TaskInfo task, SlaveId slave) =>
+    private (string Message, TaskStatusReason Reason)? RefusalOf(TaskInfo task, SlaveId slave, string role) =>
         TaskValidation.Judge(task, id, slave, _tasks.ContainsKey(task.TaskId)) is { } refusal ? (refusal, TaskStatusReason.TaskInvalid)
+        : TaskValidation.ValidateAllocation(task, role) is { } mismatch ? (mismatch, TaskStatusReason.TaskInvalid)
         : forbids?.Invoke(task) is { } forbidden ? (forbidden, TaskStatusReason.TaskUnauthorized)
         : null;
 
     /// <summary>A group is refused for any of its tasks.</summary>
-    private (string Message, TaskStatusReason Reason)? RefusalOf(TaskId group, ImmutableArray<TaskInfo> tasks, SlaveId slave)
+    private (string Message, TaskStatusReason Reason)? RefusalOf(TaskId group, ImmutableArray<TaskInfo> tasks, SlaveId slave, string role)
     {
         var known = new HashSet<TaskId>();
         foreach (var task in tasks.Where(task => task.Group == group))
@@ -156,7 +164,7 @@ public sealed partial class FrameworkMachine
                 return ($"Task '{task.TaskId}' is invalid: Task has duplicate ID: {task.TaskId}", TaskStatusReason.TaskGroupInvalid);
             }
 
-            if (RefusalOf(task, slave) is { } refusal)
+            if (RefusalOf(task, slave, role) is { } refusal)
             {
                 return ($"Task '{task.TaskId}' is invalid: {refusal.Message}",
                     refusal.Reason is TaskStatusReason.TaskUnauthorized ? TaskStatusReason.TaskGroupUnauthorized : TaskStatusReason.TaskGroupInvalid);

@@ -30,6 +30,16 @@ public static class TaskValidation
                 ?? ContainerSupport.ValidateSecrets(task.Container) ?? ContainerSupport.ValidateSecrets(task.Executor?.Container);
     }
 
+    /// <summary>Returns why the <c>allocation_info</c> of a task or its executor contradicts the offers, or null.</summary>
+    public static string? ValidateAllocation(TaskInfo task, string offeredRole)
+    {
+        return Validate("Task", task.AllocatedRole) ?? Validate("Executor", task.Executor?.AllocatedRole);
+
+        string? Validate(string owner, string? role) => role is null || role == offeredRole
+            ? null
+            : $"{owner} resources name {role} in allocation_info, but the offer is allocated to {offeredRole}: name that role, or none";
+    }
+
     private static bool IsFileName(string id)
     {
         foreach (var c in id)

@@ -121,6 +121,11 @@ public sealed class SlaveLedger
         return offer.Resources;
     }
 
+    public ImmutableArray<FrameworkShare> HeldShares() => [.. _held.Select(held => new FrameworkShare(held.Key, held.Value))];
+
+    public ImmutableArray<FrameworkShare> OfferedShares() =>
+        [.. _offers.Values.Select(one => new FrameworkShare(one.Holder, one.Resources))];
+
     /// <summary>Outstanding offers, of one framework or of all.</summary>
     public ImmutableArray<(OfferId Id, FrameworkId Framework)> Offers(FrameworkId? framework = null)
     {

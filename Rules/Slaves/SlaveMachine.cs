@@ -305,6 +305,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         ReregisteredAt = reregisteredAt,
         Used = _ledger.Used,
         Offered = _ledger.Offered,
+        HeldShares = _ledger.HeldShares(),
+        OfferedShares = _ledger.OfferedShares(),
         HasExecutors = !_executors.IsEmpty,
         ConvertedTotal = Total.HasDetails ? Total : null,
         Reservations = Operations.Usage,

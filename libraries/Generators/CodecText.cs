@@ -52,6 +52,8 @@ internal static class CodecText
         {
             foreach (var field in message.Fields.Where(field => !message.Positional.Contains(field.Property)))
                 text.Line($"{field.Property} = {Value(field)},");
+            foreach (var field in message.Fields.Where(field => message.KeepsAllocatedRole && field.Property == "Resources"))
+                text.Line($"AllocatedRole = {field.Conversion}.AllocatedRoleOf({field.Local}),");
             if (message.Raw is not null)
                 text.Line($"{message.Raw.Property} = {raw},");
         }, "};");

@@ -13,6 +13,7 @@ internal sealed class MessageModel
         Accessibility = type.DeclaredAccessibility == Microsoft.CodeAnalysis.Accessibility.Public ? "public" : "internal";
         Fields = fields;
         Raw = raw;
+        KeepsAllocatedRole = !type.GetMembers("AllocatedRole").IsEmpty;
         Positional = positional;
     }
 
@@ -29,6 +30,9 @@ internal sealed class MessageModel
 
     /// <summary>The property that keeps the message as it was read; null without one.</summary>
     public FieldModel? Raw { get; }
+
+    /// <summary>Whether the record keeps the <c>allocation_info</c> of its resources, which their sum loses.</summary>
+    public bool KeepsAllocatedRole { get; }
 
     /// <summary>The properties that the constructor takes, in its order.</summary>
     public IReadOnlyList<string> Positional { get; }

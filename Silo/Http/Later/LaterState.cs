@@ -70,8 +70,7 @@ public static class LaterState
         if (isFull)
         {
             json.WriteByReservation("_full", slave.Total, json.WriteFullResources);
-            json.WriteFullResources("used_resources_full", slave.Used);
-            json.WriteFullResources("offered_resources_full", slave.Offered);
+            AllocatedResources.Write(json, slave);
         }
 
         json.WriteEndObject();

@@ -59,6 +59,10 @@ public sealed record ExecutorInfo
     /// <summary>As which of its framework's roles it was started: the masters know it by the offer. Null: as <c>*</c>. Ours, not of Mesos.</summary>
     [Id(100)]
     public string? Role { get; init; }
+
+    /// <summary>The role in the <c>allocation_info</c> of the resources. The masters compare it with the offer's, and clear it.</summary>
+    [Id(110)]
+    public string? AllocatedRole { get; init; }
 }
 
 /// <summary>Whose program an executor is (mesos.ExecutorInfo.Type).</summary>

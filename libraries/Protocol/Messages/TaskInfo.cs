@@ -72,6 +72,10 @@ public sealed record TaskInfo
     [Id(100)]
     public string? Role { get; init; }
 
+    /// <summary>The role in the <c>allocation_info</c> of the resources. The masters compare it with the offer's, and clear it.</summary>
+    [Id(110)]
+    public string? AllocatedRole { get; init; }
+
     /// <summary>The first task of the group that it belongs to, which starts as a whole or not at all; null without one. Ours.</summary>
     [Id(101)]
     public TaskId? Group { get; init; }

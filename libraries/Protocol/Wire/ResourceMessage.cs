@@ -79,6 +79,18 @@ internal sealed record ResourceMessage
         };
     }
 
+    /// <summary>The role that the entries name in <c>allocation_info</c>. Two roles are joined into a text that is no role.</summary>
+    public static string? AllocatedRoleOf(ImmutableArray<ResourceMessage>.Builder? messages)
+    {
+        string? first = null;
+        for (var i = 0; i < messages?.Count; i++)
+        {
+            if (messages[i].AllocationInfo?.Role is { Length: > 0 } role && role != (first ??= role))
+                return $"{first} and {role}";
+        }
+        return first;
+    }
+
     /// <summary>The sum of the entries.</summary>
     public static Resources Sum(ImmutableArray<ResourceMessage>.Builder? messages)
     {

@@ -22,7 +22,7 @@ public sealed class TaskFieldsTests
     {
         var paths = TaskSchema.Paths().ToList();
         var wrong = paths.Select(path => (Row: path[^1], Outcome: OutcomeOf(path, asJson)))
-            .Where(one => one.Row.Class != "implied" && one.Outcome != (one.Row.IsReported ? one.Row.Class : "arrives"))
+            .Where(one => one.Outcome != (one.Row.IsReported ? one.Row.Class : "arrives"))
             .Select(one => $"{one.Row.Message}.{one.Row.Name} should be {one.Row.Class}: {one.Outcome}").ToList();
 
         Assert.Equal(TaskSchema.Messages.Sum(rows => rows.Count()), paths.Count);
@@ -33,6 +33,11 @@ public sealed class TaskFieldsTests
     [InlineData(""" "container":{"type":"MESOS","hostname":"h"} """, "container.hostname")]
     [InlineData(""" "container":{"type":"MESOS","docker":{"image":"i"}} """, "container.docker")]
     [InlineData(""" "command":{"value":"v","arguments":["a"]} """, "command.arguments")]
+    [InlineData(""" "command":{"value":"v","shell":false,"arguments":["a"]} """, "")]
+    [InlineData("""
+        "command":{"value":"v","shell":false,"arguments":["a"]},
+        "container":{"type":"MESOS","mesos":{"image":{"type":"DOCKER","docker":{"name":"i"}}}}
+        """, "command.arguments[0]")]
     [InlineData(""" "health_check":{"command":{"user":"u"}} """, "health_check.command.user")]
     [InlineData(""" "executor":{"executor_id":{"value":"e"}},"container":{"type":"MESOS","tty_info":{}} """, "")]
     public void Some_fields_are_ignored_only_in_some_places(string fields, string ignored) =>
@@ -90,7 +95,8 @@ public sealed class TaskFieldsTests
         var offer = Resources.Parse("cpus:1");
         var sound = task with { Resources = offer, Command = CommandInfo.None, Executor = null, HealthCheck = null, Check = null };
         var launch = new LaunchRequest(new FrameworkInfo { Name = "f" }, sound, offer, new SlaveInfo { Hostname = "h" }, null);
-        return TaskValidation.Judge(task, new FrameworkId("x"), task.SlaveId, idInUse: false) ?? LaunchValidation.Judge(launch);
+        return TaskValidation.Judge(task, new FrameworkId("x"), task.SlaveId, idInUse: false)
+            ?? TaskValidation.ValidateAllocation(task, "*") ?? LaunchValidation.Judge(launch);
     }
 
     private static bool Arrives(TaskInfo task, JsonNode sent, SchemaField[] path)
