@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.Json;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tasks;
@@ -18,14 +19,17 @@ internal sealed class FrameworkMetrics
     private static readonly Dictionary<ToldState, string> StateKeys = Enum.GetValues<ToldState>().ToDictionary(
         state => state, state => $"tasks/{(IsActive(state) ? "active" : "terminal")}/{((TaskState)state).WireName().ToLowerInvariant()}");
 
+    private static readonly Dictionary<OperationType, string> OperationKeys = Enum.GetValues<OperationType>().Where(type => type != 0)
+        .ToDictionary(type => type, type => "operations/" + JsonNamingPolicy.SnakeCaseLower.ConvertName(type.ToString()));
+
     private static readonly string[] Names =
     [
-        Calls, Events, "operations", .. StateKeys.Values,
+        Calls, Events, "operations", .. StateKeys.Values, .. OperationKeys.Values,
         .. MetricNames.Each("calls/", "subscribe accept decline revive suppress kill shutdown acknowledge reconcile reconcile_operations "
-            + "message request"),
-        .. MetricNames.Each("events/", "subscribed offers rescind update update_operation_status message failure error"),
+            + "message request acknowledge_operation_status"),
+        .. MetricNames.Each("events/", "subscribed offers rescind update update_operation_status message failure error "
+            + "inverse_offers rescind_inverse_offer"),
         .. MetricNames.Each("offers/", "sent accepted declined rescinded"),
-        .. MetricNames.Each("operations/", "launch launch_group"),
     ];
 
     private readonly Lock _gate = new();
@@ -69,6 +73,7 @@ internal sealed class FrameworkMetrics
             if (call is not SchedulerCall.Accept accept) return;
             Add(IsDecline(accept) ? "offers/declined" : "offers/accepted", accept.OfferIds.Length);
             if (accept.Tasks.Any(task => task.Group is null)) AddOne("operations", "operations/launch");
+            foreach (var placed in accept.Operations) AddOne("operations", OperationKeys.GetValueOrDefault(placed.Operation.Type));
             foreach (var task in accept.Tasks)
             {
                 if (task.Group == task.TaskId) AddOne("operations", "operations/launch_group");
@@ -120,12 +125,13 @@ internal sealed class FrameworkMetrics
     private static bool IsActive(ToldState state) => state is ToldState.Staging or ToldState.Starting or ToldState.Running
         or ToldState.Killing or ToldState.Unreachable or ToldState.Unknown;
 
-    private static bool IsDecline(SchedulerCall.Accept accept) => accept.Tasks.IsEmpty;
+    private static bool IsDecline(SchedulerCall.Accept accept) => accept.Tasks.IsEmpty && accept.Operations.IsEmpty;
 
     private static string? KeyOf(SchedulerCall call) => call switch
     {
         SchedulerCall.Acknowledge => "calls/acknowledge",
         SchedulerCall.Accept accept => IsDecline(accept) ? "calls/decline" : "calls/accept",
+        SchedulerCall.AcknowledgeOperation => "calls/acknowledge_operation_status",
         SchedulerCall.Revive => "calls/revive",
         SchedulerCall.Suppress => "calls/suppress",
         SchedulerCall.Kill => "calls/kill",
@@ -143,7 +149,9 @@ internal sealed class FrameworkMetrics
         SchedulerEvent.OffersMade => "events/offers",
         SchedulerEvent.Subscribed => "events/subscribed",
         SchedulerEvent.OfferRescinded => "events/rescind",
-        SchedulerEvent.OperationUnknown => "events/update_operation_status",
+        SchedulerEvent.InverseOffersMade => "events/inverse_offers",
+        SchedulerEvent.InverseOfferRescinded => "events/rescind_inverse_offer",
+        SchedulerEvent.OperationUnknown or SchedulerEvent.OperationUpdated => "events/update_operation_status",
         SchedulerEvent.MessageReceived => "events/message",
         SchedulerEvent.ExecutorLost or SchedulerEvent.SlaveLost => "events/failure",
         SchedulerEvent.Error => "events/error",

@@ -32,6 +32,7 @@ public sealed class ViewFilter(Acls acls, string? principal)
         {
             Tasks = Apply(framework.Tasks, framework.Info),
             CompletedTasks = Apply(framework.CompletedTasks, framework.Info),
+            UnreachableTasks = Apply(framework.UnreachableTasks, framework.Info),
             Ended = framework.Ended is { } ended ? ended with { Tasks = Apply(ended.Tasks, framework.Info) } : null,
         }),
     ];

@@ -31,7 +31,8 @@ internal static class TasksEndpoint
             + RegistryFilter.Framework.Help + "task_id=ID: only tasks with this ID. jsonp=NAME: the answer as the script NAME(document);");
 
     private static async Task Answer(
-        HttpContext http, ClusterReader cluster, TaskSelection tasks, Action<Utf8JsonWriter, TaskSummary> write, string? jsonp, bool isLater)
+        HttpContext http, ClusterReader cluster, TaskSelection tasks, Action<Utf8JsonWriter, TaskSummary> write, string? jsonp,
+        bool isLater)
     {
         if (JsonResult.ProblemOf(jsonp) is { } problem)
         {

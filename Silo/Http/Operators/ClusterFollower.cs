@@ -90,10 +90,10 @@ internal sealed class ClusterFollower
         _frameworks[id] = new Followed(framework, FollowedTasks.Take(former?.Tasks, framework, events, ref _misses));
         for (var i = first; i < events.Count; i++)
         {
-            if (events[i].TaskUpdated is { State: TaskState.Lost } lost)
+            if (events[i].TaskUpdated is { State: TaskState.Lost or TaskState.Killed } end)
             {
-                var status = lost.Status.AsListed(framework.Info);
-                events[i] = events[i] with { TaskUpdated = lost with { Status = status, State = status.State } };
+                var status = end.Status.AsListed(framework.Info);
+                events[i] = events[i] with { TaskUpdated = end with { Status = status, State = status.State } };
             }
         }
     }

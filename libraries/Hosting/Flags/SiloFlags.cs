@@ -138,7 +138,7 @@ public static class SiloFlags
         + "Calls then wait less for a CPU, but the silo can stall if other processes keep the machine busy.");
 
     internal static readonly Flag<bool> PublishPerFrameworkMetrics = Flag.Bool("publish_per_framework_metrics", true,
-        "Shows about 50 keys for each framework in /metrics/snapshot.");
+        "Shows about 60 keys for each framework in /metrics/snapshot.");
 
     internal static readonly Flag<int> MaxCompletedFrameworks = Flag.Integer("max_completed_frameworks", 50,
         "Number of ended frameworks that are listed. A silo keeps at least 50 in memory, so that event streams miss no end.");
