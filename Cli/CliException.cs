@@ -6,4 +6,7 @@ namespace MesosOrleans.Cli;
 internal sealed class CliException(string message, int exitCode = ExitCodes.Failed) : Exception(message)
 {
     public int ExitCode { get; } = exitCode;
+
+    /// <summary>The masters are recovering, so the same request may succeed later.</summary>
+    public bool IsTransient { get; init; }
 }

@@ -27,6 +27,7 @@ internal static class BenchCommand
             ["examples"] = (BenchFlags.Examples, ExamplesCommand.Run),
             ["agent-restart"] = (BenchFlags.AgentRestart, AgentRestartCommand.Run),
             ["state"] = (BenchFlags.State, StateBench.Run),
+            ["maintenance"] = (BenchFlags.Maintenance, MaintenanceBench.Run),
             ["flood"] = (BenchFlags.Flood, FloodBench.Run),
             [Turn.BaselineCommand] = (BenchFlags.Baseline, Baseline),
             ["spawn"] = (BenchFlags.Spawn, Spawn),

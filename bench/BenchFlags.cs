@@ -99,6 +99,13 @@ internal static class BenchFlags
         "mesos bench state", "Measures the time, memory and scheduler delay of reading a large /master/state.json.",
         [StateSlaves, StateTasks]);
 
+    public static readonly Flag<int> ScheduledMachines =
+        Flag.Integer("machines", 10_000, "Number of machines in the larger schedule.", min: 10, max: 100_000).FromCommandLineOnly();
+
+    public static readonly FlagSet Maintenance = new(
+        "mesos bench maintenance", "Measures storing a maintenance schedule, and checks which offers it rescinds.",
+        [ScheduledMachines, Replicas]);
+
     public static readonly Flag<int> Rounds = Flag.Integer("rounds", 20, "Number of silos to kill.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<bool> Verbose = Flag.Bool("verbose", false, "Prints progress to standard error.")

@@ -62,21 +62,29 @@ internal sealed class OperatorClient : IDisposable
     }
 
     /// <summary>Sends a request with an optional JSON body to a path such as <c>master/machines</c>, and returns the answer.</summary>
-    public async Task<byte[]> Send(HttpMethod method, string path, byte[]? json, CancellationToken cancel)
+    public async Task<byte[]> Send(HttpMethod method, string path, byte[]? json, CancellationToken cancel) =>
+        (await Exchange(method, path, json, ifMatch: null, cancel)).Body;
+
+    /// <summary>As <see cref="Send"/>, for a conditional request or an answer whose headers matter.</summary>
+    public async Task<(byte[] Body, HttpResponseHeaders Headers)> Exchange(
+        HttpMethod method, string path, byte[]? json, EntityTagHeaderValue? ifMatch, CancellationToken cancel)
     {
-        using var answer = await SendToFirst(method, path, json, cancel);
+        using var answer = await SendToFirst(method, path, json, ifMatch, cancel);
         if (answer.IsSuccessStatusCode)
         {
-            return await answer.Content.ReadAsByteArrayAsync(cancel);
+            return (await answer.Content.ReadAsByteArrayAsync(cancel), answer.Headers);
         }
 
         if (answer.StatusCode != HttpStatusCode.Unauthorized)
         {
             var reason = (await answer.Content.ReadAsStringAsync(cancel)).Trim();
-            throw new CliException(reason.Length > 0 ? reason : $"the master answers /{path} with status {(int)answer.StatusCode}");
+            throw new CliException(reason.Length > 0 ? reason : $"the master answers /{path} with status {(int)answer.StatusCode}")
+            {
+                IsTransient = answer.StatusCode == HttpStatusCode.ServiceUnavailable,
+            };
         }
 
-        return await TryLocalLogin(cancel) ? await Send(method, path, json, cancel) : throw new CliException(_credential is null
+        return await TryLocalLogin(cancel) ? await Exchange(method, path, json, ifMatch, cancel) : throw new CliException(_credential is null
             ? "the master needs a login from its --credentials: give --credential=PATH, or set it with 'mesos config credential PATH'"
             : "the master does not know the principal of --credential, or not with this secret");
     }
@@ -94,7 +102,7 @@ internal sealed class OperatorClient : IDisposable
             return false;
         }
 
-        using var answer = await SendToFirst(HttpMethod.Get, "master/flags", null, cancel);
+        using var answer = await SendToFirst(HttpMethod.Get, "master/flags", null, null, cancel);
         var path = answer.IsSuccessStatusCode ? CredentialsPath(await answer.Content.ReadAsByteArrayAsync(cancel)) : null;
         if (LocalCredential.Find(path, answer.RequestMessage!.RequestUri!) is not { } local)
         {
@@ -119,7 +127,8 @@ internal sealed class OperatorClient : IDisposable
     }
 
     // A change goes to the next silo only if it cannot have reached this one: reserving twice would reserve twice as much.
-    private async Task<HttpResponseMessage> SendToFirst(HttpMethod method, string path, byte[]? json, CancellationToken cancel)
+    private async Task<HttpResponseMessage> SendToFirst(
+        HttpMethod method, string path, byte[]? json, EntityTagHeaderValue? ifMatch, CancellationToken cancel)
     {
         HttpRequestException? first = null;
         foreach (var silo in _silos ??= await Master.Addresses(cancel))
@@ -128,6 +137,11 @@ internal sealed class OperatorClient : IDisposable
             request.Headers.Accept.ParseAdd(JsonType);
             request.Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new(JsonType) } };
             request.Headers.Authorization = _credential is null ? null : AuthenticationHeaderValue.Parse(BasicHeader.Write(_credential));
+            if (ifMatch is not null)
+            {
+                request.Headers.IfMatch.Add(ifMatch);
+            }
+
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(RequestTimeout);
             try

@@ -9,7 +9,11 @@ namespace MesosOrleans.Cli.Commands;
 /// <param name="Flags">Its flags; null: they are another program's.</param>
 /// <param name="Takes">What its arguments are that are no flags.</param>
 internal sealed record Command(
-    string Name, string Summary, Func<string[], Task<int>> Run, Func<FlagSet>? Flags = null, ArgumentKind Takes = ArgumentKind.Nothing);
+    string Name, string Summary, Func<string[], Task<int>> Run, Func<FlagSet>? Flags = null, ArgumentKind Takes = ArgumentKind.Nothing)
+{
+    /// <summary>The commands below this one, each with its own flags; null if it has none.</summary>
+    public Func<IReadOnlyList<Command>>? Subcommands { get; init; }
+}
 
 /// <summary>What the arguments of a command are, for their completion.</summary>
 internal enum ArgumentKind

@@ -6,6 +6,7 @@ using MesosOrleans.Cli.Doctor;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Live;
 using MesosOrleans.Cli.Local;
+using MesosOrleans.Cli.Machines;
 using MesosOrleans.Cli.Processes;
 using MesosOrleans.Cli.Quota;
 using MesosOrleans.Cli.Reservations;
@@ -50,6 +51,13 @@ internal static class CommandTable
         new("unreserve", "Releases reserved resources.", args => ReserveCommands.Unreserve(args), () => ReserveCommands.UnreserveSet),
         new("volumes", "Lists, creates, resizes and destroys persistent volumes.",
             args => VolumesCommand.Run(args), () => VolumesCommand.Set),
+        new("machines", "Lists machines with their state and its reason.", args => MachinesCommands.List(args),
+            () => MachinesCommands.ListFlags),
+        new("drain", "Empties machines within the disruption budget.", args => MachinesCommands.Drain(args),
+            () => MachinesCommands.DrainFlags),
+        new("undrain", "Returns machines to service.", args => MachinesCommands.Undrain(args), () => MachinesCommands.UndrainFlags),
+        new("maintenance", "Runs rolling maintenance and manages the maintenance schedule.", args => MaintenanceCommand.Run(args),
+            () => MaintenanceCommand.All[0].Flags!()) { Subcommands = () => MaintenanceCommand.All },
         new("resolve", "Prints the leading silo's address.", args => ResolveCommand.Run(args), () => ResolveCommand.Set),
         new("log", "Inspects the replicated log and manages its replicas.",
             args => Task.FromResult(OtherProgram.Silo.Become(["log", .. args]))),

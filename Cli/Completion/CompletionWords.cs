@@ -21,6 +21,7 @@ internal static class CompletionWords
         var typed = words.Count > 0 ? words[^1] : "";
         var all = words.Count <= 1 ? commands.Select(OfCommand)
             : Find(words, commands) is not { } command ? []
+            : command.Subcommands is { } below && !words[1].StartsWith('-') ? Of([.. words.Skip(1)], below(), tasks)
             : typed.StartsWith('-') ? Flags(command)
             : Arguments(command, commands, tasks);
         return all.Where(word => word.Text.StartsWith(typed, StringComparison.Ordinal));

@@ -28,7 +28,7 @@ internal static class AllListings
         static (state, _) => Cells.Items(state, "slaves"),
         [
             Cells.Text("ID", "id"), Cells.Text("HOST", "hostname"), Cells.Address("ADDRESS", "pid"), Cpus, Mem, Disk,
-            Cells.Resource("PORTS", "ports"), Cells.Pairs("ATTRIBUTES", "attributes"),
+            Cells.Resource("PORTS", "ports"), Cells.Pairs("ATTRIBUTES", "attributes"), Cells.Text("STATE", "state"),
         ],
         null, []);
 

@@ -34,6 +34,11 @@ internal sealed class ListCommand
         using var master = new MasterHttp(values);
         var document = await master.Json(_listing.Document, interrupt.Token);
         var rows = _listing.Rows(document, _all is not null && values.Get(_all));
+        if (_listing == AllListings.Slaves)
+        {
+            rows = await SlaveStates.Read(master, rows, interrupt.Token);
+        }
+
         foreach (var (flag, property) in _filters)
         {
             if (values.Get(flag) is { } part)

@@ -24,6 +24,8 @@ internal static class TelemetryHosting
         services.AddSingleton<ClusterMetrics>();
         services.AddSingleton(Instruments);
         services.AddHostedService<InstrumentPrimer>();
+        services.AddSingleton<MaintenanceInstruments>();
+        services.AddHostedService<MaintenanceMetricsService>();
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
             .AddMeter(MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName, "System.Runtime", "Microsoft.Orleans", Requests)
             .LimitSeries(unlimited: Requests, Repetitions)

@@ -20,6 +20,8 @@ internal static class PageAddress
 
     public static string Slave(string id) => $"ui/slaves/{Uri.EscapeDataString(id)}";
 
+    public static string Machine(string name) => $"ui/machines?name={Uri.EscapeDataString(name)}";
+
     public static string TasksIn(TaskState state) => $"ui/tasks?state={state.ToString().ToLowerInvariant()}";
 
     /// <summary>A file or folder of a task's sandbox.</summary>

@@ -43,6 +43,9 @@ internal static class WebHosting
         services.AddScoped<Viewer>();
         services.AddScoped<ClusterActions>();
         services.AddSingleton<ClusterFeed>();
+        services.AddScoped<MachineButtons>();
+        services.AddSingleton<MachinesFeed>();
+        services.AddSingleton<OutagesFeed>();
         services.AddSingleton<LogFeed>();
         services.AddSingleton<SilosFeed>();
         services.AddSingleton<HistoryService>();

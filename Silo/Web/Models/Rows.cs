@@ -59,7 +59,8 @@ public sealed record SlaveRow(SlaveView View, int Tasks, IReadOnlyList<ResourceB
     public string Id => View.Info.Id?.Value ?? "";
 
     /// <summary>How it stands.</summary>
-    public SlaveStanding State => View.RegisteredAt is null ? SlaveStanding.Awaited : View.Connected ? SlaveStanding.Connected : SlaveStanding.Disconnected;
+    public SlaveStanding State => View.UnreachableSince is not null ? SlaveStanding.Unreachable
+        : View.RegisteredAt is null ? SlaveStanding.Awaited : View.Connected ? SlaveStanding.Connected : SlaveStanding.Disconnected;
 }
 
 /// <summary>How a slave stands.</summary>
@@ -73,6 +74,9 @@ public enum SlaveStanding
 
     /// <summary>It is admitted, and has not come back since the masters recovered.</summary>
     Awaited,
+
+    /// <summary>The masters have stopped waiting for its agent, which may still come back under its ID.</summary>
+    Unreachable,
 }
 
 /// <summary>An offer in a table.</summary>

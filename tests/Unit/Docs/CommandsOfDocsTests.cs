@@ -110,6 +110,8 @@ public sealed class CommandsOfDocsTests
 
     private static (FlagSet? Flags, string[] Others) FlagsOf(string[] arguments) => arguments is ["log" or "bench", var name, ..]
         ? (Array.Find(OfOtherPrograms, set => set.Name == $"mesos {arguments[0]} {name}"), arguments[2..])
+        : Array.Find(CommandTable.All, command => command.Name == arguments[0])?.Subcommands?.Invoke()
+            .FirstOrDefault(command => command.Name == arguments.ElementAtOrDefault(1)) is { } below ? (below.Flags!(), arguments[2..])
         : (Array.Find(CommandTable.All, command => command.Name == arguments[0])?.Flags?.Invoke(), arguments[1..]);
 
     /// <summary>What stands in the files that the docs name.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.Metrics;
+using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
 using Xunit;
 
@@ -92,6 +93,7 @@ public sealed class MetricsDocumentTests
         _ = new RegistrarInstruments(meters, masters, TimeProvider.System);
         _ = new ProcessInstruments(meters, () => TimeSpan.Zero, () => false);
         _ = new LimitInstruments(meters);
+        _ = new MaintenanceInstruments(meters, TimeProvider.System);
     });
 
     private static List<Instrument> Agent() => Published(() =>

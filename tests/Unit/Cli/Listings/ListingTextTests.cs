@@ -29,8 +29,8 @@ public sealed class ListingTextTests
     [Fact]
     public void Slaves_are_listed_with_their_attributes() => Assert.Equal(
         """
-        ID  HOST  ADDRESS         CPUS  MEM   DISK  PORTS          ATTRIBUTES
-        S0  vm    127.0.0.1:5051  2.5   1024  10    [31000-32000]  rack:r1;level:3
+        ID  HOST  ADDRESS         CPUS  MEM   DISK  PORTS          ATTRIBUTES       STATE
+        S0  vm    127.0.0.1:5051  2.5   1024  10    [31000-32000]  rack:r1;level:3  -
 
         """, Table(AllListings.Slaves));
 

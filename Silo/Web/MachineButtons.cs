@@ -1,0 +1,58 @@
+using MesosOrleans.Authorization;
+using MesosOrleans.Machines;
+using MesosOrleans.Silo.Web.Parts;
+using MudBlazor;
+
+namespace MesosOrleans.Silo.Web;
+
+/// <summary>Drains and undrains from a page. Each needs the right to act in the UI and the ACL of its operator call.</summary>
+internal sealed partial class MachineButtons(
+    IGrainFactory grains, IDialogService dialogs, ISnackbar messages, Viewer viewer, AuthorizationService authorization,
+    ILogger<MachineButtons> log)
+{
+    private static readonly DialogOptions Options = new() { MaxWidth = MaxWidth.ExtraSmall, FullWidth = true, CloseOnEscapeKey = true };
+
+    public bool MayDrain => May(AclAction.DrainAgents);
+
+    public bool MayUndrain => May(AclAction.ReactivateAgents);
+
+    private string By => viewer.Principal ?? "web-ui";
+
+    public Task Drain(string machine) => Ask(
+        "Drain", machine, AclAction.DrainAgents, "Offers stop, and the machine's tasks are killed as the disruption budget allows.",
+        reason => grains.Machines().Drain(new() { Machines = [machine], Reason = reason }, By));
+
+    public Task Undrain(string machine) => Ask(
+        "Undrain", machine, AclAction.ReactivateAgents, "The machine is offered again. A drain, roll or repair lets go of it.",
+        reason => grains.Machines().Undrain(new() { Machines = [machine], Reason = reason }, By));
+
+    private bool May(AclAction action) => viewer.MayAct && authorization.WouldAllow(action, viewer.Principal, null);
+
+    private async Task Ask(string verb, string machine, AclAction action, string question, Func<string?, Task<MachineRefusal?>> send)
+    {
+        var parameters = new DialogParameters<ReasonDialog>
+        {
+            { dialog => dialog.Question, question },
+            { dialog => dialog.Confirmation, $"{verb} the machine" },
+        };
+        if (await (await dialogs.ShowAsync<ReasonDialog>($"{verb} {machine}?", parameters, Options)).Result is not { Data: string reason })
+        {
+            return;
+        }
+
+        try
+        {
+            // The ACLs may have changed while the dialog was open.
+            var refusal = May(action) ? await send(reason.Length > 0 ? reason : null) : new($"--acls restricts {action}");
+            messages.Add($"{verb} {machine}: {refusal?.Message ?? "accepted"}.", refusal is null ? Severity.Success : Severity.Error);
+        }
+        catch (Exception e)
+        {
+            LogFailed(log, verb, machine, e);
+            messages.Add($"{verb} {machine}: the outcome is unknown. {e.Message}", Severity.Error);
+        }
+    }
+
+    [LoggerMessage(4613, LogLevel.Warning, "{Verb} {Machine} was asked for in the web UI, and the outcome is unknown")]
+    private static partial void LogFailed(ILogger log, string verb, string machine, Exception reason);
+}
