@@ -84,7 +84,12 @@ internal sealed class OperatorClient : IDisposable
             };
         }
 
-        return await TryLocalLogin(cancel) ? await Exchange(method, path, json, ifMatch, cancel) : throw new CliException(_credential is null
+        if (await TryLocalLogin(cancel))
+        {
+            return await Exchange(method, path, json, ifMatch, cancel);
+        }
+
+        throw new CliException(_credential is null
             ? "the master needs a login from its --credentials: give --credential=PATH, or set it with 'mesos config credential PATH'"
             : "the master does not know the principal of --credential, or not with this secret");
     }

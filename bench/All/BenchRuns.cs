@@ -126,6 +126,8 @@ internal static class BenchRuns
         new("state", "--slaves=1000 --tasks=10000",
             new Measure("state.json of a large cluster, s", "fetch_p50_s"),
             new Measure("p99 of launches meanwhile, of before", "p99_ratio", 2)),
+        new("maintenance", "--machines=1000",
+            new Measure("storing a maintenance schedule, of one a tenth its size", "store_ratio", 15)),
         new("spawn", "--count=100",
             new Measure("launchers a second, each around a command", "launcher_per_s")),
         new("agent-restart", "--tasks=50",

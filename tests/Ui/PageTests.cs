@@ -17,6 +17,7 @@ public sealed class PageTests(WatchedCluster watched)
         { "", "Overview", "1 connected", "This cluster has no slaves yet" },
         { "/frameworks", "Frameworks", "shop", "No frameworks yet." },
         { "/slaves", "Slaves", "Connected", "No slaves yet." },
+        { "/machines", "Machines", "localhost", "No machines yet." },
         { "/tasks", "Tasks", "web-2", "No tasks yet." },
         { "/offers", "Offers", "localhost", "Nothing is on offer." },
         { "/roles", "Roles", "weight 2", "No framework has this role." },

@@ -64,6 +64,14 @@ public sealed class DashboardTests
     }
 
     [Fact]
+    public async Task Each_alert_fires_when_its_trouble_has_lasted_and_ends_with_it()
+    {
+        await using var test = TestProgram.StartCommand(
+            ["promtool", "test", "rules", Path.Combine(Repository.Root, "deploy/prometheus/alerts.test.yml")]);
+        Assert.True(await test.Exit() == 0, test.Output);
+    }
+
+    [Fact]
     public async Task Prometheus_takes_the_configuration_of_the_composed_cluster()
     {
         await using var check = TestProgram.StartCommand(["promtool", "check", "config", Path.Combine(Repository.Root, "deploy/prometheus/prometheus.yml")]);
