@@ -111,7 +111,7 @@ public sealed record LedgerReport
     [Id(20)]
     internal ImmutableArray<FrameworkShare> Offers { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>The free part of <see cref="Total"/> that must not be offered yet, because its operation is not on the agent's disk.</summary>
+    /// <summary>The free part of <see cref="Total"/> that must not be offered yet, because its operation is pending.</summary>
     [Id(30)]
     public Resources Withheld { get; init; }
 }

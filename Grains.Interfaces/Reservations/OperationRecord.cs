@@ -69,5 +69,5 @@ public sealed record PlacedOperation([property: Id(0)] int TasksBefore, [propert
     /// <summary>The same places among the tasks that remain. <paramref name="kept"/> has their former indexes in order.</summary>
     internal static ImmutableArray<PlacedOperation> Among(ImmutableArray<PlacedOperation> operations, List<int>? kept) => kept is null
         ? operations
-        : [.. operations.Select(placed => placed with { TasksBefore = kept.BinarySearch(placed.TasksBefore) is var at && at < 0 ? ~at : at })];
+        : [.. operations.Select(one => one with { TasksBefore = kept.BinarySearch(one.TasksBefore) is var at && at < 0 ? ~at : at })];
 }

@@ -124,7 +124,7 @@ public sealed class MesosScheduler : IAsyncDisposable
         return [.. await Task.WhenAll(_session.Accept([.. offers], named, filters ?? Filters.Default, areAwaited: true)).WaitAsync(cancel)];
     }
 
-    /// <summary>Applies operations without waiting. Those with an ID are answered by <see cref="SchedulerEvent.OperationUpdated"/>.</summary>
+    /// <summary>Applies operations without waiting. Those with an ID get an <see cref="SchedulerEvent.OperationUpdated"/>.</summary>
     public void AcceptOperations(IEnumerable<Offer> offers, IEnumerable<OfferOperation> operations, Filters? filters = null) =>
         _session.Accept([.. offers], operations, filters ?? Filters.Default, areAwaited: false);
 

@@ -10,7 +10,8 @@ internal sealed class PendingOperations
     private string? _endReason;
 
     /// <summary>For a subscription, because the previous session may have lost an operation or its refusal.</summary>
-    public ImmutableArray<AskedOperation> All => [.. _pending.Select(entry => new AskedOperation(entry.Key) { SlaveId = entry.Value.Slave })];
+    public ImmutableArray<AskedOperation> All =>
+        [.. _pending.Select(entry => new AskedOperation(entry.Key) { SlaveId = entry.Value.Slave })];
 
     /// <summary>Enters all operations or none. Returns a task for each if they are awaited.</summary>
     public Task<OperationStatus>[] Add(OperationId[] ids, SlaveId slave, bool areAwaited)

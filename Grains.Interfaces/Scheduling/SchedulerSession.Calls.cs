@@ -55,7 +55,8 @@ internal sealed partial class SchedulerSession
     }
 
     public void Accept(
-        ImmutableArray<OfferId> offers, ImmutableArray<TaskInfo> tasks, Filters filters, ImmutableArray<PlacedOperation> operations = default)
+        ImmutableArray<OfferId> offers, ImmutableArray<TaskInfo> tasks, Filters filters,
+        ImmutableArray<PlacedOperation> operations = default)
     {
         lock (_gate)
         {

@@ -23,7 +23,8 @@ internal static class SchedulerSessionRules
 
     /// <summary>Accepts and acknowledgements end with their session: its offers are gone, and unacknowledged updates come again.</summary>
     public static bool OutlivesSession(SchedulerCall call) =>
-        call is not (SchedulerCall.AnswerInverseOffers or SchedulerCall.Accept or SchedulerCall.Acknowledge);
+        call is not (SchedulerCall.AnswerInverseOffers or SchedulerCall.Accept or SchedulerCall.Acknowledge
+            or SchedulerCall.AcknowledgeOperation);
 
     public static SchedulerSubscription Subscription(SchedulerLedger ledger, FrameworkInfo info, Guid scheduler, bool isFirst) =>
         new()

@@ -30,7 +30,7 @@ internal static class LaterMetricNames
     public static string? KeyOf(string instrument, IReadOnlyDictionary<string, object?> tags) => instrument switch
     {
         "master.open_operations" or "master.operation_ends" when tags.TryGetValue("type", out var type) =>
-            $"master/operations/{type}/{tags["state"]}",
+            $"{instrument}/{type}/{tags["state"]}",
         "master.task_ends" when tags.TryGetValue("state", out var state) => $"master/{state}/{tags["source"]}/{tags["reason"]}",
         "allocator.dominant_share" when tags.TryGetValue("role", out var role) => $"allocator/mesos/roles/{role}/shares/dominant",
         "allocator.offer_filters" when tags.TryGetValue("role", out var role) => $"allocator/mesos/offer_filters/roles/{role}/active",

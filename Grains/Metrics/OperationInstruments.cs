@@ -20,7 +20,8 @@ internal sealed class OperationInstruments(Meter meter)
     /// <summary>Adds every key to a snapshot, with the sums over types and states.</summary>
     public static void Derive(IReadOnlyDictionary<string, double> values, IDictionary<string, double> shown)
     {
-        double Count(string type, string state) => values.GetValueOrDefault($"master/operations/{type}/{state}");
+        double Count(string type, string state) => values.GetValueOrDefault($"master.open_operations/{type}/{state}")
+            + values.GetValueOrDefault($"master.operation_ends/{type}/{state}");
         foreach (var (prefix, types) in Types.Select(type => ($"{type}/", new[] { type })).Append(("", Types)))
         {
             foreach (var (name, states) in States.Select(state => (state, new[] { state })).Append(("total", States)))

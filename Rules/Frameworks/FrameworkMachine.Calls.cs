@@ -52,6 +52,7 @@ public sealed partial class FrameworkMachine
     private OperationState StateOfUnknownOperation(SlaveId? named) => named switch
     {
         { } slave when _removedByOperator.Contains(slave) => OperationState.GoneByOperator,
+        { } slave when _outages.ContainsKey(slave) => OperationState.Unreachable,
         { } slave when _unlisted.Contains(slave) => OperationState.Recovering,
         null when _unlisted.Count > 0 => OperationState.Recovering,
         _ => OperationState.Unknown,

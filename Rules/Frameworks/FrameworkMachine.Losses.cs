@@ -61,6 +61,7 @@ public sealed partial class FrameworkMachine
             }
         }
 
+        Operations.SlaveUnreachable(slave, effects);
         AnswerAsked(slave, ("Reconciliation: Task is unreachable", TaskStatusReason.Reconciliation), now, effects);
         if (isNews)
         {

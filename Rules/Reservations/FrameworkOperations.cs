@@ -129,6 +129,17 @@ public sealed class FrameworkOperations(FrameworkId id, Func<Guid> newUuid)
         }
     }
 
+    /// <summary>The slave lists the real outcomes when it returns.</summary>
+    public void SlaveUnreachable(SlaveId slave, FrameworkEffects effects)
+    {
+        foreach (var entry in _entries.Of(slave).Where(entry => entry.Record.State == OperationState.Pending))
+        {
+            var record = Abandoned(entry.Record, byOperator: false);
+            Keep(entry with { Record = record });
+            Report(record, slave, effects);
+        }
+    }
+
     /// <summary>A removed slave never reports again.</summary>
     public void SlaveLost(SlaveId slave, bool byOperator, FrameworkEffects effects)
     {
@@ -192,7 +203,8 @@ public sealed class FrameworkOperations(FrameworkId id, Func<Guid> newUuid)
     {
         { Value: null or "" } => "An operation ID cannot be empty",
         { } name when _entries.ContainsKey(name) => $"Operation ID '{name}' belongs to an operation that is pending or not acknowledged",
-        _ => OperationValidation.Validate(operation, Caller.Principal) ?? OperationValidation.ValidateForFramework(operation, Caller.Info, role),
+        _ => OperationValidation.Validate(operation, Caller.Principal)
+            ?? OperationValidation.ValidateForFramework(operation, Caller.Info, role),
     };
 
     private void Keep(Entry entry)
@@ -223,7 +235,7 @@ public sealed class FrameworkOperations(FrameworkId id, Func<Guid> newUuid)
         {
             effects.RefusedOperations.Add(record.Message ?? $"{record.Operation.TypeName} failed");
         }
-        else if (record.Operation.Id.Value.Value is not null)
+        else
         {
             Tell(record.ToStatus(slave), effects);
         }

@@ -29,7 +29,8 @@ public static class OperationAuthorization
         select $"{entry}: Not authorized, because --acls restricts {request.Action} for principal {principal ?? "(nobody)"}")
         .FirstOrDefault();
 
-    private static IEnumerable<(AclAction Action, string? Target)> Requests(OfferOperation operation, Resource entry) => operation.Type switch
+    private static IEnumerable<(AclAction Action, string? Target)> Requests(
+        OfferOperation operation, Resource entry) => operation.Type switch
     {
         OperationType.Reserve when OperationValidation.Change(operation, entry) is var (removed, made) =>
         [

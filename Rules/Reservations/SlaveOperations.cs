@@ -134,12 +134,12 @@ public sealed class SlaveOperations(SlaveLedger ledger)
         return effects.Facts.Count > before;
     }
 
-    /// <summary>The slave has left the cluster, and the outcome of its pending operations stays unknown.</summary>
-    public void Abandon(bool byOperator, SlaveEffects effects)
+    /// <summary>The slave is removed or unreachable. Only an unreachable one may still report its pending operations.</summary>
+    public void Abandon(SlaveFact.SlaveLost lost, SlaveEffects effects)
     {
-        effects.EndedOperations.AddRange(
-            _records.Where(record => !record.HasOutcome).Select(record => FrameworkOperations.Abandoned(record, byOperator)));
+        var open = _records.FindAll(record => !record.HasOutcome).ConvertAll(sent => FrameworkOperations.Abandoned(sent, lost.ByOperator));
         _records.Clear();
+        (lost.UnreachableSince is null ? effects.EndedOperations : _records).AddRange(open);
     }
 
     private static FrameworkId? Listener(OperationRecord record) => record.Operation.Id is null ? null : record.FrameworkId;
@@ -162,7 +162,8 @@ public sealed class SlaveOperations(SlaveLedger ledger)
                 ? new(RefusalKind.Conflict, $"{stored.Resources}: The volume has another creator than the one that was authorized")
             : null;
 
-        static IEnumerable<Persistence?> Creators(OfferOperation destroy) => destroy.Resources.List.Select(entry => entry.Disk?.Persistence);
+        static IEnumerable<Persistence?> Creators(OfferOperation destroy) =>
+            destroy.Resources.List.Select(entry => entry.Disk?.Persistence);
     }
 
     private void MakeRoom(Resources consumed, SlaveEffects effects)

@@ -178,7 +178,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         _executors.Clear();
         _earlyKills.Clear();
         _ledger.Reset(Resources.Empty);
-        Operations.Abandon(lost.ByOperator, effects);
+        Operations.Abandon(lost, effects);
     }
 
     /// <summary>The allocator proposes; what the ledger has not is left out.</summary>

@@ -15,7 +15,7 @@ internal static class ReservationRows
             json.WriteString("agent_id", slave.Info.Id?.Value);
             json.WriteString("hostname", slave.Info.Hostname);
             json.WriteString("role", resource.Role);
-            json.WriteString("principal", resource.Disk?.Persistence is { } volume ? volume.Principal : resource.Reservations[^1].Principal);
+            json.WriteString("principal", resource.Disk?.Persistence is { } made ? made.Principal : resource.Reservations[^1].Principal);
             json.WriteString("framework_id", framework?.Value);
             json.WriteBoolean("in_use", unusedSince is null);
             if (unusedSince is not null)

@@ -26,7 +26,8 @@ internal static class OperationEndpoints
             new() { Type = MasterCallType.DestroyVolumes, DestroyVolumes = new(slave, Sum(form, "volumes")) });
     }
 
-    private static void Map(WebApplication app, string route, string summary, string[] lists, Func<SlaveId, IFormCollection, MasterCall> read)
+    private static void Map(
+        WebApplication app, string route, string summary, string[] lists, Func<SlaveId, IFormCollection, MasterCall> read)
     {
         var (path, fields) = ("/master/" + route, string.Join(", ", lists));
         app.Map(path, async (HttpContext http, OperatorOperations operations) =>

@@ -12,7 +12,8 @@ namespace MesosOrleans.Silo.Http.Reservations;
 
 /// <summary>Carries out an operator's call on reservations or volumes, and answers 202 once the agent has stored the change.</summary>
 internal sealed partial class OperatorOperations(
-    IGrainFactory grains, IHttpCallers callers, AuthorizationService authorization, MasterSettings settings, ILogger<OperatorOperations> log)
+    IGrainFactory grains, IHttpCallers callers, AuthorizationService authorization, MasterSettings settings,
+    ILogger<OperatorOperations> log)
 {
     public async Task Answer(HttpContext http, MasterCall call)
     {
@@ -62,7 +63,9 @@ internal sealed partial class OperatorOperations(
 
         if (request.Slave is not { } slave || await grains.Registrar().Find(slave) is null)
         {
-            return new(RefusalKind.Invalid, request.Slave is null ? "Expecting 'agent_id' to be present" : "No agent found with specified ID");
+            return new(RefusalKind.Invalid, request.Slave is null
+                ? "Expecting 'agent_id' to be present"
+                : "No agent found with specified ID");
         }
 
         var subject = $"{request.Operation.TypeName} operation on agent {slave}";
@@ -88,9 +91,10 @@ internal sealed partial class OperatorOperations(
             operation = OperationAuthorization.WithStoredVolumes(operation, (await grains.Slave(slave).Summarize()).Total);
         }
 
-        if (OperationAuthorization.Denial(operation, principal, (action, target) => authorization.Allows(action, principal, target)) is { } no)
+        bool Allows(AclAction action, string? target) => authorization.Allows(action, principal, target);
+        if (OperationAuthorization.Denial(operation, principal, Allows) is { } denial)
         {
-            return new(RefusalKind.Forbidden, no);
+            return new(RefusalKind.Forbidden, denial);
         }
 
         LogRequested(log, principal, operation.TypeName, operation.Resources, slave);
@@ -107,7 +111,8 @@ internal sealed partial class OperatorOperations(
 
     /// <summary>Only RESERVE is checked, so that a role can be cleaned up after it has left <c>--roles</c>.</summary>
     private string? ValidateRoles(OfferOperation operation) => operation.Type != OperationType.Reserve ? null
-        : operation.Resources.List.Select(entry => FrameworkValidation.JudgeRole(entry.Role, settings) is { } bad ? $"{entry}: {bad}" : null)
+        : operation.Resources.List
+            .Select(entry => FrameworkValidation.JudgeRole(entry.Role, settings) is { } bad ? $"{entry}: {bad}" : null)
             .FirstOrDefault(error => error is not null);
 
     [LoggerMessage(6002, LogLevel.Information, "Principal {Principal} requests {Type} of {Resources} on agent {Slave}")]

@@ -71,7 +71,7 @@ internal static class SchedulerCallRules
     {
         try
         {
-            foreach (var operation in accept.Operations.Where(operation => operation is not { Type: OperationType.Launch, Launch: not null }))
+            foreach (var operation in accept.Operations.Where(one => one is not { Type: OperationType.Launch, Launch: not null }))
                 _ = operation.ToOperation();
             return null;
         }

@@ -25,7 +25,7 @@ internal static class SchedulerCalls
         return roles.IsEmpty ? [] : [new SchedulerCall.Suppress { Roles = roles }];
     }
 
-    /// <summary>In order; none for what speaks of something that nobody has: updates of operations that would have to be acknowledged.</summary>
+    /// <summary>In order.</summary>
     public static ImmutableArray<SchedulerCall> Of(SchedulerCallMessage call) => call.Type switch
     {
         SchedulerCallType.Accept => Accept(call.Accept!),

@@ -105,7 +105,7 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
     private ImmutableArray<ResourceMessage> Of(Resources resources, AllocationMessage? allocation)
     {
         var messages = ResourceMessage.Of(resources, _hasReservations ? ResourceFormat.Stack : ResourceFormat.Role);
-        return allocation is null ? messages : ImmutableArray.CreateRange(messages, message => message with { AllocationInfo = allocation });
+        return allocation is null ? messages : ImmutableArray.CreateRange(messages, entry => entry with { AllocationInfo = allocation });
     }
 
     private TaskStatusMessage Of(StatusUpdate update)

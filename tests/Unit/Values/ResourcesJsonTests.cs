@@ -24,7 +24,8 @@ public sealed class ResourcesJsonTests
         Assert.Equal(["bays", "cpus", "disk", "ports"], ResourceNames.In(Json).Order(StringComparer.Ordinal));
 
     [Theory]
-    [InlineData("0}}", """0}, "disk": {"source": {"type": "MOUNT"}}}""", "entry 2: 'disk' has the unsupported field 'disk'")]
+    [InlineData("0}}", """0}, "disk": {"source": {"type": "MOUNT"}}}""", "entry 2: 'disk.source' must have the type PATH")]
+    [InlineData("0}}", """0}, "disk": {"persistence": {"id": "v"}}}""", "entry 2: 'disk' has the unsupported field 'disk.persistence'")]
     [InlineData("\"range\"", "\"rang\"", "'ranges.rang'")]
     [InlineData("2.5", "-1", "negative")]
     [InlineData("STATIC", "DYNAMIC", "'reservations'")]

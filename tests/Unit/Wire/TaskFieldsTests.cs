@@ -106,7 +106,6 @@ public sealed class TaskFieldsTests
         if (task.Container is { } given)
             task = task with { Container = codec.FromProtobuf(codec.ToProtobuf(given, Dialect.V0), Dialect.V0) };
         var received = JsonNode.Parse(TaskInfoCodec.Instance.ToJson(task, Dialect.V1))!;
-        if (path is [_, { Name: "reservations" }, ..]) return (string?)received["resources"]![0]!["role"] == "x";
         var (expected, actual) = (TaskSchema.ValueAt(JsonNode.Parse(sent.ToJsonString()), path), TaskSchema.ValueAt(received, path));
         return expected is JsonObject ? actual is JsonObject : JsonNode.DeepEquals(expected, actual);
     }

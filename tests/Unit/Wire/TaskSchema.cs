@@ -31,7 +31,7 @@ internal static class TaskSchema
         var node = task;
         foreach (var step in path)
         {
-            foreach (var (name, value) in JsonNode.Parse(step.Context)!.AsObject()) node[name] = value!.DeepClone();
+            foreach (var (name, value) in JsonNode.Parse(step.Context)!.AsObject()) node[name] = value?.DeepClone();
             node[step.Name] ??= SampleOf(step);
             node = ValueAt(node, [step])!;
         }
