@@ -54,9 +54,10 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         Epoch? session = null;
         try
         {
-            var subscription = new SchedulerSubscription { TakesOperations = true, Info = info, Scheduler = Guid.NewGuid(), First = true, Http = new HttpScheduler(http.Principal()) };
+            var subscription = new SchedulerSubscription { Info = info, Scheduler = Guid.NewGuid(), First = true, Http = new HttpScheduler(http.Principal()) };
             session = await stream.Open(
-                subscription with { TakesInverseOffers = true }, self, SchedulerEvents.Subscribed(id, silo, HeartbeatInterval));
+                subscription with { TakesInverseOffers = true, TakesOperations = true }, self,
+                SchedulerEvents.Subscribed(id, silo, HeartbeatInterval));
             if (session is { } epoch)
                 await Stream(http, stream, id, epoch, SchedulerCalls.Suppress(subscribe));
             else

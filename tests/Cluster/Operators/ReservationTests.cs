@@ -19,7 +19,7 @@ public sealed class ReservationTests(ReservationTests.Fixture fixture) : IClassF
     public async Task An_operator_reserves_offered_resources_and_takes_a_volume_through_its_life()
     {
         await using var hoarder = await TestFramework.Subscribe(Cluster.Master);
-        var offer = await hoarder.Offer(offer => offer.Resources.Disk > 0);
+        var offer = await hoarder.Offer(offer => offer.Resources.Disk > 10);
 
         Assert.Equal((202, ""), await Form("reserve", Disk(90, "ads")));
         await hoarder.Sees<SchedulerEvent.OfferRescinded>(gone => gone.OfferId == offer.Id);
@@ -135,7 +135,7 @@ public sealed class ReservationTests(ReservationTests.Fixture fixture) : IClassF
         using var answer = await Http.SendAsync(subscribe, HttpCompletionOption.ResponseHeadersRead);
         var (stream, unread) = (await answer.Content.ReadAsStreamAsync(), new List<JsonNode>());
         var framework = (await Next("subscribed"))["framework_id"]!;
-        var offer = (await Next("offers"))["offers"]![0]!["id"];
+        var offer = await OfferWith(entry => (string?)entry["name"] == "disk" && (int)entry["scalar"]!["value"]! >= 5);
 
         await Say("ACCEPT", $$"""
             "offer_ids":[{{offer}}],"operations":[{"type":"RESERVE","id":{"value":"o"},"reserve":{"resources":[{{Disk(5)}}]} }]
@@ -143,8 +143,7 @@ public sealed class ReservationTests(ReservationTests.Fixture fixture) : IClassF
 
         var status = (await Next("update_operation_status"))["status"]!;
         Assert.Equal("OPERATION_FINISHED", (string?)status["state"]);
-        Assert.Contains((await Next("offers"))["offers"]![0]!["resources"]!.AsArray(), one =>
-            JsonNode.DeepEquals(one, JsonNode.Parse(Disk(5))));
+        await OfferWith(entry => JsonNode.DeepEquals(entry, JsonNode.Parse(Disk(5))));
         await Eventually.Holds("it is listed", async () => (string?)(await Operations())?[0]!["info"]!["id"]?["value"] == "o");
         await Say("ACKNOWLEDGE_OPERATION_STATUS", $$"""
             "agent_id":{{status["agent_id"]}},"operation_id":{"value":"o"},"uuid":"{{status["uuid"]!["value"]}}"
@@ -166,6 +165,10 @@ public sealed class ReservationTests(ReservationTests.Fixture fixture) : IClassF
             request.Headers.Add("Mesos-Stream-Id", answer.Headers.GetValues("Mesos-Stream-Id"));
             Assert.Equal(202, (int)(await OperatorApi.Send(request)).Status);
         }
+
+        async Task<JsonNode> OfferWith(Func<JsonNode, bool> fits) =>
+            (await Next("offers"))["offers"]!.AsArray().FirstOrDefault(one => one!["resources"]!.AsArray().Any(fits!))?["id"]
+            ?? await OfferWith(fits);
 
         async Task<JsonNode> Next(string part)
         {

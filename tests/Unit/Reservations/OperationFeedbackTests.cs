@@ -46,7 +46,8 @@ public sealed class OperationFeedbackTests
         var (record, effects) = (new OperationRecord(Guid.NewGuid(), ASlave.Ann, Named), new SlaveEffects());
         Assert.Equal(RefusalKind.Unavailable, lifecycle.Apply(record, 0, effects)?.Kind);
         record = record with { State = OperationState.Failed };
-        lifecycle.OpenSession(new() { Info = ASlave.Info(), IsFirst = true, Operations = [record] }, new(ASlave.Activation, 1), [], new());
+        lifecycle.OpenSession(
+            new() { Info = ASlave.Info(), IsFirst = true, Operations = [record] }, new(ASlave.Activation, 1), new(), new());
 
         Assert.True(lifecycle.Probe(false, false, effects).HasEffects);
         Assert.Equal((ASlave.Ann, new SlaveFact.OperationUpdated(record)), Assert.Single(effects.Facts));

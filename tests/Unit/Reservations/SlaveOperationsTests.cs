@@ -180,6 +180,16 @@ public sealed class SlaveOperationsTests
     }
 
     [Fact]
+    public void A_volume_can_lie_on_a_static_reservation()
+    {
+        var volume = Resource.Scalar("disk", 4_000, "eng").AsVolume("v", "data");
+        _scene.Register(shown => shown with { Info = ASlave.Info("disk(eng):10") });
+
+        Assert.Null(_scene.Apply(Create(volume)));
+        Assert.Equal(Resources.Parse("disk(eng):6") + Resources.Of(volume), _scene.Slave.Total);
+    }
+
+    [Fact]
     public void A_released_agent_is_sent_no_operation()
     {
         _scene.Register(shown => shown with { AppliesOperations = false });
