@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
@@ -52,7 +53,7 @@ internal sealed record MasterNode(string Name, string? Address, bool IsEphemeral
                 : string.Create(CultureInfo.InvariantCulture, $"{new IPAddress(master.Ip)}:{master.Port}");
             return HostPort.Parse(text).ToString();
         }
-        catch (Exception e) when (e is MessageException or FormatException)
+        catch (Exception e) when (e is MessageException or JsonException or FormatException)
         {
             return null;
         }
