@@ -10,6 +10,7 @@ namespace MesosOrleans.Tests.Cluster;
 public sealed class FrameworkEndTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_framework_whose_scheduler_stays_away_ends_at_its_failover_timeout_although_the_masters_change_meanwhile()
     {
         await using var cluster = await TestCluster.Start();

@@ -64,6 +64,7 @@ public sealed class RunbookTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_only_database_fails_over_is_upgraded_and_is_at_last_replaced_by_a_work_directory()
     {
         await using var primary = await PostgresServer.Start();
