@@ -11,6 +11,7 @@ using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Http.Access;
 using MesosOrleans.AgentHost.Http.Executors;
 using MesosOrleans.AgentHost.Http.Operators;
+using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Machines;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
@@ -20,6 +21,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Http;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 using MesosOrleans.Web;
@@ -80,7 +82,7 @@ internal static class AgentHosting
             kestrel.Listen(flags.Get(AgentFlags.Ip), port, listen =>
             {
                 listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: master.Tls is null);
-                listen.UseTls(master.Tls);
+                PortSharing.Use(listen);
             });
             kestrel.Limits.MaxRequestBodySize = RequestBodyMax;
             socket.Listen(kestrel);
@@ -101,6 +103,7 @@ internal static class AgentHosting
             .AddContainerizers(flags, workDirectory)
             .AddSingleton(socket)
             .AddSingleton<ExecutorEndpoint>()
+            .AddLibprocess(flags, master.Tls)
             .AddSingleton<OperatorReads>()
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
@@ -120,6 +123,7 @@ internal static class AgentHosting
         TlsFlags.CheckKey(flags, app.Logger);
         DetectedResources.CheckNames(flags.Get(AgentFlags.Resources), app.Logger);
         app.UseRequestLimits();
+        app.MapLibprocess();
         app.UseMesosPipeline(MesosPath.Slave);
         app.UseRouting();
         app.UseHttpDoor();

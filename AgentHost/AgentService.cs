@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Http;
+using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Allocation;
@@ -18,6 +19,7 @@ namespace MesosOrleans.AgentHost;
 /// checkpoint end first, in the second all do, while the session still stands, so that the masters are told as long as they listen.
 /// </summary>
 internal sealed partial class AgentService(
+    ExecutorDriverEndpoint drivers,
     AgentIdentity identity, AgentMaster master, RecoveryService recovery, ExecutorService executors, EffectsService effects, AgentEnd end,
     IHostApplicationLifetime lifetime, TimeProvider time, ILoggerFactory logging, VolumeStore volumes) : BackgroundService
 {
@@ -130,6 +132,7 @@ internal sealed partial class AgentService(
 
         var former = (plan as RecoveryPlan.TakeOver)?.Registration() ?? (plan as RecoveryPlan.Anew)?.Rebooted;
         executors.Open(() => Info);
+        drivers.Open(() => Info);
         executors.Step((machine, now, _) => machine.AwaitExecutors(now));
         var connecting = master.Connection.Value.WaitAsync(stop);
         if (await Task.WhenAny(connecting, end.LeaveRequested) != connecting)

@@ -4,10 +4,12 @@ using MesosOrleans.Authorization;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo;
 using MesosOrleans.Silo.Backup;
 using MesosOrleans.Silo.Http;
+using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Silo.Telemetry;
@@ -64,7 +66,7 @@ try
         kestrel.Listen(addresses.Listen, addresses.Http, listen =>
         {
             listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: tls is null);
-            listen.UseTls(tls);
+            PortSharing.Use(listen);
         });
         kestrel.Limits.MaxRequestBodySize = flags.Get(SiloFlags.MaxRequestBody);
     });
@@ -72,6 +74,7 @@ try
     builder.Services.AddSystemd().AddHostedService<WarmUpService>();
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddMesosEndpoints();
+    builder.Services.AddLibprocess(flags, tls);
     builder.Services.AddMesosTelemetry();
     builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.AdvertisedHttp}");
     builder.AddOrleansOfMesos(flags, addresses, cluster, work, database, tls);

@@ -5,7 +5,7 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 
 /// <summary>
 /// Where everything lies that the next process of an agent needs: <c>meta/</c> under the work directory (rule 13.2; Mesos 0.19 <c>src/slave/paths.hpp</c>). Deviation: an ID becomes one harmless path
-/// name, as in the sandboxes; the ID itself is in the file. <c>framework.pid</c> and <c>libprocess.pid</c> have no meaning here, and what
+/// name, as in the sandboxes; the ID itself is in the file. <c>framework.pid</c> has no meaning here, and what
 /// is history is deleted at once, so there is no <c>executor.sentinel</c>. The tasks of a run share one <see cref="TaskJournal"/>.
 /// </summary>
 internal sealed record CheckpointLayout(string WorkDirectory)

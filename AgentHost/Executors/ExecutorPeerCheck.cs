@@ -15,16 +15,19 @@ internal sealed class ExecutorPeerCheck(ExecutorService executors, ExecutorSecre
     private readonly ConditionalWeakTable<Socket, AgentExecutor> _admitted = [];
     private readonly ConditionalWeakTable<AgentExecutor, StrongBox<int>> _lastPeers = [];
 
-    public async Task<bool> Admits(HttpContext context, FrameworkId framework, ExecutorId id)
+    public Task<bool> Admits(HttpContext context, FrameworkId framework, ExecutorId id) =>
+        Admits(context.Features.Get<IConnectionSocketFeature>()?.Socket, framework, id, context.RequestAborted);
+
+    public async Task<bool> Admits(Socket? socket, FrameworkId framework, ExecutorId id, CancellationToken cancel)
     {
-        if (context.Features.Get<IConnectionSocketFeature>()?.Socket is not { } socket
+        if (socket is null
             || executors.Read(machine => machine.Find(framework, id)) is not { State: not ExecutorState.Terminated } executor)
         {
             return false;
         }
 
         if (_admitted.TryGetValue(socket, out var known) && known == executor) return true;
-        await _search.WaitAsync(context.RequestAborted);
+        await _search.WaitAsync(cancel);
         try
         {
             if (executor.ContainerStatus.ExecutorPid is null && SandboxPeer.RunsIn(socket, executor.Sandbox.Directory)) return true;

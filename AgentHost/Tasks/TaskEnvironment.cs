@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Flags;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Tasks;
@@ -106,6 +107,12 @@ internal static class TaskEnvironment
     private static void Add(Dictionary<string, string> variables, ContainerSettings settings, AgentExecutor executor, bool checkpoint)
     {
         variables["MESOS_AGENT_ENDPOINT"] = settings.AgentPid[(settings.AgentPid.IndexOf('@', StringComparison.Ordinal) + 1)..];
+        // Without this, libmesos listens on the address of the host name, and ends if that does not resolve.
+        if (Pid.ParseOrNull(settings.AgentPid) is { } agent)
+        {
+            variables.TryAdd("LIBPROCESS_IP", agent.Endpoint.Address.ToString());
+        }
+
         if (settings.ExecutorSocket is { } socket)
         {
             variables[ExecutorSocketStore.Variable] = socket;

@@ -219,6 +219,14 @@ public sealed record FrameworkView
     [Id(9)]
     public bool IsDeactivated { get; init; }
 
+    /// <summary>The latest ones, newest first.</summary>
+    [Id(62)]
+    internal ImmutableArray<RefusedCall> RefusedCalls { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The libprocess address of its scheduler, if that is a libmesos driver.</summary>
+    [Id(63)]
+    internal string? DriverPid { get; init; }
+
     /// <summary>Inverse offers that wait for an answer.</summary>
     [Id(20)]
     public ImmutableArray<InverseOffer> InverseOffers { get => field.IsDefault ? [] : field; init; } = [];

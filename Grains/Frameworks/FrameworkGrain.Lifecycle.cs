@@ -41,6 +41,15 @@ public sealed partial class FrameworkGrain
             return;
         }
 
+        if (_state.State.Driver is not null && !_downtime.IsDatabaseDown)
+        {
+            await Driver.Tick();
+            if (_state.State.Info is null)
+            {
+                return;
+            }
+        }
+
         _machine.Tick(_effects);
         CarryOut();
         var mastersWereDown = _downtime.HasGrown(ref _downtimeSeen);
@@ -141,7 +150,7 @@ public sealed partial class FrameworkGrain
     /// <summary>
     /// Ends the framework for good. It stays on record until its slaves have heard it: if this activation is lost before, the next one goes on (<see cref="TenureVerdict.End"/>).
     /// </summary>
-    private async Task End(string reason)
+    internal async Task End(string reason)
     {
         LogEnding(_log, Id.Value, reason);
         await Persist(FrameworkTenure.End);

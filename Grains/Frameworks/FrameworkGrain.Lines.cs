@@ -74,7 +74,7 @@ public sealed partial class FrameworkGrain
         _instruments.Operations.CountEnded(_effects.InvalidOperations);
         foreach (var reason in _effects.RefusedOperations)
         {
-            LogOperationRefused(_log, Id.Value, reason);
+            _refused.Add(reason);
         }
 
         foreach (var task in _effects.Forgotten)

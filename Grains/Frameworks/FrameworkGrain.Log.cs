@@ -36,7 +36,4 @@ public sealed partial class FrameworkGrain
 
     [LoggerMessage(307, LogLevel.Warning, "Framework {FrameworkId}: {What} failed, trying again")]
     private static partial void LogFailed(ILogger log, string frameworkId, string what, Exception reason);
-
-    [LoggerMessage(6001, LogLevel.Warning, "An operation of framework {Framework} was not applied: {Reason}")]
-    private static partial void LogOperationRefused(ILogger log, string framework, string reason);
 }

@@ -10,7 +10,7 @@ public sealed partial class FrameworkGrain
     private Task _looking = Task.CompletedTask;
     private bool _isCopyDue = true;
 
-    private async Task Persist(Action<FrameworkState> change, bool copiesToLog = false)
+    internal async Task Persist(Action<FrameworkState> change, bool copiesToLog = false)
     {
         _downtime.ThrowIfDatabaseDown();
         try

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
@@ -18,7 +19,7 @@ namespace MesosOrleans.Frameworks;
 
 /// <summary>Hosts one <see cref="FrameworkMachine"/>: its subscription (kept in grain storage), and the lines to its scheduler, to slaves and to the allocator.</summary>
 [GrainType("framework")]
-public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
+public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrain, IOwned
 {
     private readonly FrameworkStore _state;
     private readonly MasterDowntime _downtime;
@@ -40,7 +41,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     private IGrainTimer? _inverseOfferTimer;
     private FrameworkMachine _machine = null!;
     private FrameworkLifecycle _lifecycle = null!;
+    private RefusedCalls _refused = null!;
     private SchedulerLine? _scheduler;
+    private DriverSession? _driver;
     private TimeSpan _downtimeSeen;
 
     public FrameworkGrain(
@@ -79,13 +82,22 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
 
     private double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
+    private DriverSession Driver => _driver ??=
+        new(this, _state, _machine, _refused, ServiceProvider.GetRequiredService<IPeerLinks>(), _downtime, _time, _log);
+
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
         _machine.Operations.Allows = (action, target) => _authorization.Allows(action, Principal, target);
         _lifecycle = new FrameworkLifecycle(Id, _machine);
+        _refused = new RefusedCalls(Id, _time, _log);
         await _state.Load();
         _instruments.Frameworks[_metrics] = Id;
+        if (_state.State.Driver is not null)
+        {
+            this.RegisterGrainTimer(Driver.Resume, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+        }
+
         this.RegisterGrainTimer(Tick, new GrainTimerCreationOptions(FrameworkPings.Interval, FrameworkPings.Interval) { KeepAlive = true });
     }
 
@@ -93,6 +105,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     {
         _allocator.Stop();
         _offersEnd.Stop();
+        _driver?.Close(error: null);
         _scheduler?.Events.Close();
         _slaves.Close();
         _instruments.Frameworks.TryRemove(_metrics, out _);
@@ -121,7 +134,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
             return new SubscribeAnswer { Error = refusal };
         }
 
-        await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow()), copiesToLog: true);
+        var driver = (scheduler as DriverObserver)?.Driver;
+        await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow(), driver), copiesToLog: true);
+        _driver?.Replace(driver);
         _scheduler?.Events.Close();
         if (plan.ReplacesScheduler)
         {
@@ -129,7 +144,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         }
 
         var epoch = new Epoch(Guid.NewGuid(), _state.State.Epoch);
-        _scheduler = new SchedulerLine(epoch, scheduler, SchedulerOutbox(epoch, scheduler), subscription.Http is not null);
+        var speaksHttp = subscription.Http is not null && driver is null;
+        _scheduler = new SchedulerLine(epoch, scheduler, SchedulerOutbox(epoch, scheduler), speaksHttp);
         _scheduler.TakesInverseOffers = subscription.TakesInverseOffers;
         _inverseOffers.SetActive(false);
         var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
@@ -174,6 +190,18 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         // Who does not wait as he should gets no more of this silo's time by asking at once.
         await Task.Delay(RefusalTime, _time);
         return Receipt.Busy;
+    }
+
+    public Task<string?> RegisterDriver(DriverRegistration registration) => Driver.Register(registration);
+
+    public Task<Receipt> SubmitFromDriver(string pid, string source, Batch<DriverCall> calls) => Driver.Submit(pid, source, calls);
+
+    /// <summary>Carries out a call that only changes which offers are wanted, however busy the grain is.</summary>
+    internal void Apply(SchedulerCall call)
+    {
+        _lifecycle.Submit(_state.State, call, Now, _effects);
+        CarryOut();
+        _allocator.Raise();
     }
 
     public Task<Receipt> Confirm(Epoch epoch) => Task.FromResult(Heard(epoch) is null ? Receipt.UnknownSession : Receipt.Taken);
@@ -270,6 +298,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
         RegisteredAt = _state.State.RegisteredAt,
         ReregisteredAt = _state.State.ReregisteredAt,
         InverseOffers = _inverseOffers.Outstanding,
+        RefusedCalls = _refused.Latest,
+        DriverPid = _state.State.Driver?.Pid,
         IsDeactivated = _scheduler is not null && !_machine.Active,
     };
 
@@ -279,6 +309,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IOwned
     {
         _scheduler?.Events.Close();
         _scheduler = null;
+        _driver?.Close(_state.State.Ending ? SubscribeAnswer.Removed : DriverSession.Disconnected);
+        _state.State.Driver = null;
         _lifecycle.CloseSession();
     }
 

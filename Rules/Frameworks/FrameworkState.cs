@@ -40,6 +40,10 @@ public sealed class FrameworkState
     [Id(8)]
     public DateTimeOffset? CountedUntil { get; set; }
 
+    /// <summary>Null unless a libmesos scheduler driver is connected.</summary>
+    [Id(40)]
+    public DriverState? Driver { get; set; }
+
     public FrameworkState Copy() => (FrameworkState)MemberwiseClone();
 
     /// <summary>Without the deadline: a framework that is rebuilt from the log gets its whole failover timeout.</summary>
@@ -47,6 +51,8 @@ public sealed class FrameworkState
     {
         var copy = Copy();
         (copy.FailoverDeadline, copy.CountedUntil) = (null, null);
+        // A revive does not update the copy.
+        copy.Driver = Driver is null ? null : Driver with { SuppressedRoles = [] };
         return copy;
     }
 }

@@ -61,7 +61,9 @@ public static class FrameworkTenure
     /// <param name="subscription">What the scheduler says.</param>
     /// <param name="principal">As whom it was authenticated; null: as nobody.</param>
     /// <param name="now">When.</param>
-    public static void Subscribe(FrameworkState state, SchedulerSubscription subscription, string? principal, DateTimeOffset now)
+    /// <param name="driver">Null unless the scheduler is a libmesos driver.</param>
+    public static void Subscribe(
+        FrameworkState state, SchedulerSubscription subscription, string? principal, DateTimeOffset now, DriverState? driver = null)
     {
         ArgumentNullException.ThrowIfNull(state);
         ArgumentNullException.ThrowIfNull(subscription);
@@ -69,6 +71,7 @@ public static class FrameworkTenure
         state.ReregisteredAt = now;
         state.Info = subscription.Info;
         state.Principal = principal ?? state.Principal;
+        state.Driver = driver;
         state.Epoch++;
         state.Scheduler = subscription.Scheduler;
         state.FailoverDeadline = null;

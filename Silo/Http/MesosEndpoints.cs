@@ -12,6 +12,7 @@ using MesosOrleans.Silo.Http.Operators;
 using MesosOrleans.Silo.Http.Quota;
 using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Silo.Http.Schedulers;
+using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Silo.Web;
 using MesosOrleans.Web;
@@ -47,6 +48,7 @@ internal static class MesosEndpoints
     public static void MapMesosEndpoints(this WebApplication app, AttachedFiles log, int openMax)
     {
         app.UseRequestLimits($", or start the silo with a larger --{SiloFlags.MaxRequestBody.Name}");
+        app.MapLibprocess();
         app.UseUnavailableAnswers();
         app.UseMesosPipeline(MesosPath.Master);
         app.UseRouting();

@@ -136,7 +136,11 @@ public sealed class ClusterModel
         var held = FrameworkPages.Sum(shares);
         return new FrameworkRow(
             view.Info, state, view.RegisteredAt, view.UnregisteredAt, state == FrameworkStanding.Completed ? 0 : view.Tasks.Length, view.CompletedTasks.Length,
-            view.Offers.Length, held, shares, Shares.Dominant(held, total));
+            view.Offers.Length, held, shares, Shares.Dominant(held, total))
+        {
+            DriverPid = view.DriverPid,
+            RefusedCalls = view.RefusedCalls,
+        };
     }
 
     private static ImmutableArray<RoleRow> RolesOf(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Slaves;
@@ -34,6 +35,10 @@ public sealed record FrameworkRow(
 {
     /// <summary>Its ID.</summary>
     public string Id => Info.Id?.Value ?? "";
+
+    internal string? DriverPid { get; init; }
+
+    internal ImmutableArray<RefusedCall> RefusedCalls { get; init; } = [];
 }
 
 /// <summary>How a framework stands.</summary>

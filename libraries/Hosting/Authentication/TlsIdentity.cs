@@ -61,6 +61,16 @@ public sealed class TlsIdentity : IDisposable
         },
         cancel);
 
+    /// <summary>Connects to a libmesos program, whose certificate the cluster's authority must have signed.</summary>
+    internal Task AsPeer(SslStream stream, CancellationToken cancel) => stream.AuthenticateAsClientAsync(
+        new SslClientAuthenticationOptions
+        {
+            TargetHost = "",
+            ClientCertificateContext = Context(),
+            RemoteCertificateValidationCallback = (_, shown, _, _) => IsSigned(shown),
+        },
+        cancel);
+
     /// <summary>Takes a connection of whoever the authority has signed.</summary>
     /// <param name="stream">The connection.</param>
     /// <param name="silosOnly">Whether only silos are taken.</param>

@@ -29,6 +29,7 @@ public sealed class GoogleProtobufTests
         (V0, "ContainerizerContainers", "containerizer.Containers"), (V0, "ResourceStatistics", "ResourceStatistics"),
         (V0, "StatusUpdate", "internal.StatusUpdate"), (V0, "TaskSummary", "Task"), (V0, "Offer", "Offer"), (V0, "Filters", "Filters"),
         (V0, "FrameworkInfo", "FrameworkInfo"), (V0, "SlaveInfo", "SlaveInfo"), (V0, "ResourceRequest", "Request"),
+        (V0, "DriverSubscribeCall", "scheduler.Call"), .. LibprocessRoots(),
     ];
 
     private static readonly List<(Schema Schema, Type Record, string Message)> Pairs = FindPairs();
@@ -109,6 +110,14 @@ public sealed class GoogleProtobufTests
             }
         }
     }
+
+    /// <summary>Each message type of libprocess names its own message.</summary>
+    private static IEnumerable<(Schema, string, string)> LibprocessRoots() =>
+        from field in ProductTypes.All.SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.Static))
+        where field.FieldType.Name == "MessageType`1"
+        let name = (string)field.FieldType.GetProperty("Name")!.GetValue(field.GetValue(null))!
+        where name.StartsWith("mesos.internal.", StringComparison.Ordinal)
+        select (V0, field.FieldType.GenericTypeArguments[0].Name, name["mesos.".Length..]);
 
     private static List<(Schema, Type, string)> FindPairs()
     {

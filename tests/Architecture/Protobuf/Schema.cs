@@ -39,7 +39,7 @@ internal sealed class Schema(Dialect dialect)
     private static IEnumerable<SchemaField> Unversioned()
     {
         var later = Load("v1").Select(row => row with { Owner = OldName(row.Owner), Type = OldName(row.Type) });
-        return Load("v0").Concat(later).DistinctBy(row => (row.Owner, row.Number));
+        return Load("libprocess").Concat(Load("v0")).Concat(later).DistinctBy(row => (row.Owner, row.Number));
     }
 
     private static string OldName(string type) => type.Replace("Agent", "Slave").Replace("HealthCheck.HTTPCheckInfo", "HealthCheck.HTTP");

@@ -1,0 +1,33 @@
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Connection;
+using MesosOrleans.Flags;
+using MesosOrleans.Libprocess;
+
+namespace MesosOrleans.AgentHost.Libprocess;
+
+internal static class LibprocessHosting
+{
+    public static IServiceCollection AddLibprocess(this IServiceCollection services, FlagValues flags, TlsIdentity? tls)
+    {
+        // libmesos cannot send a token, so an operator who requires tokens must ask for this exception.
+        var requiresTokens = flags.Get(SecurityFlags.AuthenticateHttpExecutors);
+        var isEnabled = requiresTokens ? flags.Get(LibprocessFlags.Enabled) is true : LibprocessFlags.IsOn(flags);
+        if (requiresTokens)
+        {
+            services.AddSingleton<ExecutorPeerCheck>();
+        }
+
+        // Executors run on this machine and get no certificate, so they may use plain text.
+        return services
+            .AddSingleton(new LibprocessOptions(isEnabled, tls) { Downgrades = true })
+            .AddSingleton<LibprocessTransport>()
+            .AddSingleton<ExecutorPidStore>()
+            .AddSingleton<ExecutorDriverEndpoint>();
+    }
+
+    public static void MapLibprocess(this WebApplication app)
+    {
+        PortSharing.Use(app);
+        app.Services.GetRequiredService<ExecutorDriverEndpoint>().Map();
+    }
+}

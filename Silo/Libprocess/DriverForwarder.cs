@@ -1,0 +1,103 @@
+using System.Net;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Libprocess;
+using MesosOrleans.Protocol;
+using MesosOrleans.Sessions;
+
+namespace MesosOrleans.Silo.Libprocess;
+
+/// <summary>
+/// Carries each driver's calls to its framework grain in order and in batches, and repeats them while the grain moves to another silo.
+/// A driver's messages may come on many connections, so the queue belongs to the sender.
+/// </summary>
+internal sealed class DriverForwarder(IGrainFactory grains, TimeProvider time, Action<Sender, string> refuse)
+{
+    /// <summary>After this much, the sender's connection is not read until the grain has taken everything.</summary>
+    private const int WindowBytes = 256 << 10;
+
+    /// <summary>What a call counts in the window besides its message.</summary>
+    private const int CallBytes = 128;
+
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<(FrameworkId, Pid, IPAddress), Queue> _queues = [];
+    private DateTimeOffset _sweptAt;
+
+    public Task Forward(Sender sender, DriverRequest.Submit request, int bytes)
+    {
+        lock (_queues)
+        {
+            Sweep();
+            var key = (request.Framework, sender.Pid, sender.Source);
+            if (!_queues.TryGetValue(key, out var queue))
+            {
+                _queues[key] = queue = NewQueue(sender, request.Framework);
+            }
+
+            foreach (var call in request.Calls)
+            {
+                queue.Calls.Hold(call);
+            }
+
+            if (request.Calls is not [DriverCall.Submit { Call: SchedulerCall.Acknowledge }])
+            {
+                queue.Calls.Release();
+            }
+
+            queue.Credit -= bytes + (request.Calls.Length * CallBytes);
+            if (queue.Credit < 0)
+            {
+                (queue.Credit, queue.Flushed) = (WindowBytes, queue.Calls.Flush());
+            }
+
+            return queue.Flushed;
+        }
+    }
+
+    private Queue NewQueue(Sender sender, FrameworkId framework)
+    {
+        var grain = grains.Framework(framework).AsReference<IDriverGrain>();
+        var (pid, source) = (sender.Pid.ToString(), sender.Source.ToString());
+        return new Queue(new Outbox<DriverCall>(Send, _ => { }, time));
+
+        // The queue outlives a refusal, because the sender may register again and its teardown may follow.
+        async Task<Receipt> Send(Batch<DriverCall> batch)
+        {
+            var receipt = await grain.SubmitFromDriver(pid, source, batch);
+            if (receipt is Receipt.Taken or Receipt.Busy)
+            {
+                return receipt;
+            }
+
+            // A driver answers an error with a deactivation, which needs no second error.
+            if (batch.Items[^1] is not (DriverCall.Teardown or DriverCall.Submit { Call: SchedulerCall.Deactivate }))
+            {
+                refuse(sender, receipt is Receipt.Gone ? SubscribeAnswer.Removed : DriverSession.Disconnected);
+            }
+
+            return Receipt.Taken;
+        }
+    }
+
+    private void Sweep()
+    {
+        if (time.GetUtcNow() - _sweptAt < SweepInterval)
+        {
+            return;
+        }
+
+        _sweptAt = time.GetUtcNow();
+        foreach (var (key, _) in _queues.Where(pair => pair.Value.Calls.Count == 0))
+        {
+            _queues.Remove(key);
+        }
+    }
+
+    private sealed record Queue(Outbox<DriverCall> Calls)
+    {
+        /// <summary>Starts at zero, so that one connection can try made-up framework IDs only one at a time.</summary>
+        public long Credit { get; set; }
+
+        public Task Flushed { get; set; } = Task.CompletedTask;
+    }
+}

@@ -1,0 +1,52 @@
+using System.Net;
+using MesosOrleans.Authentication;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Http;
+using MesosOrleans.Libprocess;
+using MesosOrleans.Protocol;
+using MesosOrleans.Protocol.Libprocess;
+
+namespace MesosOrleans.Silo.Libprocess;
+
+internal sealed class PeerLinks(
+    LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo) : IPeerLinks
+{
+    public string? Validate(DriverState driver) => driver.Principal switch
+    {
+        _ when !transport.MayConnect(IPAddress.Parse(driver.Source), Pid.Parse(driver.Pid)) =>
+            $"Silo {silo.Ip}:{silo.Port} may not connect to {driver.Pid}; give all silos the same --libprocess and --libprocess_networks",
+        null when authentication.Frameworks => $"Framework at {driver.Pid} is not authenticated",
+        { } principal when credentials.Find(principal) is null => $"Principal '{principal}' is no longer in --credentials",
+        _ => null,
+    };
+
+    public IPeerLink Open(string pid)
+    {
+        var peer = Pid.Parse(pid);
+        return new PeerLink(transport.Link(peer), peer, silo.Scheme);
+    }
+
+    private sealed class PeerLink(Link link, Pid peer, string scheme) : IPeerLink
+    {
+        public Task Connected => link.Connected;
+
+        public Task<string?> Closed => link.Closed;
+
+        public bool IsBehind => link.IsBehind;
+
+        public void SendRegistered(DriverRegistration registration) => link.Send(
+            Pid.Parse(registration.Driver.MasterPid), peer,
+            registration.IsReturning ? SchedulerMessages.FrameworkReregistered : SchedulerMessages.FrameworkRegistered,
+            new(registration.Info.Id!.Value, MasterInfoMessage.Of(registration.Master, MesosRelease.OfApis)));
+
+        public void Send(DriverState driver, FrameworkInfo framework, SchedulerEvent happening)
+        {
+            if (DriverEvents.Of(happening, driver, framework, scheme) is var (name, body))
+            {
+                link.Send(new Message(Pid.Parse(driver.MasterPid), peer.Id, name, body));
+            }
+        }
+
+        public void Dispose() => link.Dispose();
+    }
+}

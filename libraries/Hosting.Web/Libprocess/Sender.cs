@@ -1,0 +1,10 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace MesosOrleans.Libprocess;
+
+/// <summary>Where a message came from.</summary>
+/// <param name="Pid">What the sender calls itself. <see cref="ReplyPolicy"/> allows connecting to it.</param>
+/// <param name="Source">The remote address of the connection.</param>
+/// <param name="Socket">The connection.</param>
+internal sealed record Sender(Pid Pid, IPAddress Source, Socket? Socket);
