@@ -35,6 +35,7 @@ public sealed class AgentLossTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task An_offer_is_rescinded_when_its_agent_goes_and_an_agent_on_its_directory_is_offered_anew()
     {
         await using var cluster = await TestCluster.Start(1, "--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=3");
@@ -61,6 +62,7 @@ public sealed class AgentLossTests
     }
 
     [Fact, Trait("Invariant", "1 registry durability")]
+    [Trait("Category", "Long")]
     public async Task When_everything_dies_at_once_what_does_not_return_is_removed_though_no_client_calls()
     {
         await using var cluster = await TestCluster.Start(1, "--slave_ping_timeout=1secs", "--slave_reregister_timeout=2secs");
@@ -83,6 +85,7 @@ public sealed class AgentLossTests
     }
 
     [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "3 no rogue slaves")]
+    [Trait("Category", "Long")]
     public async Task A_removed_slave_stays_removed_over_a_restart_of_the_silo()
     {
         await using var cluster = await TestCluster.Start(1, "--slave_ping_timeout=700ms", "--max_slave_ping_timeouts=3");

@@ -13,6 +13,7 @@ public sealed class DeathWatchTests
 
     /// <summary>Three probes of these silos take minutes.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_killed_silo_is_declared_dead_by_two_votes_without_probes_and_one_that_stands_still_meanwhile_is_not()
     {
         await using var cluster = await TestSilos.Start(3, agents: 0, "--silo_probe_timeout=1mins");

@@ -140,6 +140,7 @@ public sealed class ExternalContainerizerTests
 
     /// <summary>More than what the agent does at a time elsewhere: 16 of its own containers, and the pool's threads.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Launches_that_hang_delay_no_other_and_can_be_killed()
     {
         const int hung = 24;

@@ -8,6 +8,7 @@ namespace MesosOrleans.Tests.Cluster;
 public sealed class LogBesideSilosTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_log_of_a_single_silo_is_shown_and_read_while_it_runs_and_after()
     {
         await using var cluster = await TestCluster.Start(1);

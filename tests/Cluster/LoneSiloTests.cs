@@ -10,6 +10,7 @@ public sealed class LoneSiloTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task It_makes_grains_without_looking_for_them_and_a_silo_that_joins_finds_them()
     {
         await using var cluster = await TestSilos.Start(2, agents: 0);

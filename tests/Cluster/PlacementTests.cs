@@ -25,6 +25,7 @@ public sealed class PlacementTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task New_slaves_and_frameworks_live_in_the_silos_whose_gateways_they_speak_to()
     {
         var (frameworks, slaves) = (new List<string>(), new List<string>());

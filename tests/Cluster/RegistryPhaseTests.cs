@@ -9,6 +9,7 @@ public sealed class RegistryPhaseTests
     [Theory]
     [InlineData("--registry=in_memory")]
     [InlineData("--registry_strict=false")]
+    [Trait("Category", "Long")]
     public async Task While_the_registry_is_tried_out_a_slave_that_it_does_not_know_is_let_in_as_who_it_was(string phase)
     {
         await using var cluster = await TestCluster.Start(1, phase);
@@ -21,6 +22,7 @@ public sealed class RegistryPhaseTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Once_the_registry_is_enforced_a_slave_that_it_does_not_know_is_told_to_shut_down()
     {
         await using var cluster = await TestCluster.Start(1, "--registry_strict");

@@ -17,6 +17,7 @@ public sealed class SlaveSubsystemsTests : IAsyncDisposable
     private readonly string _root = $"mesos_test_{Guid.NewGuid():N}";
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_agent_is_in_a_cgroup_of_its_own_its_commands_are_not_and_no_other_agent_may_join_it()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "cgroups need root");

@@ -101,6 +101,7 @@ public sealed class OperatorAccessTests(GuardedCluster guarded) : IClassFixture<
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Weights_and_deactivated_agents_outlive_all_silos()
     {
         using var folder = new TemporaryFolder();

@@ -32,6 +32,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task An_agent_that_restarts_while_the_log_has_no_quorum_keeps_its_task()
     {
         await using var replica = await PostgresServer.Start();

@@ -35,6 +35,7 @@ public sealed class RunbookTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_backup_moves_a_cluster_to_three_replicas_and_keeps_a_framework_that_is_newer_than_the_backup()
     {
         await using var server = await PostgresServer.Start();

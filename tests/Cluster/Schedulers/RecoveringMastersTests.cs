@@ -12,6 +12,7 @@ public sealed class RecoveringMastersTests
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromMinutes(3) };
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_scheduler_that_comes_while_the_masters_recover_is_told_so_and_served_afterwards()
     {
         await using var cluster = await TestSilos.Start(new TestSilosPlan(2, 0, 1, null, "--registry_fetch_timeout=1secs"));

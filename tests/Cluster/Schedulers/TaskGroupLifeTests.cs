@@ -43,6 +43,7 @@ public sealed class TaskGroupLifeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Groups_outlive_their_agent_with_their_checks_and_each_task_keeps_its_role()
     {
         // Just enough for both groups, since offers count for the roles, too.
