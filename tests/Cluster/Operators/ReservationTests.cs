@@ -31,13 +31,13 @@ public sealed class ReservationTests(ReservationTests.Fixture fixture) : IClassF
         await Call("SHRINK_VOLUME", $"\"volume\":{Volume(40)},\"subtract\":{{\"value\":15}}");
 
         await Eventually.Holds("the volume is listed", async () =>
-            (await Listed()).Any(row => (int?)row!["resource"]!["scalar"]!["value"] == 25));
+            (await Listed()).Any(row => (double?)row!["resource"]!["scalar"]!["value"] == 25));
         Assert.All(await Listed(), row => Assert.Equal(("ada", true), ((string?)row!["principal"], (double)row["unused_since"]! > 0)));
         Assert.Equal(409, (await Form("unreserve", Disk(90))).Status);
         Assert.Equal(403, (await Form("destroy-volumes", Volume(25, "bob"), GuardedCluster.Bob)).Status);
 
         var slave = (await Cluster.Get("/slaves"))["slaves"]![0]!;
-        Assert.Equal((90, 10), ((int)slave["reserved_resources"]!["eng"]!["disk"]!, (int)slave["unreserved_resources"]!["disk"]!));
+        Assert.Equal((90, 10), ((double)slave["reserved_resources"]!["eng"]!["disk"]!, (double)slave["unreserved_resources"]!["disk"]!));
         var shown = Assert.Single(slave["reserved_resources_full"]!["eng"]!.AsArray(), entry => entry!["disk"] is not null)!;
         Cluster.Reader = GuardedCluster.Bob;
         var hidden = await Listed();
@@ -135,7 +135,7 @@ public sealed class ReservationTests(ReservationTests.Fixture fixture) : IClassF
         using var answer = await Http.SendAsync(subscribe, HttpCompletionOption.ResponseHeadersRead);
         var (stream, unread) = (await answer.Content.ReadAsStreamAsync(), new List<JsonNode>());
         var framework = (await Next("subscribed"))["framework_id"]!;
-        var offer = await OfferWith(entry => (string?)entry["name"] == "disk" && (int)entry["scalar"]!["value"]! >= 5);
+        var offer = await OfferWith(entry => (string?)entry["name"] == "disk" && (double)entry["scalar"]!["value"]! >= 5);
 
         await Say("ACCEPT", $$"""
             "offer_ids":[{{offer}}],"operations":[{"type":"RESERVE","id":{"value":"o"},"reserve":{"resources":[{{Disk(5)}}]} }]
