@@ -37,7 +37,8 @@ public sealed class OperationValidationTests
         (Create(Data.MountedAt("data", VolumeMode.Ro)), "read-only"),
         (Create(Data.WithDisk(Data.Disk! with { Volume = null }, false)), "Expecting 'volume'"),
         (Create(Data.WithDisk(Data.Disk with { Volume = Data.Disk.Volume! with { HostPath = "/h" } }, false)), "'host_path'"),
-        .. new[] { "", "..", "a/b", "a\\b", "a\n", new('é', 128) }.Select(id => (Create(Space.AsVolume(id, "d", "ann")), "persistence ID")),
+        .. new[] { "", "..", "a/b", "a\\b", "a\n", new('é', 128) }
+            .Select(id => (Create(Space.AsVolume(id, "d", "ann")), "persistence ID")),
         .. new[] { "", ".", "/data", "a/../b" }.Select(path => (Create(Data.MountedAt(path)), "'container_path'")),
         (Destroy(Space), "not a persistent volume"),
         (GrowVolume(Data, Space.WithMilli(0)), "'addition'"),

@@ -4,9 +4,13 @@ namespace MesosOrleans.Reservations;
 [GenerateSerializer, Immutable, Alias("mesos.OperationRefusal")]
 public sealed record OperationRefusal([property: Id(0)] RefusalKind Kind, [property: Id(1)] string Message);
 
+/// <summary>Decides the HTTP status that an operator gets.</summary>
 public enum RefusalKind
 {
+    /// <summary>The operation breaks a rule.</summary>
     Invalid,
+
+    /// <summary>An ACL denies the operation.</summary>
     Forbidden,
 
     /// <summary>The agent does not have the resources, or tasks use them.</summary>
