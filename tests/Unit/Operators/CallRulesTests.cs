@@ -48,8 +48,10 @@ public sealed class CallRulesTests
     {
         Assert.Equal([MasterCallType.SetLoggingLevel], Enum.GetValues<MasterCallType>().Where(type => MasterCallRules.AccessTo(type) == HttpAccess.Change));
         Assert.Equal(
-            [MasterCallType.UpdateWeights, MasterCallType.Teardown, MasterCallType.MarkAgentGone, MasterCallType.DrainAgent, MasterCallType.DeactivateAgent, MasterCallType.ReactivateAgent],
-             Enum.GetValues<MasterCallType>().Where(type => MasterCallRules.AccessTo(type) == HttpAccess.Known));
+            "UpdateWeights ReserveResources UnreserveResources CreateVolumes DestroyVolumes UpdateMaintenanceSchedule StartMaintenance "
+                + "StopMaintenance SetQuota RemoveQuota Teardown MarkAgentGone GrowVolume ShrinkVolume UpdateQuota DrainAgent "
+                + "DeactivateAgent ReactivateAgent",
+            string.Join(' ', Enum.GetValues<MasterCallType>().Where(type => MasterCallRules.AccessTo(type) == HttpAccess.Known)));
         Assert.Equal([AgentCallType.SetLoggingLevel], Enum.GetValues<AgentCallType>().Where(type => AgentCallRules.AccessTo(type) == HttpAccess.Change));
         Assert.Equal([AgentCallType.KillNestedContainer, AgentCallType.KillContainer], Enum.GetValues<AgentCallType>().Where(type => AgentCallRules.AccessTo(type) == HttpAccess.Known));
         Assert.DoesNotContain(Enum.GetValues<MasterCallType>(), type => MasterCallRules.AccessTo(type) == HttpAccess.Open);

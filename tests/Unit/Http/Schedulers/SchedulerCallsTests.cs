@@ -157,12 +157,10 @@ public sealed class SchedulerCallsTests
         Assert.All(accept.Tasks, task => Assert.Equal((new TaskId("t"), new ExecutorId("e"), ExecutorType.Default, CommandInfo.None), (task.Group, task.Executor!.ExecutorId, task.Executor.Type, task.Executor.Command)));
     }
 
-    /// <summary>Whatever inverse offer or operation they name, nobody has made it: Mesos takes such a call, and does nothing.</summary>
-    [Theory]
-    [InlineData("ACCEPT_INVERSE_OFFERS", """{"inverse_offer_ids":[{"value":"o"}]}""")]
-    [InlineData("DECLINE_INVERSE_OFFERS", """{"inverse_offer_ids":[{"value":"o"}]}""")]
-    [InlineData("ACKNOWLEDGE_OPERATION_STATUS", Operation)]
-    public void What_speaks_of_something_that_nobody_has_is_passed_over(string type, string part) => Assert.Empty(Calls(type, part));
+    [Fact]
+    public void The_acknowledgement_of_an_operation_keeps_the_byte_order_of_its_uuid() => Assert.Equal(
+        new SchedulerCall.AcknowledgeOperation(new("o"), new("00112233-4455-6677-8899-aabbccddeeff")),
+        Assert.Single(Calls("ACKNOWLEDGE_OPERATION_STATUS", Operation)));
 
     [Theory]
     [InlineData("""{"user":"u","name":"n","role":"ads","id":{"value":""}}""", "ads", "")]
