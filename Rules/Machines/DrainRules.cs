@@ -14,6 +14,8 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
             return refusal;
         }
 
+        var budget = new MachineBudget(table, settings);
+        var hasQueue = table.Outages.Any(record => record.Outage!.State == MachineState.Waiting);
         foreach (var named in Group(request.Machines))
         {
             var before = table[named.Key].Outage;
@@ -23,13 +25,17 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
                 Owner = OutageOwner.Operator,
                 By = by,
                 Reason = request.Reason ?? "drain requested",
-                IsOut = before is { IsOut: true },
+                IsOut = before is { IsOut: true } || (!hasQueue && budget.Obstacle(named.Key) is null),
                 OnlyAgents = isWhole ? [] : [.. named.OfType<SlaveId>().Union(before?.OnlyAgents ?? [])],
                 DrainTimeout = RequestValidation.Duration(request.TimeoutSeconds) ?? settings.DrainTimeout,
                 Force = request.Force,
                 MaxGracePeriod = RequestValidation.Duration(request.MaxGraceSeconds),
             };
             table.Enter(named.Key, outage, outage.IsOut ? MachineState.Draining : MachineState.Waiting, outage.Reason, outage.DrainTimeout);
+            if (outage.IsOut)
+            {
+                budget.Take(named.Key);
+            }
         }
 
         return null;
