@@ -23,6 +23,7 @@ internal sealed partial class MachineReporter(
 
     private (Task<ImmutableArray<Observation>> Results, ActionStatus? After, long At)? _probing;
     private MachineReport? _report;
+    private long _probedAt;
     private (Epoch Epoch, MachineReport Report, long At)? _sent;
     private MachineWatch? _watch;
 
@@ -59,8 +60,9 @@ internal sealed partial class MachineReporter(
 
     private void TakeResults()
     {
-        if (_probing is ({ IsCompletedSuccessfully: true } results, var after, _))
+        if (_probing is ({ IsCompletedSuccessfully: true } results, var after, var at))
         {
+            _probedAt = at;
             _report ??= new() { Incarnation = _incarnation, BootId = MachineFactsService.BootId() };
             _report = _report with { Observations = results.Result, Run = after };
         }
@@ -74,7 +76,8 @@ internal sealed partial class MachineReporter(
         }
 
         var before = _watch?.Order;
-        _watch = await grain.ReportMachine(epoch, _report with { Actions = _actions.Programs.Names() });
+        var report = _report with { Actions = _actions.Programs.Names(), ProbeAge = time.GetElapsedTime(_probedAt) };
+        _watch = await grain.ReportMachine(epoch, report);
         _sent = (epoch, _report, time.GetTimestamp());
         if (_watch?.Order is { } order && order.Incarnation == _incarnation && order != before)
         {

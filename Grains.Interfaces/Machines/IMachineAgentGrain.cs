@@ -81,6 +81,10 @@ internal sealed record MachineReport
     /// <summary>The status of the order that the agent fetched last.</summary>
     [Id(4)]
     public ActionStatus? Run { get; init; }
+
+    /// <summary>How long before the report its probes began.</summary>
+    [Id(5)]
+    public TimeSpan ProbeAge { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.InspectedAgent")]

@@ -13,8 +13,8 @@ internal sealed partial class MachinesGrain(
     MachineSettings settings, ClusterSurveyor surveyor, ActionRunner actions, RegistryRecordsClient registry, RecordCodec codec,
     MasterDowntime downtime, TimeProvider time, ILogger<MachinesGrain> log) : Grain, IMachinesGrain
 {
-    /// <summary>The pause after a round is at least this many times its length, which bounds the load on a large cluster.</summary>
-    private const int BusyPauseFactor = 3, RestingPauseFactor = 30;
+    /// <summary>A round calls every slave grain, so the pause after it grows by this much with each agent.</summary>
+    private static readonly TimeSpan BusyPausePerAgent = TimeSpan.FromMilliseconds(0.2), PausePerAgent = TimeSpan.FromMilliseconds(1);
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RestingPause = TimeSpan.FromSeconds(2), IdlePause = TimeSpan.FromSeconds(30);
@@ -26,7 +26,8 @@ internal sealed partial class MachinesGrain(
     private List<Request> _requests = [];
     private MachinePlanner? _planner;
     private MachinesView? _brief;
-    private (long EndedAt, TimeSpan Length)? _lastRound;
+    private long? _roundEndedAt;
+    private int _agentCount;
     private TimeSpan _downtimeSeen;
     private bool _hasNews;
     private bool _isInRound;
@@ -91,15 +92,14 @@ internal sealed partial class MachinesGrain(
 
     private Task StartRoundIfDue()
     {
-        var length = _lastRound?.Length ?? TimeSpan.Zero;
         var pause = _planner switch
         {
-            null => RestingPause,
-            _ when _hasNews || _planner.IsBusy => length * BusyPauseFactor,
-            { IsIdle: true } => IdlePause,
-            _ => RestingPause + (length * RestingPauseFactor),
+            { IsBusy: true } => BusyPausePerAgent * _agentCount,
+            not null when _hasNews => PausePerAgent * _agentCount,
+            { IsIdle: true } => IdlePause + (PausePerAgent * _agentCount),
+            _ => RestingPause + (PausePerAgent * _agentCount),
         };
-        if (!_isInRound && (_lastRound is not { } last || time.GetElapsedTime(last.EndedAt) >= (pause < IdlePause ? pause : IdlePause)))
+        if (!_isInRound && (_roundEndedAt is not { } ended || time.GetElapsedTime(ended) >= pause))
         {
             Rounds.Raise();
         }
@@ -109,7 +109,7 @@ internal sealed partial class MachinesGrain(
 
     private async Task Round()
     {
-        var (requests, hasNews, began) = (_requests, _hasNews, time.GetTimestamp());
+        var (requests, hasNews) = (_requests, _hasNews);
         (_requests, _hasNews, _isInRound) = ([], false, true);
         try
         {
@@ -124,9 +124,7 @@ internal sealed partial class MachinesGrain(
             requests.ForEach(request => request.Done.TrySetException(e));
         }
 
-        // One round that waited for a lost silo says nothing about the cost of the next.
-        var length = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(began).Ticks, 2 * (_lastRound?.Length ?? Tick).Ticks));
-        (_lastRound, _isInRound) = ((time.GetTimestamp(), length), false);
+        (_roundEndedAt, _isInRound) = (time.GetTimestamp(), false);
     }
 
     private async Task Plan(List<Request> requests, bool hasNews)
@@ -139,6 +137,7 @@ internal sealed partial class MachinesGrain(
         var planner = _planner;
         var isWanted = hasNews || requests.Exists(request => request.NeedsAgents);
         var survey = await surveyor.Survey(planner, isWanted, () => downtime.HasGrown(ref _downtimeSeen));
+        _agentCount = survey.Agents.Length;
         planner.See(survey, time.GetUtcNow());
         foreach (var request in requests)
         {

@@ -23,6 +23,7 @@ internal sealed class AgentMailbox
         {
             Actions = [.. report.Actions.Where(Flags.MachineFlags.IsProgramName).Take(MaxActions)],
             Observations = [.. worst.Select(Observations.Shortened)],
+            ProbeAge = TimeSpan.FromTicks(Math.Clamp(report.ProbeAge.Ticks, 0, Flags.MachineFlags.Longest.Ticks)),
             Run = report.Run is { } run ? run with { Message = Observations.Shorten(run.Message) } : null,
         }, now);
         return now - _watch.At < WatchLifetime ? _watch.Value : null;

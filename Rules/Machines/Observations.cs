@@ -60,7 +60,7 @@ internal static class Observations
     public static IEnumerable<Observation> Reported(MachineTable table, string name, TimeSpan lifetime) => table.Survey.ByMachine[name]
         .Where(agent => agent.IsConnected() && agent.ReportAge < lifetime)
         .SelectMany(agent => agent.Report?.Observations ?? [], (agent, seen) =>
-            seen with { At = table.Now - agent.ReportAge, ExpiresAt = table.Now - agent.ReportAge + lifetime })
+            seen with { At = table.Now - agent.ReportAge - agent.Report!.ProbeAge, ExpiresAt = table.Now - agent.ReportAge + lifetime })
         .OrderByDescending(seen => seen.Level).DistinctBy(seen => seen.Monitor);
 
     private static void Replace(MachineTable table, MachineRecord record, ImmutableArray<Observation> all, bool isDurable, string recovery)

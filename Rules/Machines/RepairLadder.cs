@@ -11,6 +11,9 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
     /// <summary>A machine that falls sick again within this time goes on with the next action.</summary>
     private static readonly TimeSpan RelapseWindow = TimeSpan.FromDays(1);
 
+    /// <summary>An observation is dated on arrival, so it can be this much older than it seems.</summary>
+    private static readonly TimeSpan TransitTime = TimeSpan.FromSeconds(5);
+
     private string? _storm;
     private string? _recovery;
     private string? _exempt;
@@ -178,7 +181,7 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
 
     // Errors are expected while a machine restarts, so only one that is seen well after its return counts.
     private bool IsStillSick(string name, Outage outage) =>
-        table[name].Errors().Any(seen => seen.At > table[name].Outage!.BackSince + outage.Probation);
+        table[name].Errors().Any(seen => seen.At > table[name].Outage!.BackSince + outage.Probation + TransitTime);
 
     private void Escalate(string name, Outage outage, string message) =>
         table.Enter(name, outage, MachineState.Drained, message, settings.ActionTimeout);

@@ -33,7 +33,7 @@ internal sealed class MachinesApi(string address)
 
     public async Task<JsonNode> Until(string expected, Func<JsonNode, bool> condition)
     {
-        (HttpStatusCode Status, string Text) last = default;
+        (HttpStatusCode Status, string Text) last = (default, "");
         try
         {
             await Eventually.Holds(expected, async () =>

@@ -75,6 +75,7 @@ public sealed class MachinesTests(RepairCluster shared) : IClassFixture<RepairCl
 
         Directory.CreateDirectory(shared.PathOf("m1/sick"));
 
+        await Api.Shows("m1", "history", "passed probation");
         await framework.Offer(next => next.Hostname == "m1" && next.Id != offer.Id);
         Assert.Equal(["try", "cure"], await File.ReadAllLinesAsync(shared.PathOf("m1/log")));
         var history = (await Api.Shows("m1", "state", "up"))["history"]!.AsArray().Select(entry => (string?)entry!["message"]).ToList();

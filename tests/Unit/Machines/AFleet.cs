@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Machines;
-using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 using Xunit;
 

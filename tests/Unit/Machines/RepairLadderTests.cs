@@ -41,6 +41,16 @@ public sealed class RepairLadderTests
     }
 
     [Fact]
+    public void A_probe_that_ran_before_the_action_ended_does_not_escalate()
+    {
+        Observation disk = new() { Monitor = "disk", Level = Error };
+        var fleet = new AFleet(Act).Report("a", report => report with { Observations = [disk], ProbeAge = TimeSpan.FromMinutes(2) });
+
+        Assert.Equal("a:restart", fleet.EndAction("a").Pass(1).Actions);
+        Assert.Equal("a:restart a:reimage", fleet.Report("a", report => report with { ProbeAge = default }).Actions);
+    }
+
+    [Fact]
     public void Silence_after_an_action_neither_returns_the_machine_nor_escalates()
     {
         var fleet = new AFleet(Act).Observe(Error, "a").EndAction("a").Pass(11).Pass(5);
