@@ -22,6 +22,8 @@ internal sealed class TaskBudgets(MachineTable table)
         .SelectMany(agent => agent.Tasks.Where(task => !task.Labels.IsEmpty), (agent, task) => new Member(agent, task))
         .ToLookup(member => (member.Task.Framework, member.Labels.Group));
 
+    private readonly Dictionary<(FrameworkId, string), Tally> _tallies = [];
+
     public List<Eviction> Evictions { get; } = [];
 
     private ImmutableArray<DisruptedGroup> Disrupted
@@ -37,9 +39,9 @@ internal sealed class TaskBudgets(MachineTable table)
         {
             var members = _groups[(group.Framework, group.Name)].ToList();
             var age = table.Now - group.EvictedAt;
+            var lingering = members.Where(member => member.Task.IsEnding || age < KillMemory).Select(member => member.Key).ToHashSet();
             var evicted = group.Evicted.RemoveAll(key =>
-                table.Survey.ById.GetValueOrDefault(key.Agent)?.Presence != AgentPresence.Awaited
-                && !members.Any(member => member.Key == key && (member.Task.IsEnding || age < KillMemory)));
+                !lingering.Contains(key) && table.Survey.ById.GetValueOrDefault(key.Agent)?.Presence != AgentPresence.Awaited);
             if (evicted.IsEmpty && (members.Count(member => member.IsAvailable) >= group.Size || age > SizeMemory))
             {
                 Disrupted = Disrupted.Remove(group);
@@ -79,39 +81,66 @@ internal sealed class TaskBudgets(MachineTable table)
 
     private string? Take(Member member, bool force)
     {
-        var (framework, name) = (member.Task.Framework, member.Labels.Group);
-        var stored = Disrupted.FirstOrDefault(group => group.Framework == framework && group.Name == name);
-        var evicted = stored?.Evicted ?? [];
-        if (member.Task.IsEnding || evicted.Contains(member.Key))
+        var (name, key) = (member.Labels.Group, (member.Task.Framework, member.Labels.Group));
+        if (!_tallies.TryGetValue(key, out var tally))
+        {
+            _tallies[key] = tally = new(_groups[key], Disrupted.FirstOrDefault(group => (group.Framework, group.Name) == key));
+        }
+
+        if (member.Task.IsEnding || tally.Evicted.Contains(member.Key))
         {
             return null;
         }
 
-        var members = _groups[(framework, name)].ExceptBy(evicted, other => other.Key).ToList();
-        var declared = members.Max(other => other.Labels.Size);
-        var size = declared ?? Math.Max(stored?.Size ?? 0, members.Count);
-        var allowed = members.Min(other => other.Labels.MaxUnavailable.Of(size));
-        var available = members.Count(other => other.IsAvailable);
         var obstacle = member.Labels.Error
-            ?? (declared is null && stored is null && _awaited is not null
-                ? $"the size of group '{name}' is unknown until agent {_awaited.Id()} is back"
-                : member.IsAvailable && available <= size - allowed
-                ? $"{available} of the {size} tasks of group '{name}' are healthy, and {allowed} may be down"
+            ?? (tally.IsSizeCounted && _awaited is not null ? $"the size of group '{name}' is unknown until agent {_awaited.Id()} is back"
+                : member.IsAvailable && tally.Available <= tally.Size - tally.Allowed
+                    ? $"{tally.Available} of the {tally.Size} tasks of group '{name}' are healthy, and {tally.Allowed} may be down"
                 : null);
         if (obstacle is not null && !force)
         {
             return obstacle;
         }
 
-        Disrupted = Disrupted.RemoveAll(group => group == stored).Add(new()
-        {
-            Framework = framework,
-            Name = name,
-            Size = declared ?? Math.Max(stored?.Size ?? 0, members.Count(other => !other.Task.IsEnding)),
-            Evicted = evicted.Add(member.Key),
-            EvictedAt = table.Now,
-        });
+        tally.Evict(member);
+        Disrupted = Disrupted.RemoveAll(group => (group.Framework, group.Name) == key).Add(
+            new() { Framework = key.Framework, Name = name, Size = tally.SizeToKeep, Evicted = [.. tally.Evicted], EvictedAt = table.Now });
         return null;
+    }
+
+    /// <summary>A group's counts. If its tasks' labels differ, the strictest apply.</summary>
+    private sealed class Tally
+    {
+        public Tally(IEnumerable<Member> all, DisruptedGroup? stored)
+        {
+            Evicted = [.. stored?.Evicted ?? []];
+            var members = all.ExceptBy(Evicted, member => member.Key).ToList();
+            var declared = all.Max(member => member.Labels.Size);
+            IsSizeCounted = declared is null && stored is null;
+            Size = declared ?? Math.Max(stored?.Size ?? 0, members.Count);
+            SizeToKeep = declared ?? Math.Max(stored?.Size ?? 0, members.Count(member => !member.Task.IsEnding));
+            Allowed = all.Min(member => member.Labels.MaxUnavailable.Of(Size));
+            Available = members.Count(member => member.IsAvailable);
+        }
+
+        public HashSet<(SlaveId, TaskId)> Evicted { get; }
+
+        public bool IsSizeCounted { get; }
+
+        public int Size { get; }
+
+        /// <summary>Leaves out tasks that their framework is killing, which it may not replace.</summary>
+        public int SizeToKeep { get; }
+
+        public int Allowed { get; }
+
+        public int Available { get; private set; }
+
+        public void Evict(Member member)
+        {
+            Evicted.Add(member.Key);
+            Available -= member.IsAvailable ? 1 : 0;
+        }
     }
 
     private sealed record Member(InspectedAgent Agent, InspectedTask Task)

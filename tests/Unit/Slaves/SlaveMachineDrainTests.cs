@@ -30,6 +30,40 @@ public sealed class SlaveMachineDrainTests
     }
 
     [Fact]
+    public void A_launch_that_crosses_the_drain_is_refused()
+    {
+        var slave = ASlave.Registered();
+        var offer = slave.Offer(ASlave.Ann, "cpus:1;mem:32");
+
+        Ordered(slave, Drain).Accept(ASlave.Ann, offer, ASlave.Task("late"));
+
+        Assert.Empty(slave.Effects.Commands);
+        Assert.NotNull(slave.LostMessage(ASlave.Ann, "late"));
+    }
+
+    [Fact]
+    public void A_disconnected_agent_that_is_reactivated_is_offered_only_when_it_is_back()
+    {
+        var slave = Ordered(ASlave.Registered(), Drain);
+
+        Assert.Empty(Offered(Ordered(slave.Step(slave.Machine.Disconnect), null)));
+        Assert.NotEmpty(Offered(slave.Step(slave.Machine.Hear)));
+    }
+
+    [Fact]
+    public void A_task_with_a_budget_is_killed_only_by_an_eviction_and_once()
+    {
+        var slave = ASlave.Registered();
+        var task = ASlave.Shown(ASlave.Ann, "web") with { Labels = [new("disruption_group", "web")], HealthCheck = new() };
+        var eviction = new MesosOrleans.Machines.Eviction(ASlave.Id, [(ASlave.Ann, task.TaskId)], Drain);
+
+        Assert.Empty(Ordered(slave.Register([task]), Drain).Effects.Commands);
+        Assert.False(slave.Machine.Inspect(allTasks: false)!.Tasks[0].IsHealthy);
+        Assert.Single(slave.Step(effects => slave.Machine.Evict(eviction, effects)).Effects.Commands);
+        Assert.Empty(slave.Step(effects => slave.Machine.Evict(eviction, effects)).Effects.Commands);
+    }
+
+    [Fact]
     public void An_agent_that_registers_is_told_again_what_to_kill()
     {
         var slave = Ordered(ASlave.Registered(), Drain);

@@ -37,6 +37,17 @@ public sealed class AgentMachineDrainTests
             agent.Reports.Select(update => (update.Status.State, update.Status.Reason)));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_task_that_has_not_started_is_killed_too(bool isQueued)
+    {
+        var agent = new AnAgent();
+        agent.Launch(isQueued ? ATask.With() with { Command = null, Executor = Slaves.ASlave.Executor() } : ATask.With());
+        Drain(agent, null);
+        agent.Exited(1, code: 143);
+
+        Assert.Equal((TaskState.Killed, TaskStatusReason.SlaveDraining), (agent.Reports[0].Status.State, agent.Reports[0].Status.Reason));
+    }
+
     [Fact]
     public void What_ends_well_all_the_same_has_no_reason()
     {
