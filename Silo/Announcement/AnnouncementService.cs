@@ -4,18 +4,19 @@ using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Silo.Http;
+using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.ZooKeeper;
 
 namespace MesosOrleans.Silo.Announcement;
 
 /// <summary>Keeps this silo's address announced in ZooKeeper, as <see cref="AnnouncementPlan"/> decides.</summary>
 internal sealed partial class AnnouncementService(
-    FlagValues flags, SiloFacts silo, ISiloGateways cluster, TimeProvider time, IHostApplicationLifetime lifetime,
+    FlagValues flags, LibprocessMaster master, ISiloGateways cluster, TimeProvider time, IHostApplicationLifetime lifetime,
     ILogger<AnnouncementService> log) : BackgroundService
 {
     private const int PollsPerTimeout = 10;
 
-    private readonly string _address = new HostPort(silo.Ip, silo.Port).ToString();
+    private readonly string _address = new HostPort(master.Info.Ip, master.Info.Port).ToString();
     private readonly string[] _labels = AnnouncementPlan.LabelsOf(flags.Get(ZooKeeperFlags.Format));
     private readonly string _clusterPrefix = Uri.EscapeDataString(cluster.ClusterId) + ",";
     private volatile bool _mustRenew;
@@ -60,7 +61,7 @@ internal sealed partial class AnnouncementService(
     /// <summary>Returns the state in words.</summary>
     private async Task<string> Announce(ZooKeeperClient client, string path, CancellationToken cancel)
     {
-        var holder = _clusterPrefix + silo.Id;
+        var holder = _clusterPrefix + master.Info.Id;
         while (true)
         {
             var nodes = await MasterNode.ReadAll(client, path, cancel);
@@ -100,8 +101,7 @@ internal sealed partial class AnnouncementService(
 
     private IEnumerable<(string Path, byte[] Data, CreateMode Mode)> NewNodes(string path)
     {
-        var master = new MasterInfo { Id = silo.Id, Ip = silo.Ip, Port = silo.Port, Pid = $"master@{_address}", Hostname = silo.Hostname };
-        var message = MasterInfoMessage.Of(master, MesosRelease.OfApis);
+        var message = MasterInfoMessage.Of(master.Info, MesosRelease.OfApis);
         return _labels.Select(label => ($"{path}/{label}", MasterNode.DataOf(label, message), CreateMode.PersistentSequential));
     }
 

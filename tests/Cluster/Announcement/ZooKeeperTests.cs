@@ -79,6 +79,19 @@ public sealed class ZooKeeperTests : IAsyncLifetime
         Assert.NotEqual(First, Assert.Single(await Children(Path)));
     }
 
+    [Fact, Trait("Category", "Long")]
+    public async Task Silos_at_one_address_share_a_node_that_outlives_each_of_them()
+    {
+        await using var silos = await TestSilos.Start(
+            2, 0, $"--zk={Url}", "--zk_session_timeout=4secs", $"--libprocess_address=127.0.0.1:{FreePorts.Next()}");
+        await Holders(2);
+
+        await silos.Silos[0].Kill9();
+
+        await Holders(1);
+        Assert.Equal([First], await Children(Path));
+    }
+
     private ZooKeeperClient Client() => new(ZooKeeperUrl.Parse(Url), TimeSpan.FromMinutes(2));
 
     private Task Holders(int count) =>
