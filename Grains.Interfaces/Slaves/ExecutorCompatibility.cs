@@ -32,7 +32,8 @@ public static class ExecutorCompatibility
                 return (one, other) => EqualityComparer<T>.Default.Equals(one, other) ? null : Text(one, other);
             }
 
-            var fields = type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            var fields = type.GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+                .Where(property => property.IsDefined(typeof(IdAttribute)))
                 .Select(property => Of<Func<T, T, string?>>(nameof(Field), property.PropertyType)(property))
                 .ToArray();
             return (one, other) =>

@@ -33,6 +33,7 @@ public sealed class ViewFilter(Acls acls, string? principal)
             Tasks = Apply(framework.Tasks, framework.Info),
             CompletedTasks = Apply(framework.CompletedTasks, framework.Info),
             UnreachableTasks = Apply(framework.UnreachableTasks, framework.Info),
+            Offers = Apply(framework.Offers),
             Ended = framework.Ended is { } ended ? ended with { Tasks = Apply(ended.Tasks, framework.Info) } : null,
         }),
     ];
@@ -43,6 +44,7 @@ public sealed class ViewFilter(Acls acls, string? principal)
         Framework = page.Framework is { } head ? Apply([head])[0] : null,
         Tasks = Apply(page.Tasks, framework),
         CompletedTasks = Apply(page.CompletedTasks, framework),
+        Offers = Apply(page.Offers),
         Ended = Apply(page.Ended, framework),
     };
 
@@ -72,6 +74,13 @@ public sealed class ViewFilter(Acls acls, string? principal)
 
     private ImmutableArray<FrameworkShare> Apply(ImmutableArray<FrameworkShare> shares) =>
         [.. shares.Where(share => ShowsRole(share.Holder.Role)).Select(share => share with { Resources = Apply(share.Resources) })];
+
+    // An offer names executors without their users, so it keeps them only for a principal that may view all.
+    private ImmutableArray<Offer> Apply(ImmutableArray<Offer> offers)
+    {
+        var showsAll = Authorizer.AllowsAll(acls, AclAction.ViewExecutors, principal);
+        return [.. offers.Select(one => one with { Resources = Apply(one.Resources), ExecutorIds = showsAll ? one.ExecutorIds : [] })];
+    }
 
     private SlaveInfo Apply(SlaveInfo info) => info with { Resources = Apply(info.Resources) };
 

@@ -32,6 +32,24 @@ public sealed class AgentExitTests
         await framework.Offer(offer => offer.SlaveId != slave);
     }
 
+    [Fact, Trait("Category", "Long")]
+    public async Task After_sigusr1_the_agent_refuses_tasks_while_it_awaits_acknowledgements()
+    {
+        await using var tasks = new MarkedTasks();
+        await using var cluster = await TestCluster.Start(1, "--allocation_interval=100ms");
+        await using var framework = await TestFramework.Subscribe(cluster.Master, Checkpointing, new() { AutoAcknowledge = false });
+        await framework.Launch(TestFramework.Command("early", tasks.Sleep()));
+        framework.Scheduler.Acknowledge((await framework.Sees<SchedulerEvent.TaskUpdated>()).Update);
+
+        cluster.Agents[0].Signal("USR1");
+        await framework.Reaches("early", TaskState.Killed);
+        await framework.Launch(TestFramework.Command("late", "true"));
+
+        Assert.EndsWith("is shutting down", (await framework.Reaches("late", TaskState.Failed)).Message, StringComparison.Ordinal);
+        foreach (var told in framework.Events.OfType<SchedulerEvent.TaskUpdated>()) framework.Scheduler.Acknowledge(told.Update);
+        Assert.Equal(0, await cluster.Agents[0].Exit());
+    }
+
     [Theory, Trait("Category", "Long")]
     [InlineData("USR1", "false"), InlineData("TERM", "true"), InlineData("HUP", "true")]
     public async Task Tasks_that_ignore_sigterm_end_while_the_masters_are_down(string signal, string killsTasks)

@@ -77,6 +77,22 @@ public sealed class ExternalContainerizerTests
         Assert.Equal("Command exited with status 3", (await framework.Reaches("fails", TaskState.Failed)).Message);
     }
 
+    [Fact, Trait("Category", "Long")]
+    public async Task Status_0_does_not_finish_a_task_whose_executor_never_started()
+    {
+        await using var cluster = await TestCluster.Start(0);
+        await cluster.StartAgent([.. Flags(cluster, "--run=absent"), "--containerizer_starts_executor"]);
+        await using var framework = await TestFramework.Subscribe(cluster.Master);
+        var named = new CommandInfo { Value = "/bin/sh", Shell = false, Arguments = ["named", "-c", "test $0 = named"] };
+        await framework.Launch(
+            TestFramework.Command("loud", "true"), TestFramework.Command("quiet", "true"),
+            TestFramework.Command("well", "") with { Command = named });
+
+        Assert.EndsWith("mesos-executor: not found", (await framework.Reaches("loud", TaskState.Failed)).Message, StringComparison.Ordinal);
+        Assert.Equal(TaskState.Failed, (await framework.Reaches("quiet", TaskState.Failed)).State);
+        Assert.Equal(TaskState.Finished, (await framework.Reaches("well", TaskState.Finished)).State);
+    }
+
     /// <summary>Rule 15.5.</summary>
     [Fact]
     public async Task The_executor_of_Mesos_runs_other_words_in_place_of_the_command()

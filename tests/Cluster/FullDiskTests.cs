@@ -16,6 +16,25 @@ public sealed class FullDiskTests
     [Fact, Trait("Category", "Long")]
     public Task An_agent_restarts_on_a_full_disk() => Survive(inodes: false, restart: true);
 
+    [Fact, Trait("Category", "Long")]
+    public async Task An_agent_empties_the_fetcher_cache_on_a_full_disk()
+    {
+        await using var cluster = await TestCluster.Start(0, "--allocation_interval=200ms");
+        var (work, file) = (Path.Combine(cluster.Folder, "agent-0"), Path.Combine(cluster.Folder, "big"));
+        await File.WriteAllBytesAsync(file, new byte[1_400_000], TestContext.Current.CancellationToken);
+        using var disk = new SmallDisk(work);
+        await cluster.StartAgent("--disk_watch_interval=1hrs");
+        await using var framework = await TestFramework.Subscribe(cluster.Master);
+        var command = new CommandInfo { Value = "rm big", Uris = [new CommandUri { Value = file, Cache = true }] };
+        await framework.Launch(TestFramework.Command("fetches", "") with { Command = command });
+        Assert.Equal(TaskState.Finished, (await framework.Reaches("fetches", TaskState.Finished)).State);
+
+        // Only the cache holds enough space that the agent may free.
+        disk.Fill("foreign", inodes: false);
+
+        await RunsTasksAgain(framework);
+    }
+
     private static async Task Survive(bool inodes, bool restart)
     {
         await using var tasks = new MarkedTasks();
@@ -50,6 +69,11 @@ public sealed class FullDiskTests
         await File.WriteAllTextAsync(go, "", TestContext.Current.CancellationToken);
         Assert.Equal("Command exited with status 4", (await framework.Reaches("flood", TaskState.Failed)).Message);
 
+        await RunsTasksAgain(framework);
+    }
+
+    private static async Task RunsTasksAgain(TestFramework framework)
+    {
         await Eventually.Holds("the agent has freed the space and runs tasks again", async () =>
         {
             var id = Guid.NewGuid().ToString();

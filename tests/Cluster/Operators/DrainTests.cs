@@ -27,6 +27,7 @@ public sealed class DrainTests
         Assert.Equal((HttpStatusCode.OK, ""), await Order(cluster, "DRAIN_AGENT", slave));
         Assert.Equal((TaskState.Killed, TaskStatusReason.SlaveDraining), End(await framework.Reaches("yields", TaskState.Killed)));
         Assert.Equal("DRAINING", State(await AgentOf(cluster)));
+        Assert.False((bool)(await StateOfAgent(cluster))["drain_config"]!["mark_gone"]!);
         Assert.Equal((HttpStatusCode.BadRequest, "Agent is still in the DRAINING state"), await Order(cluster, "REACTIVATE_AGENT", slave));
 
         await cluster.Silo.DisposeAsync();
@@ -42,6 +43,7 @@ public sealed class DrainTests
         await framework.Launch(TestFramework.Command("next", "exec sleep 1000"));
         await framework.Reaches("next", TaskState.Running);
         Assert.Null((await AgentOf(cluster))!["drain_info"]);
+        await Eventually.Holds("the agent has forgotten the drain", async () => (await StateOfAgent(cluster))["drain_config"] is null);
 
         Assert.Equal((HttpStatusCode.OK, ""), await Order(cluster, "DRAIN_AGENT", slave, ",\"mark_gone\":true"));
         Assert.Equal(TaskState.Killed, (await framework.Reaches("next", TaskState.Killed)).State);
@@ -57,4 +59,10 @@ public sealed class DrainTests
     private static string? State(JsonNode? agent) => (string?)agent?["drain_info"]?["state"];
 
     private static (TaskState, TaskStatusReason?) End(TaskStatus status) => (status.State, status.Reason);
+
+    private static async Task<JsonNode> StateOfAgent(TestCluster cluster)
+    {
+        using var http = new HttpClient();
+        return JsonNode.Parse(await http.GetStringAsync(new Uri((await cluster.Agents[0].Line("agent ready: ")).Trim() + "/state")))!;
+    }
 }

@@ -178,4 +178,15 @@ public sealed class LaunchRulesTests
         Assert.Equal("/var/lib/mesos", labels["mesos.work_directory"]);
         Assert.Equal(("framework", "executor", "task", "slave"), (labels["mesos.framework_id"], labels["mesos.executor_id"], labels["mesos.task_id"], labels["mesos.slave_id"]));
     }
+
+    [Fact]
+    public void A_command_task_gets_the_variables_of_its_executor_below_its_own()
+    {
+        var launch = Launches.OfTask(Launches.Command("env") with { Environment = [new("BOTH", "task")] });
+        var command = new CommandInfo { Value = "executor", Environment = [new("PROXY", "agent"), new("BOTH", "agent")] };
+
+        var plan = Launches.Plan(launch with { ExecutorInfo = launch.ExecutorInfo! with { Command = command } });
+
+        Assert.Equal(("agent", "task"), (plan.Environment["PROXY"], plan.Environment["BOTH"]));
+    }
 }

@@ -31,6 +31,7 @@ public abstract partial class ContainerContract
 
         Assert.Equal((64UL << 20, 128UL << 20), (before.MemLimitBytes, after.MemLimitBytes));
         Assert.True(after.MemRssBytes > 0);
+        Assert.True(after.MemTotalBytes > 0);
         Assert.NotNull(after.CpusUserTimeSecs);
     }
 

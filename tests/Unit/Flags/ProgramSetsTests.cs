@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using MesosOrleans.Flags;
 using MesosOrleans.Values;
 using Xunit;
@@ -52,7 +53,8 @@ public sealed class ProgramSetsTests
             + "help=false insecure=false ip=127.0.0.1 isolation=posix/cpu,posix/mem "
             + "kill_tasks_on_exit=false launcher=posix logging_level=INFO "
             + "master=localhost:5050 max_completed_executors_per_framework=150 "
-            + "max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
+            + "max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins "
+            + "registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
             + "switch_user=true systemd_enable_support=true systemd_runtime_directory=/run/systemd/system "
             + "version=false work_dir=/tmp/mesos",
             values);
@@ -91,7 +93,7 @@ public sealed class ProgramSetsTests
     [InlineData("node-7", "--hostname=node-7")]
     [InlineData(null, "--ip=0.0.0.0", "--insecure")]
     public void On_loopback_a_process_is_known_as_localhost_unless_it_is_named(string? name, params string[] args) => Assert.Equal(
-        name ?? System.Net.Dns.GetHostName(), ProcessFlags.AdvertisedName(SiloFlags.Set.Parse(["--work_dir=/w", .. args])));
+        name ?? Dns.GetHostName(), ProcessFlags.AdvertisedName(SiloFlags.Set.Parse(["--work_dir=/w", .. args])));
 
     [Theory]
     [InlineData(null, "--ip=127.0.0.2")]
@@ -230,6 +232,18 @@ public sealed class ProgramSetsTests
     [InlineData("101%")]
     [InlineData("-1%")]
     public void Anything_else_is_no_percentage(string text) => Assert.Throws<FormatException>(() => FlagKinds.Percent.Parse(text));
+
+    [Theory]
+    [InlineData("--hostname_lookup", true, "node.example")]
+    [InlineData("--advertise_ip=192.0.2.1", true, "node.example")]
+    [InlineData("--hostname_lookup", false, "192.0.2.1")]
+    [InlineData("--no-hostname_lookup", true, "192.0.2.1")]
+    [InlineData("--quiet", true, null)]
+    public void The_name_of_the_address_is_looked_up_when_a_flag_asks_for_it(string flag, bool hasName, string? name) => Assert.Equal(
+        name ?? Dns.GetHostName(),
+        ProcessFlags.HostnameOf(
+            SiloFlags.Set.Parse(["--work_dir=/w", "--ip=0.0.0.0", "--insecure", flag]), IPAddress.Parse("192.0.2.1"),
+            _ => hasName ? new IPHostEntry { HostName = "node.example" } : throw new SocketException((int)SocketError.HostNotFound)));
 
     // FlagsPageTests pins the defaults of the other flags.
     private static void HasDefaults(string expected, FlagValues values) =>

@@ -45,4 +45,17 @@ public sealed class ClusterModelTests
         Assert.Equal(TaskState.Lost, model.Task("F", "other")?.Task.State);
         Assert.Null(model.Task("G", "same"));
     }
+
+    [Fact]
+    public void History_limits_trim_the_rows_but_not_the_view_that_streams_follow()
+    {
+        var view = Http.AClusterView.View;
+
+        var model = ClusterModel.Of(view, new Dictionary<string, double>(), Http.AClusterView.Start, history: new HistoryLimits(0, 0));
+
+        Assert.NotEqual(AModel.Of(view).Tasks.Length, model.Tasks.Length);
+        Assert.Equal(view.Frameworks.Sum(framework => framework.Tasks.Length), model.Tasks.Length);
+        Assert.Equal(view.Frameworks.Length, model.Frameworks.Length);
+        Assert.Same(view, model.View);
+    }
 }

@@ -1,6 +1,8 @@
+using System.Text;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
 using MesosOrleans.Values;
+using MesosOrleans.Wire;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Slaves;
@@ -52,6 +54,29 @@ public sealed class ExecutorCompatibilityTests
 
         Assert.Null(ExecutorCompatibility.Difference(earlier, later));
         Assert.NotNull(ExecutorCompatibility.Difference(later, earlier));
+    }
+
+    [Theory]
+    [InlineData("linux_info", "\"hostname\":\"h\"@", """{"shm_size":1}""")]
+    [InlineData("tty_info", "\"hostname\":\"h\"@", "{}")]
+    [InlineData("volume_driver", """ "docker":{"image":"i"@}""", "\"d\"")]
+    [InlineData("appc", """ "mesos":{"image":{"type":"APPC"@}}""", """{"name":"a"}""")]
+    [InlineData("cached", """ "mesos":{"image":{"type":"DOCKER"@}}""", "false")]
+    [InlineData("image", """ "volumes":[{"mode":"RO","container_path":"c"@}]""", """{"type":"DOCKER"}""")]
+    [InlineData("source", """ "volumes":[{"mode":"RO","container_path":"c"@}]""", """{"host_path":{"path":"/p"}}""")]
+    public void A_later_container_field_counts_unless_the_executor_started_without_it(string field, string place, string value)
+    {
+        var later = $",\"{field}\":{value}";
+
+        Assert.Null(ExecutorCompatibility.Difference(With(""), With(later)));
+        Assert.Null(ExecutorCompatibility.Difference(With(later), With(later)));
+        Assert.StartsWith("container.", ExecutorCompatibility.Difference(With(later), With("")), StringComparison.Ordinal);
+
+        ExecutorInfo With(string more) => ASlave.Executor() with
+        {
+            Container = ContainerInfoCodec.Instance.FromJson(
+                Encoding.UTF8.GetBytes($"{{\"type\":\"MESOS\",{place.Replace("@", more, StringComparison.Ordinal)}}}"), Dialect.V1),
+        };
     }
 
     private static ExecutorInfo Full() => ASlave.Executor() with

@@ -111,6 +111,8 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
         Assert.True(usage.CpusNrPeriods >= usage.CpusNrThrottled);
         Assert.True(usage.CpusThrottledTimeSecs > 0);
         Assert.True(usage.MemRssBytes is > 0 and < 64 << 20);
+        Assert.Equal((usage.MemRssBytes, usage.MemFileBytes), (usage.MemTotalBytes, usage.MemCacheBytes));
+        Assert.NotNull(usage.MemUnevictableBytes);
         Assert.NotNull(usage.MemAnonBytes);
     }
 

@@ -41,9 +41,11 @@ internal sealed class ContainerScene : IAsyncDisposable
 
     public IsolatorSet Isolators { get; set; }
 
+    public SystemdSlice? Slice { get; set; }
+
     public ContainerMonitorService Monitor { get; } = new(TimeSpan.Zero, TimeProvider.System, NullLogger<ContainerMonitorService>.Instance);
 
-    private MesosContainerizerClient NewContainerizer() => new(_spares, Isolators, _fetcher, Monitor, TimeProvider.System);
+    private MesosContainerizerClient NewContainerizer() => new(_spares, Isolators, _fetcher, Monitor, TimeProvider.System, Slice);
 
     public ContainerSpec Spec(string command, string resources = "cpus:1;mem:64;disk:1024")
     {

@@ -173,4 +173,15 @@ public sealed class ExternalRuleTests
             Assert.Equal(string.Join(' ', words[1..]) + "\n", shell.StandardOutput.ReadToEnd());
         },
         iter: 200);
+
+    [Theory]
+    [InlineData("sh: 1: /l/mesos-executor: not found\ndestroyed\n", false, true)]
+    [InlineData("exec: \"/l/mesos-executor\": stat /l/mesos-executor: no such file or directory: unknown", false, true)]
+    [InlineData("exec /l/mesos-executor: exec format error", false, true)]
+    [InlineData("launch: executor /l/mesos-executor, image not found locally", false, false)]
+    [InlineData("sh: 1: optional-tool: not found", false, false)]
+    [InlineData(null, false, false)]
+    [InlineData(null, true, true)]
+    public void An_absent_executor_shows_by_its_exec_error_or_by_the_flag(string? errors, bool isExpected, bool isAbsent) =>
+        Assert.Equal(isAbsent, ExecutorAbsence.Detect("/l/mesos-executor", isExpected, errors) is not null);
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A containerizer program as somebody might have written it for Mesos 0.19: it knows the protocol from its description and shares nothing with the agent.
 
-containerizer.py --state=FOLDER [--run=executor|override|old] [--fault=COMMAND:KIND[:LEFT]] [--keeps=yes] [--stays=yes] COMMAND
+containerizer.py --state=FOLDER [--run=executor|override|old|absent] [--fault=COMMAND:KIND[:LEFT]] [--keeps=yes] [--stays=yes] COMMAND
 
 A container is a process. Its state lies in the folder: ID.pid, ID.status (as waitpid gives it), ID.lock (held while it runs). Each call is noted in the file 'calls' there, one JSON
 object a line. It runs the task's command itself, or starts the executor that it is told of, as it is or with other words to run. A fault is a way to misbehave; with LEFT, only that many times.
@@ -179,6 +179,8 @@ def launch(message):
         to_run = {
             "executor": "exec '%s'",
             "override": "exec '%s' --override sh -c 'echo instead; exit 7'",
+            # The container lacks the executor, except for the task 'well'. The error of the task 'quiet' is lost.
+            "absent": "[ $MESOS_EXECUTOR_ID = well ] || root=/no/image; [ $MESOS_EXECUTOR_ID = quiet ] && exec 2>&-; $root'%s'; true",
             # As programs for Mesos 0.19: no later variables, no ancestor that has them, a PID namespace, and status 0 whatever happens.
             # The executor of the task 'refused' gets the ID of the task 'fails'.
             "old": "unset MESOS_AGENT_ENDPOINT MESOS_EXECUTOR_SOCKET MESOS_EXECUTOR_AUTHENTICATION_TOKEN MESOS_SANDBOX; "
