@@ -29,6 +29,11 @@ internal sealed class MaintenanceBench(HttpClient http, IAsyncEnumerator<Schedul
         using var folder = new TemporaryFolder();
         var (credential, credentials) = (new Credential("bench", Guid.NewGuid().ToString("N")), Path.Combine(folder.Path, "credentials"));
         await File.WriteAllTextAsync(credentials, $"{credential.Principal} {credential.Secret}", cancel);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(credentials, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
         await using var silos = await BenchSilos.Start(1, flags.Get(BenchFlags.Replicas), $"--credentials={credentials}");
         await using var agents = await BenchAgents.Emulated(silos.Masters, large + small, BenchAgents.Each, cancel);
         await using var scheduler = await MesosScheduler.Subscribe(silos.Masters, new FrameworkInfo { Name = "holder" }, cancel: cancel);
@@ -49,6 +54,9 @@ internal sealed class MaintenanceBench(HttpClient http, IAsyncEnumerator<Schedul
             largeOffered.Add(offered);
         }
 
+        await scheduler.Teardown(cancel);
+        // The silo would otherwise warn about each agent that leaves.
+        silos.First.Kill9();
         return new JsonObject
         {
             ["bench"] = "maintenance",

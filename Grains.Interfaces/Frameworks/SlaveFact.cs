@@ -74,6 +74,10 @@ public abstract record SlaveFact
         [Id(2)]
         public TasksListed? Last { get; init; }
 
+        /// <summary>An operator has taken the agent's machine down for maintenance.</summary>
+        [Id(21)]
+        public bool IsMachineDown { get; init; }
+
         /// <summary>Not null: the slave is not removed but unreachable since then, and may be back when this fact arrives.</summary>
         [Id(40)]
         public DateTimeOffset? UnreachableSince { get; init; }

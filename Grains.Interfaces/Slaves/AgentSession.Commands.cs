@@ -44,6 +44,13 @@ public sealed partial class AgentSession
     /// <inheritdoc/>
     async Task<Receipt> IAgentObserver.Ping(Epoch epoch)
     {
+        if (epoch == Epoch.None)
+        {
+            // The masters have ended the session.
+            _keeper.Doubt();
+            return Receipt.UnknownSession;
+        }
+
         if (await Current(epoch) is null)
         {
             return Receipt.UnknownSession;

@@ -269,6 +269,12 @@ public sealed partial class SlaveGrain
         _instruments.SlaveRemovals.Add(1);
         _removalReason?.Add(1);
         _lifecycle.CompleteRemoval(answer.Frameworks, _effects);
+        if (Machine!.IsMachineDown)
+        {
+            // A ping without a session makes the agent ask now. Its tasks would otherwise run until it misses the regular pings.
+            _agent?.Observer.Ping(Epoch.None).Ignore();
+        }
+
         Forget();
         // A report that came after the removal would bring the slave back to the allocator.
         await _reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

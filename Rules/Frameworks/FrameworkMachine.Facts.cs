@@ -70,7 +70,8 @@ public sealed partial class FrameworkMachine
                     asks = true;
                     break;
                 case SlaveFact.SlaveLost lost:
-                    if (lost.ByOperator)
+                    // A partition-aware framework would otherwise wait for the tasks of a DOWN machine as if they were unreachable.
+                    if (lost.ByOperator || (lost.IsMachineDown && _isPartitionAware))
                     {
                         _removedByOperator.Add(slave);
                     }

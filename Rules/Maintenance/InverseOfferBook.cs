@@ -53,7 +53,7 @@ internal sealed class InverseOfferBook(FrameworkId framework, Func<OfferId> newI
                     break;
                 // A new activation of the agent's grain does not know that there is a notice to withdraw.
                 case SlaveFact.TasksListed listed when listed.SlaveEpoch.Number > _agents.GetValueOrDefault(slave)?.Notice.Session:
-                case SlaveFact.SlaveLost:
+                case SlaveFact.SlaveLost { UnreachableSince: null }:
                     Remove(slave, events);
                     break;
             }

@@ -32,7 +32,6 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     private bool _hasExpired;
     private bool _isMarkedGone;
     private bool _isUnregistered;
-    private bool _isMachineDown;
     private SlaveUnavailability? _unavailability;
 
     public SlaveMachine? Machine { get; private set; }
@@ -393,7 +392,7 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
             return null;
         }
 
-        _isMachineDown = true;
+        Machine!.IsMachineDown = true;
         return new(ScheduleRules.MachineDown);
     }
 
@@ -419,7 +418,7 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     {
         var reason = _isMarkedGone ? MarkedGone
             : _isUnregistered ? Unregistered
-            : _isMachineDown ? ScheduleRules.MachineDown
+            : Machine!.IsMachineDown ? ScheduleRules.MachineDown
             : _session is null ? NotRegistered : "it did not answer pings";
         MarkRemoved($"Slave {id} was removed from the cluster: {_removalReason ?? reason}", frameworks, effects);
     }

@@ -56,6 +56,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The scheduled maintenance, which each offer shows.</summary>
     public Unavailability? Unavailability { get; internal set; }
 
+    public bool IsMachineDown { get; internal set; }
+
     public Resources Total => _ledger.Total;
 
     public Resources Used => _ledger.Used;
@@ -156,7 +158,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <param name="byOperator">False: the masters have given the slave up.</param>
     /// <param name="effects">Filled.</param>
     public void Removed(ImmutableArray<FrameworkId> frameworks, bool byOperator, SlaveEffects effects) =>
-        Leave(frameworks, new SlaveFact.SlaveLost(Info.Hostname, byOperator), effects);
+        Leave(frameworks, new SlaveFact.SlaveLost(Info.Hostname, byOperator) { IsMachineDown = IsMachineDown }, effects);
 
     /// <summary>The registry has the slave as unreachable. The machine is empty until its agent registers again.</summary>
     public void Suspend(ImmutableArray<FrameworkId> frameworks, DateTimeOffset since, SlaveEffects effects)

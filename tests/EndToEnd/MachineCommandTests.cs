@@ -54,13 +54,16 @@ public sealed class MachineCommandTests : IAsyncLifetime
         using var http = new HttpClient();
         await Eventually.Holds("the metrics show the failure", async () => (await http.GetStringAsync(new Uri($"http://{_master}/metrics")))
             .Split('\n').Any(line => line.StartsWith("machines_roll_failed", StringComparison.Ordinal) && line.Split(' ')[1] == "1"));
-        Assert.Matches("paused by local", await Run("maintenance pause"));
 
         File.Delete(Action);
         File.CreateSymbolicLink(Action, "/bin/true");
         Assert.Matches("done; 1 of 1 machines done", await Run("maintenance resume"));
         Assert.Equal("node", (string?)JsonNode.Parse(await Run("maintenance progress --json"))!["done"]![0]);
         Assert.Matches("(?s)draining.*failed.*probation.* up ", await Run("machines node"));
+
+        await Run("maintenance roll node --action=patch --probation=1hrs --no-wait");
+        Assert.Matches("paused by local", await Run("maintenance pause"));
+        Assert.Matches("cancelled by local", await Run("maintenance cancel"));
     }
 
     private async Task<string> Run(string command, int code = 0)

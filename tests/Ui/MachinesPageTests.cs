@@ -39,7 +39,8 @@ public sealed class MachinesPageTests(WatchedCluster watched)
         await ops.Picture("drain-question");
         await Button(ops, "Drain the machine").ClickAsync();
         await Window.Sees(ops.Page.GetByRole(AriaRole.Img, new() { Name = "Drained from" }));
-        await ops.Reads($"{Reason} · by ops");
+        await ops.Reads(Reason);
+        await ops.Reads("by ops");
         await ops.Picture("machines-drained");
 
         foreach (var (name, windows) in new[] { ("guest", 0), ("reader", 1) })

@@ -47,7 +47,7 @@ internal static class ScheduleBody
         {
             foreach (var item in value.EnumerateArray())
             {
-                ValidateFields(name, item);
+                ValidateFields(name, item.ValueKind is JsonValueKind.Null ? throw new MessageException($"'{name}' contains null") : item);
             }
         }
         else if (value.ValueKind is JsonValueKind.Object && Fields.TryGetValue(name, out var known))

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using MesosOrleans.Authorization;
 using MesosOrleans.Http;
+using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
@@ -78,6 +79,7 @@ internal sealed partial class ScheduleCalls(
                 await ApiCall.Refuse(http, StatusCodes.Status412PreconditionFailed, "The schedule has changed meanwhile; try again");
                 break;
             default:
+                grains.NotifyMachines();
                 LogChanged(log, call.Type!.Value, http.Principal(), ids.Length, matched);
                 http.Response.Headers[MatchedHeader] = matched.ToString(CultureInfo.InvariantCulture);
                 break;

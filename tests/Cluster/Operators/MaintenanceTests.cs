@@ -192,8 +192,10 @@ public sealed class MaintenanceTests(MaintenanceTests.Machines machines) : IClas
         {
             var credentials = Path.Combine(_folder.Path, "credentials");
             await File.WriteAllTextAsync(credentials, "ops secret\nguest secret\nreader secret\n");
+            // Pings are so rare that an agent learns of a shutdown only by being told.
             Cluster = await TestCluster.Start(
-                0, "--authenticate_http", $"--credentials={credentials}", $"--acls={Acls}", "--allocation_interval=100ms");
+                0, "--authenticate_http", $"--credentials={credentials}", $"--acls={Acls}", "--allocation_interval=100ms",
+                "--slave_ping_timeout=10mins");
             Cluster.Reader = Ops;
             await Cluster.StartAgent("--hostname=a");
             await Cluster.StartAgent("--hostname=b");

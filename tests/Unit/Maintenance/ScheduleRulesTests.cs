@@ -25,7 +25,7 @@ public sealed class ScheduleRulesTests
         AssertRefused(reason, ScheduleRules.Replace(None, Parse(Json(machines, duration))));
 
     [Theory]
-    [InlineData("{'window':[]}", "'window'")]
+    [InlineData("{'window':[]}", "'window'"), InlineData("{'windows':[null]}", "'windows'")]
     [InlineData("{'windows':[{'machine_ids':[{'host':'a'}],'unavailability':{'start':{'nanoseconds':1}}}]}", "'host'")]
     [InlineData("{'windows':[{'machine_ids':[{'hostname':'a'}]}]}", "unavailability")]
     public void A_mistyped_or_missing_field_is_named(string json, string field) =>

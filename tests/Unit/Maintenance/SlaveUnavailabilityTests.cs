@@ -43,6 +43,18 @@ public sealed class SlaveUnavailabilityTests
         Assert.Empty(Notices());
     }
 
+    [Theory]
+    [InlineData(false, TaskStatusReason.SlaveRemoved), InlineData(true, TaskStatusReason.SlaveRemovedByOperator)]
+    public void The_tasks_of_a_down_machine_are_gone_for_a_partition_aware_framework(bool isAware, TaskStatusReason reason)
+    {
+        var (framework, effects) = (new FrameworkMachine(ASlave.Ann, Guid.NewGuid), new FrameworkEffects());
+        framework.SetPartitionAware(isAware, ASlave.Now, effects);
+        _slave.Launch(ASlave.Ann, "t").Machine.IsMachineDown = true;
+        _slave.Step(removal => _slave.Machine.Removed([ASlave.Ann], byOperator: false, removal));
+        framework.Report(ASlave.Id, 0, [.. _slave.Facts.Select(told => told.Fact)], ASlave.Now, effects);
+        Assert.Equal(reason, Assert.Single(effects.Ends).Reason);
+    }
+
     private ASlave Apply(long revision, Unavailability? window) =>
         _slave.Step(effects => _unavailability.Apply(new(revision, window, false), _slave.Machine, effects));
 
