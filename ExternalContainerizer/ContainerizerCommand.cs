@@ -1,5 +1,6 @@
 using MesosOrleans.ExternalContainerizer.Calls;
 using MesosOrleans.ExternalContainerizer.Docker;
+using MesosOrleans.ExternalContainerizer.Exec;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Oci;
 
@@ -27,6 +28,13 @@ internal static class ContainerizerCommand
                     return 0;
                 case ["check"]:
                     return await new MachineCheck(settings, ProgramFile.Find(), output).Run();
+                case ["features"]:
+                    await output.WriteLineAsync("exec");
+                    return 0;
+                case ["exec", var id]:
+                    return await ExecCalls.Exec(settings, id, errors);
+                case ["network", var id]:
+                    return await ExecCalls.Network(settings, id, output, errors);
                 case ["launch"]:
                     return LaunchReport.Find() is { } report
                         ? await Calls(settings, errors, calls => calls.Launch(report))
@@ -89,6 +97,7 @@ internal static class ContainerizerCommand
           {string.Join(", ", CallNames)}
         and speaks the external containerizer protocol of Mesos 0.19 with it: records on standard input and output,
         each a length of 4 bytes in host byte order and a protobuf message. Errors go to standard error.
+        For mesos exec and health checks, the agent also calls features, exec ID and network ID.
 
           check      checks which backends work on this machine
           --help     prints this text

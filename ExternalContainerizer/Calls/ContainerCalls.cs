@@ -30,6 +30,8 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         FetcherClient.Fetch(launch.TaskInfo?.Command ?? launch.ExecutorInfo!.Command, launch, settings);
         // Check the volumes again, because an archive may have replaced the source of one with a link.
         plan = ForUser();
+        using var logs = SandboxStore.StartLogs(plan.Directory);
+        if (logs is not null) plan = plan with { Stdout = LogFifos.Stdout, Stderr = LogFifos.Stderr };
         // It may have been fetched just now.
         await backend.Launch(EnvironmentFileStore.Read(plan), agentGone);
         if (!report.Runs())
@@ -41,7 +43,10 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         SandboxStore.Detach(plan.Directory);
         try
         {
-            report.Ended((await backend.AwaitEnd(plan.Id, report.Unread())).ToTermination());
+            // The logs need this process also while the agent is down.
+            var ending = await backend.AwaitEnd(plan.Id, logs is null ? report.Unread() : CancellationToken.None);
+            logs?.Dispose();
+            report.Ended(ending.ToTermination());
         }
         catch (OperationCanceledException)
         {

@@ -1,4 +1,5 @@
 using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.Launcher;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.ExternalContainerizer.Calls;
@@ -27,6 +28,19 @@ internal static class SandboxStore
             {
                 throw new ContainerizerException($"{path}: {e.Message}", e);
             }
+        }
+    }
+
+    /// <summary>Returns null if the logs do not rotate.</summary>
+    public static LogFifos? StartLogs(string directory)
+    {
+        try
+        {
+            return LogFifos.Start(directory);
+        }
+        catch (IOException e)
+        {
+            throw new ContainerizerException(e.Message, e);
         }
     }
 

@@ -20,6 +20,9 @@ internal sealed class DockerRefusalException(HttpStatusCode code, string message
 /// <remarks><see cref="DockerRefusalException"/> is what the engine refuses, <see cref="HttpRequestException"/> and <see cref="IOException"/> what did not come through.</remarks>
 internal sealed class DockerEngineClient(string socket) : IDisposable
 {
+    /// <summary>The socket that this process connected last. An upgraded stream cannot close only its sending half.</summary>
+    public static Socket? LastConnection { get; private set; }
+
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -29,6 +32,7 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
             try
             {
                 await connection.ConnectAsync(new UnixDomainSocketEndPoint(socket), cancellation);
+                LastConnection = connection;
                 return new NetworkStream(connection, ownsSocket: true);
             }
             catch
@@ -157,10 +161,11 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         return await Send(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
     }
 
-    private async Task<HttpResponseMessage> Send(HttpRequestMessage request, HttpCompletionOption completion, CancellationToken cancellation)
+    public async Task<HttpResponseMessage> Send(HttpRequestMessage request, HttpCompletionOption completion, CancellationToken cancellation)
     {
         var response = await _http.SendAsync(request, completion, cancellation);
-        if (response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotModified) return response;
+        if (response.IsSuccessStatusCode || response.StatusCode is HttpStatusCode.NotModified or HttpStatusCode.SwitchingProtocols)
+            return response;
         using (response)
         {
             var text = await response.Content.ReadAsStringAsync(cancellation);

@@ -14,7 +14,6 @@ internal static class DockerRequest
     /// <summary>Where this program is in the container.</summary>
     public const string Entry = "/mnt/mesos/enter";
 
-    private const string Stdout = ContainerPlan.Sandbox + "/stdout", Stderr = ContainerPlan.Sandbox + "/stderr";
     private const string ByShell = "out=$1 err=$2; shift 2; exec \"$@\" >>\"$out\" 2>>\"$err\"";
 
     /// <summary>The container's name for the engine and for people.</summary>
@@ -34,7 +33,7 @@ internal static class DockerRequest
         {
             Image = plan.Image.Reference
                 ?? throw new ContainerizerException($"image '{plan.Image.Text}': Docker takes names only, such as docker:///ubuntu:14.04; use --backend=oci for folders"),
-            Entrypoint = [.. entry, Stdout, Stderr],
+            Entrypoint = [.. entry, $"{ContainerPlan.Sandbox}/{plan.Stdout}", $"{ContainerPlan.Sandbox}/{plan.Stderr}"],
             Cmd = words,
             Env = [.. plan.Environment.Select(variable => $"{variable.Key}={variable.Value}")],
             User = plan.User,

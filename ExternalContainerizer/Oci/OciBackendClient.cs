@@ -22,7 +22,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     {
         var bundle = _layout.BundleOf(plan.Id);
         if (Directory.Exists(bundle.Folder)) throw new ContainerizerException($"container '{plan.Id}' is there already");
-        _own = new OciContainerClient(_runtime, settings.WorkDirectory, plan.Id, bundle, plan.Directory);
+        _own = new OciContainerClient(_runtime, settings.WorkDirectory, plan.Id, bundle, plan);
         try
         {
             var (root, image) = new ImageStore(settings.Images, _layout.Images, log).Find(plan.Image);

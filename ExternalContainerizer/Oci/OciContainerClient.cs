@@ -1,4 +1,5 @@
 using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.ExternalContainerizer.Plans;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.ExternalContainerizer.Oci;
@@ -6,7 +7,8 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 /// <summary>
 /// A container as the process has it that launched it and stays: the runtime gives the container's first process our outputs, and leaves it to us as its parent, who alone learn how it ends.
 /// </summary>
-internal sealed class OciContainerClient(RuntimeClient runtime, string workDirectory, string containerId, Bundle bundle, string directory) : IDisposable
+internal sealed class OciContainerClient(RuntimeClient runtime, string workDirectory, string containerId, Bundle bundle, ContainerPlan plan)
+    : IDisposable
 {
     private readonly IDisposable _monitor = MonitorSocket.Listen(workDirectory, containerId);
     private int _process;
@@ -34,8 +36,8 @@ internal sealed class OciContainerClient(RuntimeClient runtime, string workDirec
     private void Run(IReadOnlyList<string> words)
     {
         var input = ChildProgram.Open("/dev/null", toAppend: false);
-        var output = ChildProgram.Open(Path.Combine(directory, "stdout"), toAppend: true);
-        var errors = ChildProgram.Open(Path.Combine(directory, "stderr"), toAppend: true);
+        var output = ChildProgram.Open(Path.Combine(plan.Directory, plan.Stdout), toAppend: true);
+        var errors = ChildProgram.Open(Path.Combine(plan.Directory, plan.Stderr), toAppend: true);
         try
         {
             var status = ChildProgram.Await(ChildProgram.Start(words, input, output, errors));

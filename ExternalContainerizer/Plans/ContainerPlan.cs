@@ -13,6 +13,11 @@ internal sealed record ContainerPlan
     /// <summary>Full path of the sandbox on this machine.</summary>
     public required string Directory { get; init; }
 
+    /// <summary>The file in the sandbox that takes the standard output: the log itself, or a pipe if the log rotates.</summary>
+    public string Stdout { get; init; } = "stdout";
+
+    public string Stderr { get; init; } = "stderr";
+
     public required ImageName Image { get; init; }
 
     /// <summary>True to fetch the image even if it is there.</summary>

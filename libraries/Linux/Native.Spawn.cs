@@ -31,6 +31,12 @@ internal static unsafe partial class Native
     public static partial void posix_spawn_file_actions_adddup2(byte* actions, int fd, int target);
 
     [LibraryImport("libc")]
+    public static partial void posix_spawn_file_actions_addopen(byte* actions, int fd, byte* path, int flags, int mode);
+
+    [LibraryImport("libc")]
+    public static partial void posix_spawn_file_actions_addchdir_np(byte* actions, byte* path);
+
+    [LibraryImport("libc")]
     public static partial void posix_spawnattr_init(byte* attributes);
 
     [LibraryImport("libc")]

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.CommandExecutor;
@@ -11,8 +12,9 @@ internal static class GroupCommand
     private const string Script =
         $"""
         cd "$MESOS_SANDBOX" && exec >>stdout 2>>stderr || exit 1
+        if [ -p {LogFifos.Stdout} ]; then exec >{LogFifos.Stdout} 2>{LogFifos.Stderr}; fi
         if [ -n "${Uris}" ]; then MESOS_WORK_DIRECTORY="$MESOS_SANDBOX" "$0" || exit 1; fi
-        unset {Uris} {FetcherUris.Variable}
+        unset {LogRotation.Variable} {Uris} {FetcherUris.Variable}
         exec "$@"
         """;
 

@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Executors;
+using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.CommandExecutor;
@@ -45,7 +46,8 @@ internal sealed class GroupExecutor(MesosExecutor executor)
     {
         try
         {
-            var (command, reason) = Start(task);
+            using var logs = StartLogs(task, out var failure);
+            var (command, reason) = failure is null ? Start(task) : (null, failure);
             if (command is null)
             {
                 await Tell(task, reason is OtherEnded ? TaskState.Killed : TaskState.Failed, reason);
@@ -54,6 +56,7 @@ internal sealed class GroupExecutor(MesosExecutor executor)
 
             var running = Tell(task, TaskState.Running, null);
             var outcome = TaskOutcome.Of(await command.Ended, command.IsKilled);
+            logs?.Dispose();
             await running;
             await Tell(task, outcome.State, outcome.Message);
         }
@@ -64,6 +67,20 @@ internal sealed class GroupExecutor(MesosExecutor executor)
         finally
         {
             await EndIfIdle(task, over);
+        }
+    }
+
+    private static LogFifos? StartLogs(TaskInfo task, out string? failure)
+    {
+        failure = null;
+        try
+        {
+            return LogFifos.Start(Directory.CreateDirectory(GroupPlace.Of(task.TaskId)).FullName);
+        }
+        catch (IOException e)
+        {
+            failure = e.Message;
+            return null;
         }
     }
 

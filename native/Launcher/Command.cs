@@ -9,8 +9,9 @@ internal static unsafe class Command
 {
     /// <summary>Starts the command, or what prepares its namespaces from within and then starts it.</summary>
     /// <returns>The process ID, or 0 with the error number and what could not be done.</returns>
-    public static int Start(LauncherArguments arguments, byte** environment, out int errno, out string failure)
+    public static int Start(LauncherArguments arguments, byte** environment, Outputs outputs, out int errno, out string failure)
     {
+        if (arguments.IsExec) return Start(arguments, environment, 0, 1, 2, out errno, out failure);
         failure = "";
         var stdin = OpenFor("/dev/null", 0, ref failure);
         var stdout = OpenFor(arguments.Stdout, Native.WriteOnly | Native.Create | Native.Append | Native.NoFollow, ref failure);
@@ -21,14 +22,26 @@ internal static unsafe class Command
             return 0;
         }
 
-        var pid = arguments.HasInside
-            ? Inside.Start(stdin, stdout, stderr, arguments.PidNamespace, out errno, out failure)
-            : Spawn(Strings(arguments.Command), environment, [stdin, stdout, stderr], arguments, out errno, out failure);
+        if (arguments.Rotation is { } rotation)
+        {
+            Native.close(stdout);
+            Native.close(stderr);
+            stdout = outputs.Add(arguments.Stdout, rotation.Stdout);
+            stderr = outputs.Add(arguments.Stderr, rotation.Stderr);
+        }
+
+        var pid = Start(arguments, environment, stdin, stdout, stderr, out errno, out failure);
         Native.close(stdin);
         Native.close(stdout);
         Native.close(stderr);
         return pid;
     }
+
+    private static int Start(
+        LauncherArguments arguments, byte** environment, int stdin, int stdout, int stderr, out int errno, out string failure) =>
+        arguments.HasInside
+            ? Inside.Start(stdin, stdout, stderr, arguments, out errno, out failure)
+            : Spawn(Strings(arguments.Command), environment, [stdin, stdout, stderr], arguments, out errno, out failure);
 
     /// <summary>The descriptors become 0, 1, 2, …; nothing else is inherited. With arguments it runs as their user.</summary>
     public static int Spawn(
@@ -39,6 +52,11 @@ internal static unsafe class Command
         var actions = stackalloc byte[Native.StructSize];
         Native.posix_spawn_file_actions_init(actions);
         for (var i = 0; i < descriptors.Length; i++) Native.posix_spawn_file_actions_adddup2(actions, descriptors[i], i);
+
+        // A session leader gets its controlling terminal by opening it.
+        if (user?.Terminal is { } terminal)
+            Native.posix_spawn_file_actions_addopen(actions, 0, Strings([terminal])[0], Descriptors.ReadWrite, 0);
+        if (user?.Directory is { } directory) Native.posix_spawn_file_actions_addchdir_np(actions, Strings([directory])[0]);
 
         var attributes = stackalloc byte[Native.StructSize];
         Native.InitSessionAttributes(attributes, Native.SpawnResetsIds);

@@ -19,18 +19,20 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
     public static int Reports => _reports;
 
     /// <summary>In the launcher. Only the next child is in the new PID namespace; this process may have threads again afterwards.</summary>
-    public static int Start(int stdin, int stdout, int stderr, bool pidNamespace, out int errno, out string failure)
+    public static int Start(int stdin, int stdout, int stderr, LauncherArguments arguments, out int errno, out string failure)
     {
+        var pidNamespace = arguments.PidNamespace;
         var ends = stackalloc int[2];
         failure = "";
         if (Native.pipe2(ends, Native.CloseOnExec) != 0) failure = "cannot make a pipe";
         var own = Native.Open("/proc/self/ns/pid", 0);
         if (failure.Length == 0 && pidNamespace && Native.unshare(Native.NewPidNamespace) != 0) failure = "cannot make a PID namespace";
+        if (failure.Length == 0 && arguments.Enter > 0) failure = TaskNamespaces.EnterPids(arguments.Enter);
         errno = Native.Errno;
         var pid = failure.Length > 0
             ? 0
             : Command.Spawn(Argv(), Command.OwnEnvironment(0), [stdin, stdout, stderr, ends[1]], null, out errno, out failure);
-        if (pidNamespace) Native.setns(own, Native.NewPidNamespace);
+        if (pidNamespace || arguments.Enter > 0) Native.setns(own, Native.NewPidNamespace);
         Native.close(own);
         Native.close(ends[1]);
         _reports = ends[0];
@@ -78,6 +80,8 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
     /// <summary>Changes of the host's mounts still arrive; ours do not leave.</summary>
     private string Prepare()
     {
+        // The launcher cannot adopt orphans in another PID namespace.
+        if (arguments.Enter > 0) return Native.AdoptOrphans() ? TaskNamespaces.EnterMounts(arguments.Enter) : "cannot adopt orphans";
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
         if (Mount("", "/", Native.Slave | Native.Recursive, "") != 0) return "cannot keep its mounts apart";
         foreach (var pair in arguments.Mounts)

@@ -7,6 +7,7 @@ internal sealed class LauncherArguments
 {
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
+        + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay]] "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
@@ -41,10 +42,28 @@ internal sealed class LauncherArguments
     /// <summary>The name that the program sees as its own; null for the first word of <see cref="Command"/>.</summary>
     public string? Argv0 { get; private set; }
 
+    /// <summary>With limits, <see cref="Stdout"/> and <see cref="Stderr"/> are file names in the working directory.</summary>
+    public LogRotation? Rotation { get; private set; }
+
+    /// <summary>Whether the command joins a running task. It then uses the launcher's standard streams.</summary>
+    public bool IsExec { get; private set; }
+
+    /// <summary>The inner process of the task whose namespaces the command enters; 0 for none.</summary>
+    public int Enter { get; private set; }
+
+    /// <summary>The command's controlling terminal.</summary>
+    public string? Terminal { get; private set; }
+
+    /// <summary>A directory that the command changes to with its own user's rights.</summary>
+    public string? Directory { get; private set; }
+
+    /// <summary>Whether the command stands for a process in a container. It then needs SIGTERM and the grace to end that process.</summary>
+    public bool IsRelay { get; private set; }
+
     public bool Checkpoint => RunDirectory.Length > 0;
 
     /// <summary>Whether the command needs a process before it that prepares its namespaces from within.</summary>
-    public bool HasInside => PidNamespace || Mounts.Count > 0;
+    public bool HasInside => PidNamespace || Mounts.Count > 0 || Enter > 0;
 
     /// <summary>The arguments, or null and what is wrong with them.</summary>
     public static LauncherArguments? Parse(ReadOnlySpan<string> args, out string error)
@@ -74,6 +93,12 @@ internal sealed class LauncherArguments
             case "--uid": return TakeNumber(value, n => UserId = n);
             case "--gid": return TakeNumber(value, n => GroupId = n);
             case "--groups": return TakeGroups(value);
+            case "--rotate": Rotation = LogRotation.Parse(value); return Rotation is not null;
+            case "--exec": IsExec = true; return equals < 0;
+            case "--relay": IsRelay = true; return equals < 0;
+            case "--enter": return TakeNumber(value, n => Enter = n);
+            case "--terminal": Terminal = value; return value.Length > 0;
+            case "--directory": Directory = value; return value.Length > 0;
             case "--stdout": Stdout = value; return value.Length > 0;
             case "--stderr": Stderr = value; return value.Length > 0;
             case "--run-directory": RunDirectory = value; return value.Length > 0;

@@ -36,6 +36,13 @@ internal sealed class ProcessTree
         }
     }
 
+    /// <summary>Finds all descendants before it kills any, because orphans in a task's PID namespace leave this tree.</summary>
+    public void StopAndKill()
+    {
+        Signal(Native.SigStop);
+        for (var i = _members.Count - 1; i > 0; i--) Native.kill(_members[i], Native.SigKill);
+    }
+
     /// <summary>Ancestors last: who loses its parent meanwhile goes to one of them. Then the new ones, and theirs.</summary>
     private void AskMembers(int signal)
     {

@@ -33,13 +33,14 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
     /// <summary>Ends when nothing of the tree is left; answers how the command has ended, as a line of the control channel.</summary>
     public string Run()
     {
+        using var outputs = new Outputs();
         _signals = Native.SignalFd(Native.SigChld, Native.SigTerm);
         Native.KeepDescriptorsFromCommand(arguments.ControlFd);
         var failure = Native.AdoptOrphans() ? "" : "cannot adopt orphans";
         if (failure.Length == 0 && arguments.Checkpoint) failure = AwaitStart();
         if (failure.Length == 0) failure = Cgroup.Join(arguments.Cgroups);
         var errno = _refused ? 0 : Native.Errno;
-        if (failure.Length == 0) _command = Command.Start(arguments, environment, out errno, out failure);
+        if (failure.Length == 0) _command = Command.Start(arguments, environment, outputs, out errno, out failure);
         var home = Cgroup.Join(arguments.CgroupHomes);
         if (_command == 0) return "failed " + errno + " " + failure;
 
@@ -49,7 +50,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         _pidfd = Native.PidfdOpen(_command);
         while (_childrenRemain)
         {
-            Wait();
+            Wait(outputs);
             Reap();
             // Who was told to end may use its grace, even if the command was quicker; else the tree ends with its command.
             if ((_status >= 0 || _failure.Length > 0) && !_terminating) _killAt = 0;
@@ -103,15 +104,17 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         return _wasTold ? "it was killed before its start" : _refused ? "its agent ended before its start" : "";
     }
 
-    private void Wait()
+    private void Wait(Outputs outputs)
     {
-        const int count = 5;
+        const int count = 7;
         var fds = stackalloc Native.PollFd[count];
         fds[0] = new() { Fd = _control.ReadFd, Events = Native.PollIn };
         fds[1] = new() { Fd = _signals, Events = Native.PollIn };
         fds[2] = new() { Fd = _status < 0 ? _pidfd : -1, Events = Native.PollIn };
         fds[3] = new() { Fd = _listener, Events = Native.PollIn };
         fds[4] = new() { Fd = _status < 0 && _failure.Length == 0 ? Inside.Reports : -1, Events = Native.PollIn };
+        fds[5] = outputs.Poll(0);
+        fds[6] = outputs.Poll(1);
         var next = Math.Min(_killAt, _abandonedAt);
         var timeout = next == Never ? -1 : (int)Math.Clamp(next - Now, 0, int.MaxValue);
         if (Native.poll(fds, count, timeout) <= 0) return;
@@ -119,6 +122,8 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         if (fds[4].Revents != 0) HearFromInside();
         if (fds[0].Revents != 0) HearFromAgent();
         if (fds[3].Revents != 0) TakeAgent();
+        if (fds[5].Revents != 0) outputs.Copy(0);
+        if (fds[6].Revents != 0) outputs.Copy(1);
     }
 
     private void HearFromAgent()
@@ -131,6 +136,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
     private void Abandon()
     {
         if (arguments.Checkpoint) _abandonedAt = Now + arguments.RecoveryTimeout;
+        else if (arguments.IsRelay) Terminate(arguments.Grace);
         else _killAt = 0;
     }
 
@@ -165,7 +171,8 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         _abandonedAt = Never;
         if (_terminating || grace == 0) return;
         _terminating = true;
-        _tree.Signal(Native.SigTerm);
+        if (!arguments.IsRelay) _tree.Signal(Native.SigTerm);
+        else if (_status < 0) Native.kill(_command, Native.SigTerm);
     }
 
     /// <summary>Until nothing is left: a process that was forked behind our back is found when its parent's death has handed it to us.</summary>
@@ -173,7 +180,8 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
     {
         while (_childrenRemain)
         {
-            _tree.Signal(Native.SigKill);
+            if (arguments.IsExec) _tree.StopAndKill();
+            else _tree.Signal(Native.SigKill);
             var death = new Native.PollFd { Fd = _signals, Events = Native.PollIn };
             Native.poll(&death, 1, BetweenKills);
             TermIsAmong();

@@ -1,0 +1,96 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
+using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.ExternalContainerizer.Oci;
+using MesosOrleans.Launcher;
+
+namespace MesosOrleans.ExternalContainerizer.Exec;
+
+/// <summary>Has the runtime start a copy of the container's own process description with other arguments.</summary>
+internal sealed class OciExec(Settings settings, string containerId) : IExecTarget
+{
+    private readonly OciLayout _layout = new(settings.WorkDirectory);
+
+    public async Task<string> DescribeNetwork() => (await File.ReadAllTextAsync(_layout.BundleOf(containerId).PidFile)).Trim();
+
+    public async Task<int> Run(ExecRequest request, Task stop)
+    {
+        var (pid, terminal) = Start(request);
+        using var resizing = request.HasTerminal ? PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => Resize(terminal)) : null;
+        var output = Task.CompletedTask;
+        if (request.HasTerminal)
+        {
+            Resize(terminal);
+            _ = Relay.Start(() => Relay.Copy(0, terminal));
+            output = Relay.Start(() => Relay.Copy(terminal, 1));
+        }
+
+        var processes = new ContainerProcesses(OciSpecRules.CgroupOf(containerId));
+        var exit = Task.Run(() => ChildProgram.Await(pid));
+        if (await Task.WhenAny(exit, stop) == stop)
+        {
+            processes.KillSession(pid);
+            return ExecCalls.Killed;
+        }
+
+        processes.KillLeftovers(pid, request.HasTerminal);
+        await Task.WhenAny(output, stop);
+        var status = await exit;
+        return (status & 0x7F) is > 0 and var signal ? 128 + signal : status >> 8;
+    }
+
+    private static void Resize(int terminal)
+    {
+        var (rows, columns) = ExecRequest.WindowSize;
+        PseudoTerminal.Resize(terminal, rows, columns);
+    }
+
+    // The runtime detaches, so the command becomes a child of this process. Without a terminal it inherits our streams.
+    private (int Pid, int Terminal) Start(ExecRequest request)
+    {
+        var runtime = RuntimeClient.Find(settings.Runtime) ?? throw new ContainerizerException("there is no OCI runtime");
+        var folder = Path.Combine(_layout.BundleOf(containerId).Folder, "exec-" + Environment.ProcessId);
+        var process = ProcessOf(request);
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        try
+        {
+            File.WriteAllText(folder + "/process.json", process);
+            using var listener = request.HasTerminal ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) : null;
+
+            // The folder's own path may be too long for a socket address.
+            var console = $"/proc/{Environment.ProcessId}/fd/{Native.Open(folder, Descriptors.PathOnly)}/console";
+            listener?.Bind(new UnixDomainSocketEndPoint(console));
+            listener?.Listen();
+            string[] words =
+            [
+                runtime, "--root", _layout.State, "exec", "--detach", "--pid-file", folder + "/pid", "--process", folder + "/process.json",
+                .. request.HasTerminal ? new[] { "--tty", "--console-socket", console } : [], containerId,
+            ];
+            Native.AdoptOrphans();
+            if (ChildProgram.Await(ChildProgram.Start(words, 0, 1, 2)) != 0)
+                throw new ContainerizerException($"cannot start {request.Words[0]}");
+            using var connection = listener?.Accept();
+            var pid = int.Parse(File.ReadAllText(folder + "/pid"), CultureInfo.InvariantCulture);
+            return (pid, connection is null ? -1 : Descriptors.Receive((int)connection.Handle));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private string ProcessOf(ExecRequest request)
+    {
+        var process = JsonNode.Parse(File.ReadAllText(_layout.BundleOf(containerId).Spec))!["process"]!;
+        var variables = Enumerable.Reverse(request.Variables).Concat(process["env"]!.AsArray().Select(variable => (string)variable!))
+            .DistinctBy(variable => variable.Split('=')[0]);
+        process["env"] = new JsonArray([.. variables.Select(variable => JsonValue.Create(variable))]);
+        process["args"] = new JsonArray([.. request.Words.Select(word => JsonValue.Create(word))]);
+        process["terminal"] = request.HasTerminal;
+        var (rows, columns) = ExecRequest.WindowSize;
+        if (request.HasTerminal) process["consoleSize"] = new JsonObject { ["height"] = rows, ["width"] = columns };
+        return process.ToJsonString();
+    }
+}

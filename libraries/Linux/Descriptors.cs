@@ -1,0 +1,60 @@
+using System.Runtime.InteropServices;
+
+namespace MesosOrleans.Launcher;
+
+/// <summary>System calls on pipes and other file descriptors.</summary>
+internal static unsafe partial class Descriptors
+{
+    public const int ReadWrite = 2, PathOnly = 0x200000, CurrentDirectory = -100;
+
+    /// <exception cref="IOException">The result is that of a failed system call.</exception>
+    public static int Checked(int result, string failure) =>
+        result >= 0 ? result : throw new IOException(failure + ": " + Marshal.GetLastPInvokeErrorMessage());
+
+    public static (int Read, int Write) Pipe()
+    {
+        var ends = stackalloc int[2];
+        Checked(Native.pipe2(ends, Native.CloseOnExec), "cannot make a pipe");
+        Share(ends[0]);
+        return (ends[0], ends[1]);
+    }
+
+    /// <summary>Lets a command of another user reopen the pipe, as it does when it writes to /dev/stdout.</summary>
+    public static void Share(int pipe) => _ = fchmod(pipe, 0b110_110_110);
+
+    public static void SetNonBlocking(int fd)
+    {
+        const int setFlags = 4;
+        _ = fcntl(fd, setFlags, Native.NonBlocking);
+    }
+
+    /// <summary>Whether a read would return at once.</summary>
+    public static bool IsReadable(int fd)
+    {
+        var poll = new Native.PollFd { Fd = fd, Events = Native.PollIn };
+        return Native.poll(&poll, 1, 0) > 0;
+    }
+
+    /// <summary>Takes a descriptor that has arrived on a Unix socket (SCM_RIGHTS). The layouts are those of 64-bit Linux.</summary>
+    public static int Receive(int socket)
+    {
+        const int textBytes = 256, controlWords = 3, closeOnExec = 0x40000000;
+        var text = stackalloc byte[textBytes];
+        var vector = stackalloc nint[] { (nint)text, textBytes };
+        var control = stackalloc nint[controlWords] { 0, 0, -1 };
+        var header = stackalloc nint[] { 0, 0, (nint)vector, 1, (nint)control, controlWords * sizeof(nint), 0 };
+        return Checked(recvmsg(socket, header, closeOnExec) < 0 ? -1 : *(int*)(control + 2), "no descriptor arrived");
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int fchown(int fd, uint user, uint group);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int fcntl(int fd, int command, int argument);
+
+    [LibraryImport("libc")]
+    private static partial int fchmod(int fd, int mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint recvmsg(int socket, nint* header, int flags);
+}

@@ -1,0 +1,99 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace MesosOrleans.Launcher;
+
+/// <summary>Appends to a log in a sandbox, and renames a full one to NAME.1, NAME.2 and so on.</summary>
+/// <remarks>
+/// The writer may be root while the task owns the directory, so it writes only to a regular file with a single name. It opens the file
+/// for each write, because health checks append to the same log. Writing allocates nothing, which keeps a launcher small.
+/// </remarks>
+/// <param name="directory">A descriptor, which the caller keeps open.</param>
+/// <param name="name">The log's file name.</param>
+/// <param name="limit">When the log rotates.</param>
+internal sealed unsafe partial class RotatingLog(int directory, string name, LogLimit limit)
+{
+    private const int Exclusive = 0x80, OwnerWrites = 0x1A4, KindMask = 0xF000, RegularFile = 0x8000;
+    private const int EmptyPath = 0x1000, BasicFields = 0x7FF, NameMax = 256;
+
+    /// <summary>Drops what cannot be written, for example on a full disk, so that the task does not block.</summary>
+    public void Write(ReadOnlySpan<byte> data)
+    {
+        while (!data.IsEmpty && Open(out var size) is >= 0 and var file)
+        {
+            var room = (int)Math.Clamp(limit.Bytes - size, 0, data.Length);
+            nint written;
+            fixed (byte* start = data) written = Native.write(file, start, room);
+            Native.close(file);
+            if (room == 0 ? !Rotate() : written <= 0) return;
+            data = data[Math.Max(0, (int)written)..];
+        }
+    }
+
+    private int Open(out long size)
+    {
+        var path = PathOf(0, stackalloc byte[NameMax]);
+        var flags = Native.WriteOnly | Native.Append | Native.NoFollow | Native.NonBlocking | Native.CloseOnExec;
+        var file = openat(directory, path, flags, 0);
+        if (file < 0 && (file = openat(directory, path, flags | Native.Create | Exclusive, OwnerWrites)) >= 0)
+        {
+            var owner = StatusOf(directory);
+            _ = Descriptors.fchown(file, owner.User, owner.Group);
+        }
+
+        var status = StatusOf(file);
+        size = status.Size;
+        if (file < 0 || ((status.Mode & KindMask) == RegularFile && status.Links == 1)) return file;
+        Native.close(file);
+        return -1;
+    }
+
+    // The oldest file moves first, so a reader that searches from the newest file to the oldest misses none.
+    private bool Rotate()
+    {
+        Span<byte> from = stackalloc byte[NameMax], to = stackalloc byte[NameMax];
+        if (limit.Files <= 0) return unlinkat(directory, PathOf(0, from), 0) == 0;
+        var result = 0;
+        for (var age = limit.Files; age > 0; age--) result = renameat(directory, PathOf(age - 1, from), directory, PathOf(age, to));
+        return result == 0;
+    }
+
+    private ReadOnlySpan<byte> PathOf(int age, Span<byte> buffer)
+    {
+        buffer.Clear();
+        var length = Encoding.UTF8.GetBytes(name, buffer);
+        if (age == 0) return buffer;
+        buffer[length] = (byte)'.';
+        age.TryFormat(buffer[(length + 1)..], out _, provider: null);
+        return buffer;
+    }
+
+    private static Statx StatusOf(int fd)
+    {
+        Statx status = default;
+        _ = statx(fd, "\0"u8, EmptyPath, BasicFields, &status);
+        return status;
+    }
+
+    [LibraryImport("libc")]
+    private static partial int openat(int directory, ReadOnlySpan<byte> path, int flags, int mode);
+
+    [LibraryImport("libc")]
+    private static partial int renameat(int fromDirectory, ReadOnlySpan<byte> from, int toDirectory, ReadOnlySpan<byte> to);
+
+    [LibraryImport("libc")]
+    private static partial int unlinkat(int directory, ReadOnlySpan<byte> path, int flags);
+
+    [LibraryImport("libc")]
+    private static partial int statx(int directory, ReadOnlySpan<byte> path, int flags, int mask, Statx* status);
+
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private struct Statx
+    {
+        [FieldOffset(16)] public uint Links;
+        [FieldOffset(20)] public uint User;
+        [FieldOffset(24)] public uint Group;
+        [FieldOffset(28)] public ushort Mode;
+        [FieldOffset(40)] public long Size;
+    }
+}
