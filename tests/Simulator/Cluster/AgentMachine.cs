@@ -28,6 +28,8 @@ internal sealed class AgentMachine
 
     public string Name { get; }
 
+    public string Hostname => _info.Hostname;
+
     public Resources Total { get; }
 
     /// <summary>Null while it is down.</summary>
@@ -61,6 +63,9 @@ internal sealed class AgentMachine
             _executors.TryAdd((id, executor.ExecutorId), executor.Resources);
         _cluster.Model.Uses(Name, Used, Total);
         _cluster.World.After(_cluster.World.Between(10, 2_000), () => Change(id, task.TaskId, launch, TaskState.Running));
+        // A service runs until it is killed.
+        if (!task.Labels.IsEmpty)
+            return;
         _cluster.World.After(_cluster.World.Between(1_000, 40_000), () => Change(id, task.TaskId, launch, _cluster.Chance(70) ? TaskState.Finished : TaskState.Failed));
     }
 
@@ -74,7 +79,7 @@ internal sealed class AgentMachine
     public void End(FrameworkId framework, TaskId task)
     {
         if (_tasks.Remove((framework, task), out var process))
-            process.Launch.Runs = false;
+            (process.Launch.Runs, process.Launch.StoppedAt) = (false, _cluster.World.Now);
     }
 
     public void EndFramework(FrameworkId framework)

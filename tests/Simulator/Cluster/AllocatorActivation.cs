@@ -14,6 +14,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
     private readonly AllocatorIntake _intake;
     private readonly OfferPacing _pacing;
     private readonly QuotaAudit _audit;
+    private AllocationOrders _orders = new();
     private int _missing;
     private bool _raised;
     private int _alarms;
@@ -52,6 +53,15 @@ internal sealed class AllocatorActivation : SimulatedActivation
         _intake.Take(report);
         Raise();
         return true;
+    }
+
+    public AllocationOrders ReadOrders() => _orders;
+
+    public void RefreshOrders()
+    {
+        if (Cluster.Maintenance is { } maintenance)
+            _allocator.SetOrders(_orders = _orders.WithCordons(maintenance.Stored.Cordons()));
+        Raise();
     }
 
     public bool RemoveSlave(SlaveId slave)
@@ -133,7 +143,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
             }
 
             _pacing.IsReady = true;
-            Raise();
+            RefreshOrders();
         }
     }
 

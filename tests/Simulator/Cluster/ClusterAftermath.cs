@@ -9,6 +9,8 @@ internal static class ClusterAftermath
     public static string? Unsettled(SimulatedCluster cluster, IReadOnlyList<AgentMachine> machines, IReadOnlyList<FrameworkUser> users)
     {
         var (registry, silos, model) = (cluster.Records.Registry, cluster.Silos, cluster.Model);
+        if (cluster.Maintenance?.Unsettled() is { } stuck)
+            return stuck;
         foreach (var machine in machines)
         {
             if (machine.Agent is not { IsRegistered: true } agent || silos.Find(agent.Id!.Value)?.HasSession != true)

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
-using MesosOrleans.Partitions;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
@@ -40,8 +40,6 @@ internal sealed record ClusterMachinery
     /// <summary>What a framework grain hears from the registrar about an unreachable slave.</summary>
     public Func<SlaveRetention, SlaveRetention> ReadOutage { get; init; } = record => record;
 
-    public Func<SlaveRetention, SlaveRetention, DateTimeOffset?, SlaveRetention> UpdateRetention { get; init; } = RetentionRules.Update;
-
     /// <summary>What the allocator reads of the stored quotas.</summary>
     public Func<ImmutableDictionary<string, RoleQuota>, ImmutableDictionary<string, RoleQuota>> Quotas { get; init; } = quotas => quotas;
 
@@ -50,6 +48,14 @@ internal sealed record ClusterMachinery
 
     /// <summary>What a slave grain hears of a proposal.</summary>
     public Func<OfferRequest, OfferRequest> Request { get; init; } = request => request;
+
+    /// <summary>What the planner of drains and repair reads of its flags.</summary>
+    public Func<MachineSettings, MachineSettings> MachineSettings { get; init; } = settings => settings;
+
+    /// <summary>What the planner hears about an agent.</summary>
+    public Func<InspectedAgent, InspectedAgent> Inspected { get; init; } = agent => agent;
+
+    public Func<MachinePlanner, MachineEffects> PlannerStep { get; init; } = planner => planner.Step();
 
     /// <summary>The decision to remove a slave.</summary>
     public Action<SlaveMachine, SlaveEffects> BeginRemoval { get; init; } = (machine, effects) => machine.BeginRemoval(effects);

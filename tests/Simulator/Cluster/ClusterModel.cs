@@ -26,14 +26,13 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
     /// <summary>Updates that frameworks were told.</summary>
     public int Told { get; private set; }
 
-    /// <summary>Unreachable slaves that came back.</summary>
-    public int Returns { get; private set; }
-
     public bool IsRemoved(SlaveId slave) => _removed.Contains(slave);
 
     public bool HasEnded(FrameworkId framework) => _ended.Contains(framework);
 
-    public void Violate(int invariant, string what) => Violation ??= $"invariant {invariant} at {now().TotalSeconds:0.000} s: {what}";
+    public void Violate(int invariant, string what) => Violate($"invariant {invariant}", what);
+
+    public void Violate(string rule, string what) => Violation ??= $"{rule} at {now().TotalSeconds:0.000} s: {what}";
 
     public LaunchModel Launch(FrameworkId framework, TaskId task, SlaveId slave)
     {
@@ -72,7 +71,6 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
         if (_removed.Contains(slave))
             return;
         trace?.Invoke($"registry: {slave} is back");
-        Returns++;
         foreach (var launch in _launches.Where(launch => launch.Slave == slave))
         {
             launch.WasGivenUp |= !record!.Frameworks.Contains(launch.Framework);
@@ -120,6 +118,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
     public void Made(LaunchModel launch, StatusUpdate update)
     {
         trace?.Invoke($"{update.SlaveId} has {update.Status.State} of {launch}");
+        launch.WasRunning |= update.Status.State == TaskState.Running;
         _updates.Add(update.Uuid, (launch, launch.Made++));
     }
 
@@ -191,6 +190,10 @@ internal sealed class LaunchModel(int number, FrameworkId framework, TaskId task
 
     /// <summary>Its process is there.</summary>
     public bool Runs { get; set; }
+
+    public bool WasRunning { get; set; }
+
+    public TimeSpan StoppedAt { get; set; }
 
     /// <summary>Updates that its agent has made.</summary>
     public int Made { get; set; }

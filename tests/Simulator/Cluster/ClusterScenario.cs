@@ -47,6 +47,8 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
 
     public ImmutableArray<FrameworkPlan> Frameworks { get; init; } = [];
 
+    public MaintenancePlan? Maintenance { get; init; }
+
     public QuotaPlan? Quota { get; init; }
 
     /// <summary>Half of the silos hear late that another one was declared dead, and call it until then.</summary>
@@ -170,5 +172,7 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
         int Tasks, string Role, bool Checkpoint, double FailoverTimeout, bool ReusesNames, bool UsesExecutors)
     {
         public bool IsPartitionAware { get; init; }
+
+        public bool IsService { get; init; }
     }
 }

@@ -27,6 +27,12 @@ internal sealed class ClusterSimulation
         _trace = traced ? [] : null;
         _cluster = new SimulatedCluster(scenario, machinery, traced ? _trace!.Add : null);
         _cluster.Quota = scenario.Quota is { } quota ? new QuotaModel(_cluster, quota, _machines, _users) : null;
+        if (scenario.Maintenance is { } plan)
+        {
+            _cluster.Maintenance = new MaintenanceModel(_cluster, plan, _machines);
+            World.After(TimeSpan.FromSeconds(6), _cluster.Maintenance.KeepPlannerActive);
+        }
+
         var random = _cluster.World.Random;
         for (var i = 0; i < scenario.Slaves; i++)
             _machines.Add(new AgentMachine(_cluster, i, Resources.Parse($"cpus:{random.Next(2, 6)};mem:{random.Next(2, 6) * 128}"), random.Next(4) > 0));

@@ -25,7 +25,7 @@ internal static class ClusterSimulationCommand
 
         var (from, count) = (flags.Get(SimulationCommand.From), flags.Get(SimulationCommand.Seeds));
         Func<int, ClusterScenario> scenario = flags.Get(Quota) ? QuotaPlan.Scenario
-            : flags.Get(Large) ? ClusterScenario.Large : ClusterScenario.Of;
+            : flags.Get(Large) ? ClusterScenario.Large : MaintenancePlan.Mixed;
         var began = Stopwatch.GetTimestamp();
         var failed = Search(from, count, scenario, machinery, out var outcomes);
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;

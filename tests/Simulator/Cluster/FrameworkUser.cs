@@ -35,6 +35,7 @@ internal sealed class FrameworkUser
             Capabilities = plan.IsPartitionAware ? [new(FrameworkCapabilityType.PartitionAware)] : [],
         };
         UsesExecutors = plan.UsesExecutors;
+        IsService = plan.IsService;
         cluster.World.After(cluster.World.Between(0, 5_000), Enter);
     }
 
@@ -43,6 +44,9 @@ internal sealed class FrameworkUser
     public FrameworkId Id => Info.Id!.Value;
 
     public bool UsesExecutors { get; }
+
+    /// <summary>The user keeps <see cref="MaintenancePlan.Copies"/> tasks running until everything has healed.</summary>
+    public bool IsService { get; }
 
     public bool ReusesNames => _reusesNames;
 
@@ -58,7 +62,7 @@ internal sealed class FrameworkUser
     /// <summary>Nothing new is wanted any more; offers are kept.</summary>
     public bool IsContent { get; set; }
 
-    public bool Wants => !IsContent && _left > 0;
+    public bool Wants => !IsContent && _left > 0 && !(IsService && _open.Count >= MaintenancePlan.Copies);
 
     /// <summary>Tasks whose end he does not know.</summary>
     public IReadOnlyCollection<LaunchModel> Open => _open.Keys;
@@ -109,6 +113,7 @@ internal sealed class FrameworkUser
             TaskId = name,
             SlaveId = slave,
             Resources = resources,
+            Labels = IsService ? MaintenancePlan.ServiceLabels : [],
         };
         return UsesExecutors
             ? task with

@@ -68,7 +68,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
 
     public void UpdateRetention(SlaveId slave, RetentionUpdate update, Action<AdmitAnswer> answer) => Change(
         slave,
-        stored => Cluster.Machinery.UpdateRetention(stored, update.Holdings, update.EndsOutage),
+        stored => RetentionRules.Update(stored, update.Holdings, update.EndsOutage),
         answered =>
         {
             if (update.EndsOutage is not null)

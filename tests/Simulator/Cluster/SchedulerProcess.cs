@@ -191,7 +191,7 @@ internal sealed class SchedulerProcess
                 Answer(offer);
         }
 
-        if (_user.Open.Count > 0 && _cluster.Chance(_user.IsContent ? 20 : 5))
+        if (_user.Open.Count > 0 && _cluster.Chance(_user.IsContent ? 20 : _user.IsService ? 0 : 5))
         {
             var launch = _user.Open.ElementAt(_cluster.World.Random.Next(_user.Open.Count));
             Add(new SchedulerCall.Kill(launch.Task, _cluster.Chance(50) ? launch.Slave : null));

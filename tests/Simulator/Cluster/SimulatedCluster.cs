@@ -31,6 +31,9 @@ internal sealed class SimulatedCluster
     /// <summary>Null in a run without quota.</summary>
     public QuotaModel? Quota { get; set; }
 
+    /// <summary>Null in a run without drains and repair.</summary>
+    public MaintenanceModel? Maintenance { get; set; }
+
     public DurableRecords Records { get; }
 
     public SimulatedSilos Silos { get; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -120,6 +121,12 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         Machine?.Offer(requests.AsSpan(), _effects);
         SendOffers();
         return ReportLedger();
+    }
+
+    public void Evict(Eviction eviction)
+    {
+        Machine?.Evict(eviction, _effects);
+        CarryOut();
     }
 
     public void RescindOffers()
