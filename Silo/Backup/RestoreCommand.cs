@@ -58,7 +58,7 @@ internal static class RestoreCommand
     }
 
     /// <summary>Allows for what may have happened after the backup: new frameworks, and new schedulers of the saved ones.</summary>
-    private static Registry Prepare(Registry saved)
+    internal static Registry Prepare(Registry saved)
     {
         var (draft, codec) = (new RegistryDraft(saved), OfflineRegistry.Records);
         draft.Write([.. codec.Put(saved.Records, RecordKinds.RestoreGrace, true)]);
@@ -68,6 +68,10 @@ internal static class RestoreCommand
             draft.Write([.. codec.Put(saved.Records, RecordKinds.Framework, framework, id)]);
         }
 
+        // An unreachable agent may have returned and got new tasks, which a second return would kill (invariant 8).
+        var holdings = codec.GetAll(saved.Records, RecordKinds.Retention)
+            .Select(pair => (pair.Key, Value: pair.Value with { UnreachableSince = null })).Where(pair => !pair.Value.IsEmpty);
+        draft.Write([.. codec.Replace(saved.Records, RecordKinds.Retention, holdings.ToDictionary())]);
         return draft.ToRegistry();
     }
 

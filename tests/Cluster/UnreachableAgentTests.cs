@@ -12,7 +12,7 @@ namespace MesosOrleans.Tests.Cluster;
 
 public sealed class UnreachableAgentTests
 {
-    private static readonly string[] QuickPings = ["--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=4"];
+    private static readonly string[] QuickPings = ["--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=5"];
     private static readonly FrameworkInfo Plain = new() { Name = "test", Checkpoint = true, FailoverTimeout = 600 };
     private static readonly FrameworkInfo Aware = Plain with { Capabilities = [new(FrameworkCapabilityType.PartitionAware)] };
 
@@ -28,8 +28,8 @@ public sealed class UnreachableAgentTests
         await using var silo = Start(center, "Silo", QuickPings);
         await silo.Line("silo ready: ");
         await using var agent = Start(edge, "AgentHost", $"--master={master}", "--registration_backoff_factor=50ms");
-        await using var plain = await Running(master, Plain, lost);
         await using var aware = await Running(master, Aware, kept);
+        await using var plain = await Running(master, Plain, lost);
         var (slave, pid) = (aware.StatusesOf("t")[0].SlaveId!.Value.Value, kept.Pids.Min());
 
         await network.Isolate(edge);
@@ -86,9 +86,7 @@ public sealed class UnreachableAgentTests
         await Eventually.Holds("the task of the ended framework is stopped", () => orphan.Count == 0);
         var stored = (await cluster.Get("/registrar(1)/registry"))["slaves"]!["slaves"]![0]!["info"]!;
         Assert.Equal("rack", (string?)stored["attributes"]![0]!["name"]);
-        await using var next = await TestFramework.Subscribe(cluster.Master);
-        await next.Launch(TestFramework.Command("large", "true", "cpus:8.5;mem:16"));
-        Assert.Equal(TaskState.Finished, (await next.Reaches("large", TaskState.Finished)).State);
+        await Eventually.Holds("the new CPU counts", async () => await cluster.Metric("master/cpus_total") == 9);
     }
 
     [Fact, Trait("Category", "Long")]

@@ -46,8 +46,8 @@ public sealed class MaintenanceSimulationTests(ITestOutputHelper output)
     public void A_planted_fault_is_found(string fault)
     {
         var (finding, machinery) = Planted[fault];
-        var seed = Enumerable.Range(1, 1_000).FirstOrDefault(seed =>
-            ClusterSimulation.Run(MaintenancePlan.Scenario(seed), machinery).Violation?.Contains(finding, StringComparison.Ordinal) == true);
+        var seed = Enumerable.Range(1, 1_000).FirstOrDefault(seed => ClusterSimulation.Run(MaintenancePlan.Scenario(seed), machinery)
+            .Violation?.Contains(finding, StringComparison.Ordinal) == true);
         Assert.True(seed > 0, $"no seed reported '{finding}'");
         output.WriteLine($"{fault}: seed {seed}");
         Assert.Null(ClusterSimulation.Run(MaintenancePlan.Scenario(seed), new ClusterMachinery()).Violation);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using MesosOrleans.Authentication;
 using MesosOrleans.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
 using MesosOrleans.Slaves;
 using MesosOrleans.Storage;
@@ -47,6 +48,7 @@ public sealed class OneSilo : IAsyncDisposable
         builder.Services.AddSingleton<TimeProvider>(time);
         builder.Services.AddSingleton(settings);
         builder.Services.AddSingleton<PoolClient>();
+        builder.Services.AddSingleton<PartitionSupport>();
         builder.Services.AddSingleton(turnstile ?? new Turnstile(static () => 0, time));
         builder.Services.AddSingleton<MasterInstruments>();
         builder.Services.AddSingleton<RegistrarInstruments>();

@@ -1,6 +1,9 @@
+using MesosOrleans.Flags;
 using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Backup;
+using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Tests.Unit.Slaves;
 using Xunit;
 
@@ -62,6 +65,22 @@ public sealed class RetentionTests
         queue.ReturnPermit();
         Assert.True(queue.TryDequeue(At(1), out var next));
         Assert.Equal("b", next.Value);
+    }
+
+    [Theory, InlineData("5"), InlineData("0/1mins"), InlineData("-1/1mins"), InlineData("1/0secs"), InlineData("1/min")]
+    public void A_bad_rate_is_refused_with_an_example(string rate)
+    {
+        var error = Record.Exception(() => SiloFlags.Set.Parse(["--work_dir=/w", $"--agent_removal_rate_limit={rate}"]));
+        Assert.Matches($"removal_rate_limit.*'{rate}'.*100/1mins", error?.Message);
+    }
+
+    [Fact]
+    public void A_restore_forgets_outages_but_not_what_the_slaves_hold()
+    {
+        var (draft, codec) = (new RegistryDraft(Registry.Empty), OfflineRegistry.Records);
+        draft.Write([.. codec.Put(draft.Records, RecordKinds.Retention, new() { HasReservations = true, UnreachableSince = At(1) }, "a")]);
+        var restored = codec.Get(RestoreCommand.Prepare(draft.ToRegistry()).Records, RecordKinds.Retention, "a");
+        Assert.True(restored is { HasReservations: true, UnreachableSince: null });
     }
 
     private static DateTimeOffset At(int seconds) => DateTimeOffset.UnixEpoch.AddSeconds(seconds);
