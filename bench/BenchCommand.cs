@@ -19,6 +19,7 @@ internal static class BenchCommand
         new Dictionary<string, (FlagSet, Func<FlagValues, CancellationToken, Task<JsonObject>>)>
         {
             ["tasks"] = (BenchFlags.Tasks, TasksCommand.Run),
+            ["libprocess"] = (LibprocessBench.Flags, LibprocessBench.Run),
             ["slaves"] = (BenchFlags.Slaves, SlavesBench.Run),
             ["offers"] = (BenchFlags.Offers, Offers),
             ["allocator"] = (BenchFlags.Allocator, AllocatorBench.Run),

@@ -151,6 +151,11 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
         _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
         _metrics.CountSubscription();
+        if (driver is not null)
+        {
+            Driver.RestoreOfferState(driver);
+        }
+
         LogSubscribed(_log, Id.Value, subscription.Info.Name, epoch.ToString(), subscription.Unfinished.Length);
         CarryOut();
         _allocator.Raise();

@@ -125,6 +125,17 @@ internal sealed partial class DriverSession(
         }
     }
 
+    /// <summary>The grain calls this for a new subscription before the allocator hears of it.</summary>
+    public void RestoreOfferState(DriverState driver)
+    {
+        if (driver.IsAborted)
+        {
+            grain.Apply(new SchedulerCall.Deactivate());
+        }
+
+        Suppress(driver.SuppressedRoles);
+    }
+
     /// <summary>An error aborts the driver. Without one, the driver notices nothing.</summary>
     public void Close(string? error)
     {
@@ -170,12 +181,6 @@ internal sealed partial class DriverSession(
         foreach (var offer in offers)
         {
             observer.Send(new SchedulerEvent.OfferRescinded(offer.Id));
-        }
-
-        Suppress(driver.SuppressedRoles);
-        if (driver.IsAborted)
-        {
-            grain.Apply(new SchedulerCall.Deactivate());
         }
 
         return null;

@@ -14,7 +14,7 @@ internal sealed class DriverEndpoint(
 
     public void Map()
     {
-        var forwarder = new DriverForwarder(grains, time, Refuse);
+        var forwarder = new DriverForwarder(transport, grains, time, Refuse);
         foreach (var name in DriverRequests.Names)
         {
             transport.Handle(LibprocessMaster.Actor, name, (sender, body) => Handle(forwarder, sender, name, body));

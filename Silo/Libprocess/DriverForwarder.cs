@@ -10,13 +10,16 @@ namespace MesosOrleans.Silo.Libprocess;
 /// Carries each driver's calls to its framework grain in order and in batches, and repeats them while the grain moves to another silo.
 /// A driver's messages may come on many connections, so the queue belongs to the sender.
 /// </summary>
-internal sealed class DriverForwarder(IGrainFactory grains, TimeProvider time, Action<Sender, string> refuse)
+internal sealed class DriverForwarder(LibprocessTransport transport, IGrainFactory grains, TimeProvider time, Action<Sender, string> refuse)
 {
     /// <summary>After this much, the sender's connection is not read until the grain has taken everything.</summary>
     private const int WindowBytes = 256 << 10;
 
     /// <summary>What a call counts in the window besides its message.</summary>
     private const int CallBytes = 128;
+
+    /// <summary>Calls are dropped when the grain has failed for this long, as it does for ever if storage cannot hold its ID.</summary>
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
 
@@ -58,12 +61,21 @@ internal sealed class DriverForwarder(IGrainFactory grains, TimeProvider time, A
     {
         var grain = grains.Framework(framework).AsReference<IDriverGrain>();
         var (pid, source) = (sender.Pid.ToString(), sender.Source.ToString());
-        return new Queue(new Outbox<DriverCall>(Send, _ => { }, time));
+        (DateTimeOffset Since, string Reason)? failure = null;
+        return new Queue(new Outbox<DriverCall>(Send, _ => { }, time, e => failure ??= (time.GetUtcNow(), e.Message)));
 
         // The queue outlives a refusal, because the sender may register again and its teardown may follow.
         async Task<Receipt> Send(Batch<DriverCall> batch)
         {
+            if (failure is var (since, reason) && time.GetUtcNow() - since > RetryTimeout)
+            {
+                transport.Warn(sender.Source, $"the calls of {pid} do not reach framework {framework}: {reason}");
+                failure = null;
+                return Receipt.Taken;
+            }
+
             var receipt = await grain.SubmitFromDriver(pid, source, batch);
+            failure = null;
             if (receipt is Receipt.Taken or Receipt.Busy)
             {
                 return receipt;

@@ -113,11 +113,15 @@ internal sealed class HttpTasksBench(string master, int count, int inFlightMax, 
     }
 
     /// <returns>Tasks a second.</returns>
-    private static async Task<double> Rate(string master, int count, int inFlightMax, MessageFormat format, CancellationToken cancel)
+    public static async Task<double> Rate(string master, int count, int inFlightMax, MessageFormat format, CancellationToken cancel)
     {
         using var bench = new HttpTasksBench(master, count, inFlightMax, format);
         return count / await bench.Run(cancel);
     }
+
+    /// <summary>How many tasks fit. What ends while an offer is held comes as a small offer of its own.</summary>
+    public static int Capacity(OfferMessage offer) =>
+        (int)Math.Round(10 * offer.Resources.Where(resource => resource.Name == "cpus").Sum(resource => resource.Scalar!.Value));
 
     private void Take(SchedulerEventMessage happening)
     {
@@ -142,6 +146,7 @@ internal sealed class HttpTasksBench(string master, int count, int inFlightMax, 
         {
             _begin = _begin == 0 ? Stopwatch.GetTimestamp() : _begin;
             var offer = _offers.Dequeue();
+            free = Math.Min(free, Capacity(offer));
             var tasks = Enumerable.Range(_launched, free).Select(number => number.ToString(CultureInfo.InvariantCulture)).Select(id => new TaskInfo
             {
                 Name = "bench",

@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using System.Text;
+using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
+using MesosOrleans.Protocol;
+using MesosOrleans.Protocol.Libprocess;
+using static MesosOrleans.Protocol.Libprocess.AuthenticationMessages;
+
+namespace MesosOrleans.Tests.Support;
+
+/// <summary>Sends what the scheduler driver of Mesos 1.11 sends, or with <paramref name="isLegacy"/> that of 0.19.</summary>
+internal sealed class TestDriver(string master, bool isLegacy = false, TlsIdentity? tls = null) : IAsyncDisposable
+{
+    public static readonly FrameworkInfo Plain = new() { Name = "driver", User = Environment.UserName };
+
+    public TestPeer Peer { get; } =
+        new(isLegacy ? "scheduler(1)" : $"scheduler-{Guid.NewGuid()}", $"master@{master}") { IsLegacy = isLegacy, Tls = tls };
+
+    public FrameworkId Id { get; set; }
+
+    public async Task<bool> LogIn(Credential credential, Action? beforeEachStep = null)
+    {
+        var client = $"authenticatee({Random.Shared.Next()})";
+        await Step(Authenticate, new(Peer.Pid.ToString()));
+        await Step(AuthenticationStart, new((await Peer.Receive(AuthenticationMechanisms)).Mechanisms.Single()));
+        var challenge = Encoding.UTF8.GetString((await Peer.Receive(AuthenticationStep)).Data.AsSpan());
+        await Step(AuthenticationStep, new([.. Encoding.UTF8.GetBytes(CramMd5.Respond(credential, challenge))]));
+        return (await Peer.Receive("end of the exchange", message => message.To == client)).Name == AuthenticationCompleted.Name;
+
+        Task Step<T>(MessageType<T> type, T message)
+        {
+            beforeEachStep?.Invoke();
+            return Peer.Send(type, message, client);
+        }
+    }
+
+    public Task Subscribe(FrameworkInfo info, bool force = false, params string[] suppressed) =>
+        isLegacy && info.Id is null ? Peer.Send(SchedulerMessages.RegisterFramework, new(info))
+        : isLegacy ? Peer.Send(SchedulerMessages.ReregisterFramework, new(info, force))
+        : Peer.Send(SchedulerMessages.Subscribe, new()
+        {
+            FrameworkId = info.Id,
+            Type = SchedulerCallType.Subscribe,
+            Subscribe = new(info) { Force = force, SuppressedRoles = [.. suppressed], OfferConstraints = new() },
+        });
+
+    public async Task<MasterInfoMessage> Register(FrameworkInfo? info = null, params string[] suppressed)
+    {
+        await Subscribe(info ?? Plain, force: info?.Id is not null, suppressed);
+        var registered = await Peer.Receive(SchedulerMessages.FrameworkRegistered);
+        Id = registered.FrameworkId;
+        return registered.MasterInfo;
+    }
+
+    public Task Call(SchedulerCallMessage call) => Peer.Send(SchedulerMessages.Call, call with { FrameworkId = Id });
+
+    /// <summary>Declines the offers that do not fit. The cluster must have one agent.</summary>
+    public async Task<OfferMessage> Offer(Func<OfferMessage, bool>? fits = null)
+    {
+        var waited = Stopwatch.StartNew();
+        while (waited.Elapsed < TimeSpan.FromMinutes(1))
+        {
+            var message = await Peer.Receive(SchedulerMessages.ResourceOffers);
+            var found = message.Pids.Length == message.Offers.Length
+                ? message.Offers.FirstOrDefault(fits ?? (_ => true))
+                : throw new InvalidOperationException("libmesos would crash: the offers and their PIDs differ in number");
+            foreach (var other in message.Offers.Where(offer => offer.Id != found?.Id))
+            {
+                await Launch(other);
+            }
+
+            if (found is not null)
+            {
+                return found;
+            }
+        }
+
+        throw new TimeoutException("no offer fits");
+    }
+
+    public Task Accept(OfferMessage offer, params OperationMessage[] operations) => Call(new()
+    {
+        Type = SchedulerCallType.Accept,
+        Accept = new() { OfferIds = [offer.Id], Operations = [.. operations], Filters = Filters.None },
+    });
+
+    public Task Launch(OfferMessage offer, params IEnumerable<TaskInfo> tasks)
+    {
+        var launch = new LaunchTasksMessage { TaskInfos = [.. tasks.Select(task => task with { SlaveId = offer.SlaveId })] };
+        return isLegacy
+            ? Peer.Send(SchedulerMessages.LaunchTasks, new(Id, Filters.None) { OfferId = offer.Id, Tasks = launch.TaskInfos })
+            : Accept(offer, new OperationMessage { Type = OperationType.Launch, Launch = launch });
+    }
+
+    public Task Kill(string task) => isLegacy
+        ? Peer.Send(TaskMessages.KillTask, new(Id, new TaskId(task)))
+        : Call(new() { Type = SchedulerCallType.Kill, Kill = new(new TaskId(task)) });
+
+    public Task Teardown() =>
+        isLegacy ? Peer.Send(SchedulerMessages.UnregisterFramework, new(Id)) : Call(new() { Type = SchedulerCallType.Teardown });
+
+    public Task Acknowledge(LibprocessUpdate update) => isLegacy
+        ? Peer.Send(TaskMessages.StatusUpdateAcknowledgement, new(update.SlaveId!.Value, Id, update.Status.TaskId, update.Uuid!.Value))
+        : Call(new()
+        {
+            Type = SchedulerCallType.Acknowledge,
+            Acknowledge = new(update.SlaveId!.Value, update.Status.TaskId, [.. update.Uuid!.Value.ToByteArray(bigEndian: true)]),
+        });
+
+    /// <summary>Waits for an update, and acknowledges it if it names a PID.</summary>
+    public async Task<StatusUpdateMessage> Reaches(string task, ToldState state, bool acknowledges = true)
+    {
+        var message = await Peer.Receive(
+            TaskMessages.StatusUpdate, it => it.Update.Status.TaskId.Value == task && it.Update.Status.State == state);
+        await (acknowledges && message.Pid is not null ? Acknowledge(message.Update) : Task.CompletedTask);
+        return message;
+    }
+
+    public async Task<string> Error() => (await Peer.Receive(SchedulerMessages.FrameworkError)).Message;
+
+    public ValueTask DisposeAsync() => Peer.DisposeAsync();
+}
