@@ -6,6 +6,7 @@ using Xunit;
 namespace MesosOrleans.Tests.EndToEnd;
 
 /// <summary>The commands about machines on <c>mesos local</c>, where nobody gives a credential.</summary>
+[Trait("Category", "Long")]
 public sealed class MachineCommandTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
@@ -47,7 +48,7 @@ public sealed class MachineCommandTests : IAsyncLifetime
         await framework.Offer(offer => offer.Unavailability is not null);
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
     public async Task A_roll_stops_at_a_failure_shows_in_the_metrics_and_is_resumed()
     {
         Assert.Matches("failed; 0 of 1 machines done", await Run("maintenance roll * --action=patch --probation=0secs", code: 1));

@@ -28,6 +28,7 @@ internal static class LoginPage
         <head>
         <meta charset="utf-8">
         <meta name="viewport" content="width=device-width, initial-scale=1">
+        <link rel="icon" href="data:,">
         <title>Log in: {{Text(cluster)}}</title>
         <style>
         :root { color-scheme: light dark; }
