@@ -50,7 +50,7 @@ internal static class CommandTable
             args => ReserveCommands.Reserve(args), () => ReserveCommands.ReserveSet),
         new("unreserve", "Releases reserved resources.", args => ReserveCommands.Unreserve(args), () => ReserveCommands.UnreserveSet),
         new("volumes", "Lists, creates, resizes and destroys persistent volumes.",
-            args => VolumesCommand.Run(args), () => VolumesCommand.Set),
+            args => VolumesCommand.Run(args), () => VolumesCommand.Set) { Subcommands = VolumesCommand.Verbs },
         new("machines", "Lists machines with their state and its reason.", args => MachinesCommands.List(args),
             () => MachinesCommands.ListFlags),
         new("drain", "Empties machines within the disruption budget.", args => MachinesCommands.Drain(args),

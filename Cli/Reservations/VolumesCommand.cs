@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Commands;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 using MesosOrleans.Values;
@@ -25,6 +26,10 @@ internal static class VolumesCommand
         "mesos volumes",
         "Lists and manages persistent volumes. A volume takes disk that is reserved for ROLE on AGENT. SIZE is in MB, or such as 2GB.",
         [.. Common, Agent, Role, ContainerPath, Shared, Labels, ReservedBy, Disk, Yes], $"[{Forms}]");
+
+    /// <summary>For completion.</summary>
+    public static Command[] Verbs() => Array.ConvertAll(
+        Forms.Split(" | "), form => new Command(form.Split(' ')[0], form, args => Run([form.Split(' ')[0], .. args]), () => Set));
 
     public static async Task<int> Run(string[] args)
     {

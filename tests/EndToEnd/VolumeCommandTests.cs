@@ -20,6 +20,10 @@ public sealed class VolumeCommandTests(LocalCluster cluster)
 
         var listed = Assert.Single((await Json("volumes", "--role=store")).AsArray())!;
         Assert.Equal((5, "local"), ((double)listed["resource"]!["scalar"]!["value"]!, (string?)listed["principal"]));
+        using var http = new HttpClient();
+        await Eventually.Holds("the agent's page shows the reservation and the volume", async () =>
+            await http.GetStringAsync($"http://{cluster.Master}/ui/slaves/{agent}") is var page
+            && page.Contains(">app=orders<", StringComparison.Ordinal) && page.Contains(">orders<", StringComparison.Ordinal));
         Assert.Equal(0, await Destroy("y\n"));
         Assert.Equal(8, (double)(await Json("unreserve", agent, "store", "all"))["resources"]![0]!["scalar"]!["value"]!);
     }

@@ -50,7 +50,8 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {
-        var failed = ClusterSimulationCommand.Search(1, Small, ClusterScenario.Of, PlantedClusterFault.All[fault], out var outcomes);
+        var failed = ClusterSimulationCommand.Search(
+            1, Small, seed => ClusterScenario.Of(seed) with { HasOperations = false }, PlantedClusterFault.All[fault], out var outcomes);
         Assert.True(failed is not null, $"{fault} was not noticed in {outcomes.Count} seeds");
         output.WriteLine($"{fault}: seed {failed.Seed}, after {outcomes.Count} seeds: {ClusterSimulation.Run(failed, PlantedClusterFault.All[fault]).Violation}");
     }

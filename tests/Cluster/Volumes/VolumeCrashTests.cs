@@ -8,7 +8,7 @@ using static MesosOrleans.Tests.Support.TestFramework;
 namespace MesosOrleans.Tests.Cluster.Volumes;
 
 /// <summary>Kills real agents and silos. strace sends SIGKILL when the agent enters a chosen system call on a chosen path.</summary>
-[Trait("Invariant", "9 the last copy stays")]
+[Trait("Invariant", "9 the last copy stays"), Trait("Category", "Long")]
 public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<VolumeCluster>
 {
     private const string Meta = "meta/resources", Draft = Meta + "/resources.state~new", Role = "volumes/roles/db", Own = Role + "/ID";
@@ -18,7 +18,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
 
     private TestCluster Cluster => shared.Cluster;
 
-    [Theory, Trait("Category", "Long")]
+    [Theory]
     [InlineData("mkdir", Own, false)]
     [InlineData("fsync", Role, false)]
     [InlineData("write", Draft, false)]
@@ -28,7 +28,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
     public Task An_agent_that_is_killed_during_CREATE_has_the_volume_or_has_not(string call, string path, bool isApplied) =>
         Crash(OperationType.Create, call, path, 1, isApplied);
 
-    [Theory, Trait("Category", "Long")]
+    [Theory]
     [InlineData("write", Draft, false)]
     [InlineData("fsync", Draft, false)]
     [InlineData("rename", Draft, false)]
@@ -43,7 +43,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
     [Fact]
     public Task A_half_deleted_volume_is_never_offered() => Crash(OperationType.Destroy, "unlink", Own, Files / 2, isApplied: true);
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
     public async Task A_volume_stays_in_its_task_over_a_restart_and_outlives_a_reboot_and_a_new_slave_ID()
     {
         await using var own = new VolumeCluster();
@@ -82,7 +82,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
         }
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
     public async Task Killing_all_silos_during_a_DESTROY_loses_no_volume_and_offers_no_half_deleted_disk()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "mounting needs root");

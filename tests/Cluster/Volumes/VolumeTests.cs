@@ -47,7 +47,8 @@ public sealed class VolumeTests(VolumeCluster shared) : IClassFixture<VolumeClus
     private string Sandboxes =>
         $"{Directory.GetDirectories(shared.Cluster.Folder + "/agent-0/slaves")[0]}/frameworks/{_owner.Scheduler.FrameworkId}/executors";
 
-    public async ValueTask InitializeAsync() => _owner = await Subscribe(shared.Cluster.Master, VolumeCluster.Owner);
+    public async ValueTask InitializeAsync() =>
+        _owner = await Subscribe(shared.Cluster.Master, VolumeCluster.Owner with { Checkpoint = false });
 
     public ValueTask DisposeAsync() => _owner.DisposeAsync();
 
@@ -156,6 +157,24 @@ public sealed class VolumeTests(VolumeCluster shared) : IClassFixture<VolumeClus
 
         var end = await _owner.RunOn(await Create("packed"), task);
         Assert.Contains("would take the place of a persistent volume", end.Message, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait("Category", "Long")]
+    public async Task A_task_with_mounts_of_its_own_can_put_its_volume_at_an_absolute_path()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "namespaces need root");
+        await using var cluster = await TestCluster.Start(0, "--allocation_interval=50ms");
+        await cluster.StartAgent(VolumeCluster.AgentFlags[0], "--isolation=filesystem/linux,namespaces/pid");
+        await using var owner = await Subscribe(cluster.Master, VolumeCluster.Owner with { Checkpoint = false });
+        var (volume, place) = (Disk(1).AsVolume("v", "data"), Directory.CreateDirectory(cluster.Folder + "/place").FullName);
+        var deep = new Volume { HostPath = "data", ContainerPath = place, Mode = VolumeMode.Rw };
+        var container = new ContainerInfo { Type = ContainerType.Mesos, Volumes = [deep] };
+        await owner.Create(volume);
+        await owner.RunOn(volume, Command("write", $"touch {place}/rows") with { Container = container });
+
+        var reader = Command("read", $"[ -e data/rows ] && ! rm {place}/rows && [ $(stat -Lc %a data) = 700 ]");
+        var end = await owner.RunOn(volume.MountedAt("data", VolumeMode.Ro), reader with { Container = container });
+        Assert.True(end.State == TaskState.Finished, end.Message);
     }
 
     private static Resource Disk(int megabytes) => Resource.Scalar("disk", megabytes * 1000, "db");

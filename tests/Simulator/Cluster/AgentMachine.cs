@@ -21,7 +21,8 @@ internal sealed class AgentMachine
     {
         _cluster = cluster;
         Name = $"machine {number}";
-        Total = total;
+        total += cluster.Scenario.HasOperations ? RandomOperations.Disks : default;
+        Disk = new SimulatedDisk(cluster);
         _info = new SlaveInfo { Hostname = $"host{number}", Resources = total, Checkpoint = checkpoint };
         cluster.World.After(cluster.World.Between(0, 2_000), Start);
     }
@@ -30,7 +31,14 @@ internal sealed class AgentMachine
 
     public string Hostname => _info.Hostname;
 
-    public Resources Total { get; }
+    /// <summary>With the stored reservations and volumes.</summary>
+    public Resources Total => Disk.Checkpoint.ApplyTo(_info.Resources)!.Value;
+
+    public SimulatedDisk Disk { get; private set; }
+
+    /// <summary>Leaves out the tasks of ended frameworks, whose volumes the masters free before the agent has stopped them.</summary>
+    public Resources UsedByWantedTasks => _tasks.Where(task => !_cluster.Model.HasEnded(task.Key.Framework))
+        .Aggregate(Resources.Empty, (sum, task) => sum + task.Value.Resources);
 
     /// <summary>Null while it is down.</summary>
     public AgentProcess? Agent { get; private set; }
@@ -140,6 +148,7 @@ internal sealed class AgentMachine
             _cluster.Model.Of(task.Name).Forgotten = true;
         EndAll();
         (Agent, _kept) = (null, null);
+        Disk = keepsDisk ? Disk : new SimulatedDisk(_cluster);
         if (keepsDisk && _info.Checkpoint && agent.Id is not null)
             _kept = agent.Snapshot() with { Tasks = [], Pending = [], Frameworks = [], Executors = [], IsAfterReboot = true };
         _cluster.World.After(lasts, Start);
@@ -189,6 +198,7 @@ internal sealed class AgentMachine
 
     private void Start()
     {
+        Disk.Reopen();
         var kept = _kept is null ? null : _cluster.Machinery.Recover(_kept);
         var agent = Agent = new AgentProcess(_cluster, this, _info with { Id = kept?.Info.Id }, kept, ++_starts);
         foreach (var task in kept?.Tasks ?? [])

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -29,9 +30,12 @@ internal sealed class AgentProcess : IAgentWork
         Process = new SimulatedProcess(cluster.World, $"agent {start} of {machine.Name}");
         (_registrationId, _isRecovered) = (cluster.World.Draw(), kept is not null);
         _isAfterReboot = kept is { IsAfterReboot: true };
-        _ledger = new AgentLedger(cluster.Machinery.AgentTotal(machine.Total), cluster.Machinery.UpdateWindow);
+        _ledger = new AgentLedger(cluster.Machinery.AgentTotal(info.Resources), cluster.Machinery.UpdateWindow);
         if (kept is not null)
             _ledger.Restore(kept);
+        _ledger.Open(machine.Disk, cluster.World);
+        foreach (var pending in machine.Disk.Checkpoint.Pending)
+            Complete(pending);
         Process.Every(cluster.Settings.SlavePingTimeout / 2, () =>
         {
             Look();
@@ -61,6 +65,9 @@ internal sealed class AgentProcess : IAgentWork
 
     /// <summary>At that time it had begun another session than this one, and has it still.</summary>
     public bool HasLeft(Epoch epoch, TimeSpan at) => _session?.Epoch != epoch && _openedAt < at;
+
+    /// <summary>The agent's machine, if the agent lives and this is its session.</summary>
+    public AgentMachine? MachineIn(Epoch epoch) => Process.Alive && _session?.Epoch == epoch ? _machine : null;
 
     public void End()
     {
@@ -272,6 +279,10 @@ internal sealed class AgentProcess : IAgentWork
             case AgentCommandResult.Acknowledged:
                 TellDue();
                 break;
+            case AgentCommandResult.OperationApplied applied:
+                _cluster.Model.Operations.AgentHandled(Id!.Value, applied.Record);
+                Complete(applied.Record);
+                break;
             case AgentCommandResult.LaunchRefused refused:
                 foreach (var task in refused.Tasks)
                     Tell(refused.Framework, task.TaskId, _cluster.Model.Of(task.Name), TaskState.Lost);
@@ -279,6 +290,21 @@ internal sealed class AgentProcess : IAgentWork
                     _session?.Facts.Add(exit);
                 break;
         }
+    }
+
+    private void Complete(OperationRecord record)
+    {
+        if (record.HasOutcome)
+        {
+            _session?.Facts.Add(new AgentFact.OperationEnded(record, _ledger.Operations!.Total));
+            return;
+        }
+
+        Process.After(_cluster.World.Between(10, 8_000), () =>
+        {
+            _ = _machine.Disk.Erase(record.Operation.Resources);
+            Complete(_ledger.Operations!.EndErasure(record));
+        });
     }
 
     private sealed class Session

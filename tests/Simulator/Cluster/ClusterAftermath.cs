@@ -21,6 +21,8 @@ internal static class ClusterAftermath
                 return $"invariant 6: {machine.Running.First()} runs on {machine.Name}";
             if (agent.Count > 0)
                 return $"invariant 5: {machine.Name} keeps {agent.Snapshot().Tasks[0]} for acknowledgement";
+            if (cluster.Scenario.HasOperations && OperationModel.Unsettled(machine, silos.Find(agent.Id.Value)!.Machine!) is { } open)
+                return open;
         }
 
         foreach (var user in users)
@@ -87,8 +89,9 @@ internal static class ClusterAftermath
             if (slave.Machine is not { Connected: true, Removing: false } machine)
                 continue;
             outstanding += machine.OfferCount;
-            if (AllocationSlave.IsOfUse(machine.Total - machine.Offered) && users.Any(user => !user.IsOver
-                && cluster.Quota?.HasRoom(user.Info.Role) != false && (!user.Info.Checkpoint || machine.Info.Checkpoint)))
+            if (users.Any(user => !user.IsOver && (!user.Info.Checkpoint || machine.Info.Checkpoint)
+                && cluster.Quota?.HasRoom(user.Info.Role) != false
+                && AllocationSlave.IsOfUse((machine.Total - machine.Offered).NonShared.AllocatableTo(user.Info.Role))))
                 return $"invariant 7: of {slave.Id} only {machine.Offered} of {machine.Total} is offered";
         }
 

@@ -5,6 +5,7 @@ using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -65,6 +66,9 @@ internal sealed record ClusterMachinery
 
     /// <summary>Sees what follows from a step of a framework, before it is carried out.</summary>
     public Action<FrameworkEffects> FrameworkStep { get; init; } = _ => { };
+
+    /// <summary>What a restarted agent finds of its reservations and volumes.</summary>
+    public Func<ResourceCheckpoint, ResourceCheckpoint> ReadResources { get; init; } = stored => stored;
 
     /// <summary>What an agent believes to have.</summary>
     public Func<Values.Resources, Values.Resources> AgentTotal { get; init; } = total => total;

@@ -23,6 +23,8 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
 
     public IReadOnlyList<LaunchModel> Launches => _launches;
 
+    public OperationModel Operations => field ??= new(this, trace);
+
     /// <summary>Updates that frameworks were told.</summary>
     public int Told { get; private set; }
 
@@ -82,7 +84,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
     /// <summary>A slave grain has made a step (invariants 3 and 4).</summary>
     public void Stepped(SlaveMachine machine, SlaveEffects effects, string where)
     {
-        if (!machine.Total.Contains(machine.Used + machine.Offered))
+        if (!machine.Total.Contains(Operations.UsedOf(machine) + machine.Offered))
             Violate(4, $"{machine.Id} in {where}: {machine.Used} used and {machine.Offered} offered of {machine.Total}");
         foreach (var command in effects.Commands)
         {

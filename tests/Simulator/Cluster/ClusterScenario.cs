@@ -54,6 +54,9 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
     /// <summary>Half of the silos hear late that another one was declared dead, and call it until then.</summary>
     public bool NewsIsLate { get; init; }
 
+    /// <summary>Machines have disks, and frameworks and an operator make reservations and volumes.</summary>
+    public bool HasOperations { get; init; }
+
     /// <summary>Until then there are troubles; then everything heals.</summary>
     public TimeSpan Troubled { get; init; } = TimeSpan.FromSeconds(70);
 
@@ -79,6 +82,7 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
         var scenario = new ClusterScenario(seed, slaves, silos, random.Next(3) * 3, settings, [.. steps.OrderBy(step => step.At)])
         {
             Frameworks = [.. Enumerable.Range(0, frameworks).Select(_ => Plan(random, random.Next(5, 30)))],
+            HasOperations = seed % 5 == 3,
         };
         scenario = random.Next(3) == 0 ? scenario.WithLateNews(random) : scenario;
         return random.Next(3) == 0 ? scenario.WithPartitions(random) : scenario;

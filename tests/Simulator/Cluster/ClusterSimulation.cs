@@ -3,7 +3,11 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>What a run showed; without a violation, all is well. The trace is empty unless it was asked for.</summary>
-internal sealed record ClusterOutcome(string? Violation, int Events, int Launches, int Told, IReadOnlyList<string> Trace);
+internal sealed record ClusterOutcome(string? Violation, int Events, int Launches, int Told, IReadOnlyList<string> Trace)
+{
+    /// <summary>The operations that agents applied.</summary>
+    public IReadOnlyCollection<Protocol.OperationType> Operations { get; init; } = [];
+}
 
 /// <summary>
 /// The real rules of agents, slaves, frameworks, schedulers, the allocator and the registry, in silos and on machines that crash, pause and are cut off, over a network that is late, loses and doubles; then
@@ -38,6 +42,8 @@ internal sealed class ClusterSimulation
             _machines.Add(new AgentMachine(_cluster, i, Resources.Parse($"cpus:{random.Next(2, 6)};mem:{random.Next(2, 6) * 128}"), random.Next(4) > 0));
         for (var i = 0; i < scenario.Frameworks.Length; i++)
             _users.Add(new FrameworkUser(_cluster, i, scenario.Frameworks[i]));
+        if (scenario.HasOperations)
+            new RandomOperations(_cluster).StartOperator(_machines);
     }
 
     private SimulatedWorld World => _cluster.World;
@@ -48,7 +54,11 @@ internal sealed class ClusterSimulation
     {
         var simulation = new ClusterSimulation(scenario, machinery, traced);
         var violation = simulation.Run();
-        return new ClusterOutcome(violation, simulation.World.Events, simulation.Model.Launches.Count, simulation.Model.Told, simulation._trace ?? []);
+        return new ClusterOutcome(
+            violation, simulation.World.Events, simulation.Model.Launches.Count, simulation.Model.Told, simulation._trace ?? [])
+        {
+            Operations = simulation.Model.Operations.Applied,
+        };
     }
 
     private string? Run()

@@ -29,11 +29,13 @@ internal sealed class FrameworkUser
         {
             Id = new FrameworkId($"F{number}"),
             Name = "simulated",
-            Role = plan.Role,
+            Role = cluster.Scenario.HasOperations && number == 0 ? RandomOperations.Role : plan.Role,
             Checkpoint = plan.Checkpoint,
             FailoverTimeout = plan.FailoverTimeout,
             Capabilities = plan.IsPartitionAware ? [new(FrameworkCapabilityType.PartitionAware)] : [],
         };
+        if (cluster.Scenario.HasOperations && number != 2)
+            Info = Info with { Capabilities = Info.Capabilities.Add(new(FrameworkCapabilityType.SharedResources)) };
         UsesExecutors = plan.UsesExecutors;
         IsService = plan.IsService;
         cluster.World.After(cluster.World.Between(0, 5_000), Enter);

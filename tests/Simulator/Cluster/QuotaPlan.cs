@@ -24,6 +24,7 @@ internal sealed record QuotaPlan(QuotaUpdate Initial, QuotaUpdate Tightened, Tim
         return plain with
         {
             Quota = plan,
+            HasOperations = false,
             Settings = plain.Settings with { ImplicitRoles = true },
             Frameworks = [.. plain.Frameworks.Select(framework => framework with
             {

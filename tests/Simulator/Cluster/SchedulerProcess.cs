@@ -1,5 +1,6 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Sessions;
 using MesosOrleans.Values;
@@ -15,6 +16,7 @@ internal sealed class SchedulerProcess
     private readonly Dictionary<OfferId, Offer> _offers = [];
     private readonly Queue<StatusUpdate> _unread = new();
     private readonly HashSet<Guid> _handed = [];
+    private readonly PendingOperations _operations = new();
     private readonly Guid _id;
     private Session? _session;
     private TimeSpan _heardAt;
@@ -43,7 +45,7 @@ internal sealed class SchedulerProcess
 
     public IReadOnlyDictionary<OfferId, Offer> Offers => _offers;
 
-    public bool IsQuiet => _session is { Epoch: not null, Calls.Count: 0 } && _unread.Count == 0;
+    public bool IsQuiet => _session is { Epoch: not null, Calls.Count: 0 } && _unread.Count == 0 && _operations.All.IsEmpty;
 
     public override string ToString() =>
         $"{Process.Name}, epoch {_session?.Epoch?.Number}, {_session?.Calls.Count} calls on their way, {_unread.Count} updates unread{(_opening ? ", subscribing" : "")}";
@@ -115,6 +117,7 @@ internal sealed class SchedulerProcess
         _session = session;
         _offers.Clear();
         var subscription = SchedulerSessionRules.Subscription(_ledger, _user.Info, _id, isFirst: !_subscribedBefore);
+        subscription = subscription with { PendingOperations = _operations.All };
         _cluster.Network.Call<SubscribeAnswer>(
             Process,
             () => _cluster.Silos.Framework(_user.Id).HearsLong((FrameworkActivation grain, Action<SubscribeAnswer> reply, Action done) =>
@@ -208,10 +211,15 @@ internal sealed class SchedulerProcess
         _offers.Remove(offer.Id);
         var filters = new Filters { RefuseSeconds = _cluster.World.Random.Next(4) switch { 0 => 0, 1 => 1, 2 => 5, _ => 30 } };
         var tasks = new List<TaskInfo>();
+        var left = offer.Resources;
+        var random = _cluster.Scenario.HasOperations && offer.Role == RandomOperations.Role ? new RandomOperations(_cluster) : null;
+        var operations = random?.For(ref left) ?? [];
+        _operations.Add([.. operations.Select(operation => operation.Id!.Value)], offer.SlaveId, areAwaited: false);
         for (var i = _user.Wants && !_cluster.Chance(15) ? _cluster.World.Random.Next(1, 4) : 0; i > 0 && _user.Wants; i--)
         {
             // Now and then more than there is left.
             var task = _user.Want(offer.SlaveId, Resources.Parse($"cpus:{_cluster.World.Random.Next(1, 3)};mem:{_cluster.World.Random.Next(1, 3) * 64}"));
+            task = random is null ? task : task with { Resources = task.Resources + random.Take(ref left) };
             if (_ledger.Launch(_user.Id, task))
             {
                 _user.Launched(task);
@@ -223,7 +231,11 @@ internal sealed class SchedulerProcess
             }
         }
 
-        Add(new SchedulerCall.Accept(_cluster.Chance(2) ? [offer.Id, offer.Id] : [offer.Id], [.. tasks], filters) { FormerEnds = _ledger.FormerEnds([.. tasks]) });
+        Add(new SchedulerCall.Accept(_cluster.Chance(2) ? [offer.Id, offer.Id] : [offer.Id], [.. tasks], filters)
+        {
+            FormerEnds = _ledger.FormerEnds([.. tasks]),
+            Operations = [.. operations.Select(operation => new PlacedOperation(0, operation))],
+        });
     }
 
     private void Hand(SchedulerEvent happening)
@@ -236,6 +248,12 @@ internal sealed class SchedulerProcess
                 break;
             case SchedulerEvent.OfferRescinded rescinded:
                 _offers.Remove(rescinded.OfferId);
+                break;
+            case SchedulerEvent.OperationUpdated { Status: var status }:
+                _cluster.Model.Operations.Told(status.OperationId, status.State);
+                _operations.Complete(status);
+                if (status.Uuid is { } uuid)
+                    Add(new SchedulerCall.AcknowledgeOperation(status.OperationId, uuid));
                 break;
             case SchedulerEvent.Error error:
                 Over(error.Message);

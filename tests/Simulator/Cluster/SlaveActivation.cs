@@ -4,6 +4,7 @@ using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
+using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -137,6 +138,14 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public LedgerReport ReportLedger() => Cluster.Machinery.Report(_lifecycle.ReportLedger());
 
+    /// <summary>Takes an operator's operation.</summary>
+    public void Apply(OperationRecord record) => After(TimeSpan.Zero, () =>
+    {
+        if (_lifecycle.Apply(record, Cluster.Now, _effects) is not null)
+            Cluster.Model.Operations.Told(record.Operation.Id!.Value, OperationState.Error);
+        CarryOut();
+    });
+
     public bool Wake(SlaveInfo info)
     {
         Raise();
@@ -231,6 +240,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             Cluster.Machinery.SlaveStep(Machine, _effects);
             Cluster.Model.Stepped(Machine, _effects, Silo.Name);
             Cluster.Quota?.Stepped(_effects);
+            if (Cluster.Scenario.HasOperations)
+                Cluster.Model.Operations.Stepped(Machine, _effects, _agent?.Agent.MachineIn(_agent.Value.Epoch));
         }
 
         foreach (var command in _effects.Commands)

@@ -10,7 +10,7 @@ namespace MesosOrleans.Tests.Unit.Cli.Completion;
 public sealed class CompletionWordsTests
 {
     [Theory]
-    [InlineData("res", "resolve restore")]
+    [InlineData("res", "reserve resolve restore")]
     [InlineData("help ba", "batch backup")]
     [InlineData("completion ", "bash zsh fish")]
     [InlineData("tail --f", "--framework= --file= --follow")]
