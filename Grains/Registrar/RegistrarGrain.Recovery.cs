@@ -124,7 +124,7 @@ public sealed partial class RegistrarGrain
         }
 
         _pruneAt = RecoveryClock + _settings.Partitions.PruneInterval;
-        var due = RetentionRules.ToPrune(_retention.Unreachable, _settings.Partitions, _time.GetUtcNow());
+        var due = _rounds.BeginPruning(RetentionRules.ToPrune(_retention.Unreachable, _settings.Partitions, _time.GetUtcNow()));
         await Each(
             new Queue<AdmittedSlave>(due.Select(slave => _store.Current.Slaves.GetValueOrDefault(slave)).OfType<AdmittedSlave>()),
             slave => GrainFactory.Slave(slave.Id).AsReference<ISlaveTimeoutGrain>().Prune(slave.Info));

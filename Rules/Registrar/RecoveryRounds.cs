@@ -64,6 +64,17 @@ public sealed class RecoveryRounds(SlaveRecovery recovery, SlaveHolders holders)
         return verdict;
     }
 
+    /// <summary>
+    /// Lets the current activations remove these unreachable slaves. A late registration may have made a dead activation the holder,
+    /// which would block the removal for ever.
+    /// </summary>
+    public List<SlaveId> BeginPruning(IEnumerable<SlaveId> due)
+    {
+        var slaves = due.ToList();
+        slaves.ForEach(holders.Forget);
+        return slaves;
+    }
+
     private static void Refill<T>(Queue<T> queue, IEnumerable<T> items)
     {
         queue.Clear();

@@ -151,7 +151,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
         if (!Removals.TryDequeue(World.GetUtcNow(), out var slave))
         {
             var due = RetentionRules.ToPrune(Cluster.Records.Unreachable, Cluster.Settings.Partitions, World.GetUtcNow());
-            CallEach(new Queue<SlaveId>(due), PruneSlave, () => _isInRound = false);
+            CallEach(new Queue<SlaveId>(_rounds.BeginPruning(due)), PruneSlave, () => _isInRound = false);
             return;
         }
 
