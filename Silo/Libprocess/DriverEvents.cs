@@ -6,17 +6,20 @@ using MesosOrleans.Protocol.Libprocess;
 namespace MesosOrleans.Silo.Libprocess;
 
 /// <summary>Translates the events of the v1 API into the messages that scheduler drivers of every release take.</summary>
-internal static class DriverEvents
+/// <param name="scheme">Of the agents' HTTP.</param>
+/// <param name="masterMayMove">Drivers may later detect the master at another address.</param>
+internal sealed class DriverEvents(string scheme, bool masterMayMove)
 {
     /// <summary>Returns null for what drivers have no callback for: inverse offers and operation feedback.</summary>
-    public static (string Name, byte[] Body)? Of(SchedulerEvent happening, DriverState driver, FrameworkInfo framework, string scheme)
+    public (string Name, byte[] Body)? Of(SchedulerEvent happening, DriverState driver, FrameworkInfo framework)
     {
         var id = framework.Id!.Value;
+        // Framework messages must go through the master. A driver keeps this PID across leaders, and warns at each launch without one.
+        var agentPid = masterMayMove ? "" : driver.MasterPid;
         return new SchedulerEvents(framework, scheme).Of(happening) switch
         {
-            // Without agents' PIDs the driver sends framework messages through the master.
             { Offers.Offers: var offers } =>
-                Encode(SchedulerMessages.ResourceOffers, new() { Offers = offers, Pids = [.. offers.Select(_ => "")] }),
+                Encode(SchedulerMessages.ResourceOffers, new() { Offers = offers, Pids = [.. offers.Select(_ => agentPid)] }),
             { Rescind: { } rescind } => Encode(SchedulerMessages.RescindResourceOffer, rescind),
             { Update.Status: var status } => Encode(TaskMessages.StatusUpdate, UpdateOf(status, id, driver)),
             { Message: { } it } => Encode(TaskMessages.ExecutorToFramework, new(it.SlaveId, id, it.ExecutorId, it.Data)),

@@ -81,8 +81,9 @@ internal sealed class DriverForwarder(LibprocessTransport transport, IGrainFacto
                 return receipt;
             }
 
-            // A driver answers an error with a deactivation, which needs no second error.
-            if (batch.Items[^1] is not (DriverCall.Teardown or DriverCall.Submit { Call: SchedulerCall.Deactivate }))
+            // A driver still sends these while it stops, and needs no error then.
+            if (batch.Items.Any(call =>
+                call is not (DriverCall.Teardown or DriverCall.Submit { Call: SchedulerCall.Deactivate or SchedulerCall.Acknowledge })))
             {
                 refuse(sender, receipt is Receipt.Gone ? SubscribeAnswer.Removed : DriverSession.Disconnected);
             }

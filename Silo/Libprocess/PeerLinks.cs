@@ -1,5 +1,6 @@
 using System.Net;
 using MesosOrleans.Authentication;
+using MesosOrleans.Flags;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Libprocess;
@@ -9,8 +10,12 @@ using MesosOrleans.Protocol.Libprocess;
 namespace MesosOrleans.Silo.Libprocess;
 
 internal sealed class PeerLinks(
-    LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo) : IPeerLinks
+    LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo, FlagValues flags)
+    : IPeerLinks
 {
+    private readonly DriverEvents _events =
+        new(silo.Scheme, masterMayMove: flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null);
+
     public string? Validate(DriverState driver) => driver.Principal switch
     {
         _ when !transport.MayConnect(IPAddress.Parse(driver.Source), Pid.Parse(driver.Pid)) =>
@@ -23,10 +28,10 @@ internal sealed class PeerLinks(
     public IPeerLink Open(string pid)
     {
         var peer = Pid.Parse(pid);
-        return new PeerLink(transport.Link(peer), peer, silo.Scheme);
+        return new PeerLink(transport.Link(peer), peer, _events);
     }
 
-    private sealed class PeerLink(Link link, Pid peer, string scheme) : IPeerLink
+    private sealed class PeerLink(Link link, Pid peer, DriverEvents events) : IPeerLink
     {
         public Task Connected => link.Connected;
 
@@ -41,7 +46,7 @@ internal sealed class PeerLinks(
 
         public void Send(DriverState driver, FrameworkInfo framework, SchedulerEvent happening)
         {
-            if (DriverEvents.Of(happening, driver, framework, scheme) is var (name, body))
+            if (events.Of(happening, driver, framework) is var (name, body))
             {
                 link.Send(new Message(Pid.Parse(driver.MasterPid), peer.Id, name, body));
             }
