@@ -11,6 +11,7 @@ using MesosOrleans.Silo.Backup;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.Silo.Membership;
+using MesosOrleans.Silo.Migration;
 using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Silo.Web;
@@ -25,6 +26,11 @@ if (args is ["log", .. var asked])
 if (args is ["backup", ..])
 {
     return await LogCommand.Run((BackupCommand.Flags, BackupCommand.Run), args[1..]);
+}
+
+if (args is ["migrate", ..])
+{
+    return await LogCommand.Run((MigrateCommand.Flags, MigrateCommand.Run), args[1..]);
 }
 
 if (args is ["restore", ..])

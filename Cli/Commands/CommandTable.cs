@@ -65,6 +65,8 @@ internal static class CommandTable
             args => Task.FromResult(OtherProgram.Silo.Become(["backup", .. args])), Takes: ArgumentKind.Files),
         new("restore", "Restores a backup into an empty work directory or empty databases.",
             args => Task.FromResult(OtherProgram.Silo.Become(["restore", .. args])), Takes: ArgumentKind.Files),
+        new("migrate", "Reports what carries over from a Mesos cluster, and imports its registry.",
+            args => Task.FromResult(OtherProgram.Silo.Become(["migrate", .. args]))),
         new("config", "Shows or changes your default settings.",
             args => ConfigCommand.Run(args), () => ConfigCommand.Set, ArgumentKind.Settings),
         new("completion", "Prints a completion script for bash, zsh or fish.",

@@ -22,6 +22,8 @@ internal interface IPeerLink : IDisposable
 
     bool IsBehind { get; }
 
+    void Send(string fromPid, string name, byte[] body);
+
     void SendRegistered(DriverRegistration registration);
 
     void Send(DriverState driver, FrameworkInfo framework, SchedulerEvent happening);

@@ -24,6 +24,7 @@ public sealed partial class RegistrarGrain
     private readonly RemovalQueue _removals;
     private DateTimeOffset _pruneAt;
     private DateTimeOffset _restoreGraceEnd;
+    private bool _wasBehindMesos;
     private HashSet<SiloAddress>? _seen;
     private Task _round = Task.CompletedTask;
 
@@ -65,19 +66,28 @@ public sealed partial class RegistrarGrain
     {
         try
         {
-            if (_rounds.IsRestartDue)
+            // Imported agents stay with the Mesos masters for as long as those lead. Their time begins when the first one comes.
+            var takeover = _codec.Get(_store.Current.Records, RecordKinds.Takeover);
+            var isBehindMesos = takeover is { BeganAt: null };
+            if (_rounds.IsRestartDue || (_wasBehindMesos && !isBehindMesos))
             {
                 await Begin();
             }
 
+            _wasBehindMesos = isBehindMesos;
             await Each(_rounds.SlavesToWake, WakeSlave);
             await Each(_rounds.FrameworksToWake, framework => GrainFactory.Framework(framework).Wake());
             await KeepFrameworks();
-            Judge();
+            if (!isBehindMesos)
+            {
+                Judge();
+            }
+
             await Each(_rounds.SlavesToExpire, Expire);
             await TimeOutQueued();
             await Prune();
-            if (RecoveryClock >= _restoreGraceEnd && _store.Current.Records.Find(RecordKinds.RestoreGrace.Name) is { } grace)
+            if (RecoveryClock >= _restoreGraceEnd && takeover?.AwaitsFrameworks(_time.GetUtcNow()) != true
+                && _store.Current.Records.Find(RecordKinds.RestoreGrace.Name) is { } grace)
             {
                 await WriteRecords([_store.Current.Records.Next(grace.Kind, grace.Key, null)]);
             }

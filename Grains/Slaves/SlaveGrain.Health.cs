@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using MesosOrleans.MesosAgents;
 using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -15,6 +16,7 @@ public sealed partial class SlaveGrain
     public Task<bool> Wake(SlaveInfo info)
     {
         var isSettled = _lifecycle.Wake(info);
+        WakeMesosAgent();
         // The allocator may have heard last of an activation that another silo was lost with.
         _allocatorPump.Raise();
         return Task.FromResult(isSettled);
@@ -116,6 +118,7 @@ public sealed partial class SlaveGrain
                 _awaiting = Reaffirm();
                 break;
             case ProbeAction.AwaitAgent:
+                WakeMesosAgent();
                 _awaiting = Await();
                 break;
             case ProbeAction.Remove:
@@ -133,6 +136,14 @@ public sealed partial class SlaveGrain
         }
 
         return Task.CompletedTask;
+    }
+
+    private void WakeMesosAgent()
+    {
+        if (Machine is { Removing: false, Info: { LibprocessAddress: { Length: > 0 } address } info })
+        {
+            GrainFactory.GetGrain<IMesosAgentGrain>(address).Wake(info).Ignore();
+        }
     }
 
     private void BeginTimeout(string reason)

@@ -99,7 +99,9 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public async Task<RegisterAnswer> Register(AgentRegistration registration, IAgentObserver agent)
     {
-        registration = registration with { Info = registration.Info with { Id = Id, Principal = Caller.Principal } };
+        // A silo calls for a Mesos agent, and has authenticated it.
+        var principal = Caller.Principal ?? (registration.Info.LibprocessAddress is null ? null : registration.Info.Principal);
+        registration = registration with { Info = registration.Info with { Id = Id, Principal = principal } };
         if (SlaveValidation.Judge(registration) is { } unsound)
         {
             throw new InvalidOperationException(unsound);

@@ -2,6 +2,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
+using MesosOrleans.MesosAgents;
 using MesosOrleans.Quota;
 
 namespace MesosOrleans.Registrar;
@@ -56,4 +57,7 @@ public static class RecordKinds
 
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");
+
+    /// <summary>Set by <c>mesos migrate</c>.</summary>
+    public static readonly RecordKind<Takeover> Takeover = new("takeover");
 }

@@ -88,7 +88,8 @@ public static class RegistryRules
     private static RegistryVerdict Readmit(RegistryDraft registry, SlaveInfo info, bool strict)
     {
         var slave = info.Id!.Value;
-        if (registry.Find(slave)?.Info is { } stored && (stored.Resources != info.Resources || !stored.Attributes.Equals(info.Attributes)))
+        if (registry.Find(slave)?.Info is { } stored && (stored.Resources != info.Resources || !stored.Attributes.Equals(info.Attributes)
+            || stored.LibprocessAddress != info.LibprocessAddress || stored.MesosVersion != info.MesosVersion))
             return new RegistryVerdict.Mutated(slave);
         if (registry.IsRemoved(slave))
             return Removed(slave);

@@ -18,6 +18,15 @@ internal static class RestoreCommand
     public static async Task<int> Run(FlagValues flags, CancellationToken cancellation)
     {
         var registry = Prepare(BackupFile.Read(flags.Positional[0]));
+        await StartLog(registry, flags, cancellation);
+        await Console.Out.WriteLineAsync($"Restored {BackupCommand.Describe(registry)}.\n"
+            + "Start the silos without --registry_strict until all agents are back, or agents that joined after the backup are shut down.");
+        return ExitCodes.Ok;
+    }
+
+    /// <summary>Writes the registry as the first entry of the log that the flags name.</summary>
+    public static async Task StartLog(Registry registry, FlagValues flags, CancellationToken cancellation)
+    {
         await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } shared
             ? await ClusterDatabase.Open(shared, null, cancellation)
             : null;
@@ -51,10 +60,6 @@ internal static class RestoreCommand
         {
             await cluster.Adopt(found.Ensemble.Log, OfflineRegistry.ClusterIdOf(registry), cancellation);
         }
-
-        await Console.Out.WriteLineAsync($"Restored {BackupCommand.Describe(registry)}.\n"
-            + "Start the silos without --registry_strict until all agents are back, or agents that joined after the backup are shut down.");
-        return ExitCodes.Ok;
     }
 
     /// <summary>Allows for what may have happened after the backup: new frameworks, and new schedulers of the saved ones.</summary>

@@ -1,6 +1,7 @@
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Libprocess;
+using MesosOrleans.MesosAgents;
 
 namespace MesosOrleans.Silo.Libprocess;
 
@@ -17,6 +18,9 @@ internal static class LibprocessHosting
         .AddSingleton<LibprocessMaster>()
         .AddSingleton<IPeerLinks, PeerLinks>()
         .AddSingleton<PeerAuthentication>()
+        .AddSingleton<MesosAgentAdmission>()
+        .AddSingleton<MesosAgentEndpoint>()
+        .AddSingleton<IMesosAgentHost>(provider => provider.GetRequiredService<MesosAgentEndpoint>())
         .AddSingleton<DriverEndpoint>();
 
     public static void MapLibprocess(this WebApplication app)
@@ -24,5 +28,6 @@ internal static class LibprocessHosting
         PortSharing.Use(app);
         app.Services.GetRequiredService<PeerAuthentication>().Map();
         app.Services.GetRequiredService<DriverEndpoint>().Map();
+        app.Services.GetRequiredService<MesosAgentEndpoint>().Map();
     }
 }

@@ -39,6 +39,8 @@ internal sealed class PeerLinks(
 
         public bool IsBehind => link.IsBehind;
 
+        public void Send(string fromPid, string name, byte[] body) => link.Send(new Message(Pid.Parse(fromPid), peer.Id, name, body));
+
         public void SendRegistered(DriverRegistration registration) => link.Send(
             Pid.Parse(registration.Driver.MasterPid), peer,
             registration.IsReturning ? SchedulerMessages.FrameworkReregistered : SchedulerMessages.FrameworkRegistered,

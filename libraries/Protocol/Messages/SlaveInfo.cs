@@ -38,4 +38,12 @@ public sealed record SlaveInfo
     /// <summary>The address of the agent's HTTP endpoints as text; null if the agent did not say. Ours.</summary>
     [Id(101)]
     public string? Ip { get; init; }
+
+    /// <summary>The <c>ip:port</c> of a Mesos agent that has registered over libprocess; null for any other.</summary>
+    [Id(102)]
+    internal string? LibprocessAddress { get; init; }
+
+    /// <summary>The release that such an agent runs.</summary>
+    [Id(103)]
+    internal string? MesosVersion { get; init; }
 }
