@@ -13,7 +13,7 @@ namespace MesosOrleans.MesosAgents;
 /// <summary>
 /// Holds the agent's half of the session with a slave grain on behalf of a Mesos agent.
 /// <para>The session ends with the link or with either activation. The next ping then makes the agent register again. An agent before
-/// Mesos 0.21 cannot be asked to, so its mirror is stored before each batch of commands leaves, and registers when the agent answers.</para>
+/// Mesos 0.21 cannot be asked to, so its mirror is stored before commands leave, and registers when the agent answers.</para>
 /// </summary>
 [GrainType("mesos-agent"), KeepAlive]
 public sealed class MesosAgentGrain(

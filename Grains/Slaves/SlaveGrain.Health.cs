@@ -140,7 +140,7 @@ public sealed partial class SlaveGrain
 
     private void WakeMesosAgent()
     {
-        if (Machine is { Removing: false, Info: { LibprocessAddress: { Length: > 0 } address } info })
+        if (Machine?.Info is { LibprocessAddress: { Length: > 0 } address } info)
         {
             GrainFactory.GetGrain<IMesosAgentGrain>(address).Wake(info).Ignore();
         }
@@ -300,5 +300,6 @@ public sealed partial class SlaveGrain
         _agent?.Commands.Close();
         _gauges.Clear();
         _allocatorPump.Stop();
+        WakeMesosAgent();
     }
 }

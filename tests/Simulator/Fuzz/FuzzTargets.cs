@@ -20,6 +20,7 @@ internal static class FuzzTargets
         .. MessageTargets.All,
         .. SchedulerTargets.All,
         .. LibprocessTargets.All,
+        .. MigrationTargets.All,
         .. AuthenticationTargets.All,
         FuzzTarget.Format("resources", text => Resources.Parse(text), resources => resources.ToString(),
             "cpus:4;mem:1024;disk:1.5;ports:[31000-32000, 33000-33001]", "cpus(ads):2.5;mem(*):64;disks(ads):{sda1, sdb1}", ""),

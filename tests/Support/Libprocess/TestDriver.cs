@@ -1,10 +1,8 @@
 using System.Diagnostics;
-using System.Text;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Protocol.Libprocess;
-using static MesosOrleans.Protocol.Libprocess.AuthenticationMessages;
 
 namespace MesosOrleans.Tests.Support;
 
@@ -18,21 +16,7 @@ internal sealed class TestDriver(string master, bool isLegacy = false, TlsIdenti
 
     public FrameworkId Id { get; set; }
 
-    public async Task<bool> LogIn(Credential credential, Action? beforeEachStep = null)
-    {
-        var client = $"authenticatee({Random.Shared.Next()})";
-        await Step(Authenticate, new(Peer.Pid.ToString()));
-        await Step(AuthenticationStart, new((await Peer.Receive(AuthenticationMechanisms)).Mechanisms.Single()));
-        var challenge = Encoding.UTF8.GetString((await Peer.Receive(AuthenticationStep)).Data.AsSpan());
-        await Step(AuthenticationStep, new([.. Encoding.UTF8.GetBytes(CramMd5.Respond(credential, challenge))]));
-        return (await Peer.Receive("end of the exchange", message => message.To == client)).Name == AuthenticationCompleted.Name;
-
-        Task Step<T>(MessageType<T> type, T message)
-        {
-            beforeEachStep?.Invoke();
-            return Peer.Send(type, message, client);
-        }
-    }
+    public Task<bool> LogIn(Credential credential, Action? beforeEachStep = null) => Peer.LogIn(credential, beforeEachStep);
 
     public Task Subscribe(FrameworkInfo info, bool force = false, params string[] suppressed) =>
         isLegacy && info.Id is null ? Peer.Send(SchedulerMessages.RegisterFramework, new(info))

@@ -6,9 +6,11 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using System.Threading.Channels;
+using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol.Libprocess;
+using static MesosOrleans.Protocol.Libprocess.AuthenticationMessages;
 
 namespace MesosOrleans.Tests.Support;
 
@@ -48,16 +50,29 @@ internal sealed class TestPeer : IAsyncDisposable
     /// <summary>How often each kind of message has arrived.</summary>
     public ConcurrentDictionary<string, int> Counts { get; } = new();
 
+    /// <summary>Gives the answer to a message that is answered at once, such as a ping, or null.</summary>
+    public Func<Message, (string Name, byte[] Body)?>? Responder { get; init; }
+
+    public async Task<bool> LogIn(Credential credential, Action? beforeEachStep = null)
+    {
+        var client = $"authenticatee({Random.Shared.Next()})";
+        await Step(Authenticate, new(Pid.ToString()));
+        await Step(AuthenticationStart, new((await Receive(AuthenticationMechanisms)).Mechanisms.Single()));
+        var challenge = Encoding.UTF8.GetString((await Receive(AuthenticationStep)).Data.AsSpan());
+        await Step(AuthenticationStep, new([.. Encoding.UTF8.GetBytes(CramMd5.Respond(credential, challenge))]));
+        return (await Receive("end of the exchange", message => message.To == client)).Name == AuthenticationCompleted.Name;
+
+        Task Step<T>(MessageType<T> type, T message)
+        {
+            beforeEachStep?.Invoke();
+            return Send(type, message, client);
+        }
+    }
+
     public Task Send<T>(MessageType<T> type, T message, string? actor = null) => Send(type.Name, type.Write(message), actor);
 
-    public async Task Send(string name, byte[] body, string? actor = null)
-    {
-        var from = Pid with { Id = actor ?? Pid.Id };
-        var head = $"POST /{Target.Id}/{name} HTTP/1.{(IsLegacy ? 0 : 1)}\r\nUser-Agent: libprocess/{from}\r\n"
-            + (IsLegacy ? "Connection: Keep-Alive\r\n" : $"Libprocess-From: {from}\r\nConnection: Keep-Alive\r\nHost: \r\n")
-            + (body.Length == 0 ? "\r\n" : "Transfer-Encoding: chunked\r\n\r\n");
-        await (_link ??= await Connect()).WriteAsync(new CapturedMessage("", "", head, body).Wire);
-    }
+    public async Task Send(string name, byte[] body, string? actor = null) =>
+        await (_link ??= await Connect()).WriteAsync(Frame(name, body, actor));
 
     /// <summary>The next message goes on a new connection.</summary>
     public void Unlink() => Interlocked.Exchange(ref _link, null)?.Dispose();
@@ -97,6 +112,15 @@ internal sealed class TestPeer : IAsyncDisposable
         Unlink();
         await _exit.CancelAsync();
         await _accepting;
+    }
+
+    private byte[] Frame(string name, byte[] body, string? actor = null)
+    {
+        var from = Pid with { Id = actor ?? Pid.Id };
+        var head = $"POST /{Target.Id}/{name} HTTP/1.{(IsLegacy ? 0 : 1)}\r\nUser-Agent: libprocess/{from}\r\n"
+            + (IsLegacy ? "Connection: Keep-Alive\r\n" : $"Libprocess-From: {from}\r\nConnection: Keep-Alive\r\nHost: \r\n")
+            + (body.Length == 0 ? "\r\n" : "Transfer-Encoding: chunked\r\n\r\n");
+        return new CapturedMessage("", "", head, body).Wire;
     }
 
     private async Task<Stream> Connect()
@@ -139,16 +163,26 @@ internal sealed class TestPeer : IAsyncDisposable
             await (Tls?.AsServer((SslStream)stream, silosOnly: true, _exit.Token) ?? Task.CompletedTask);
             await MessageReceiver.Run(PipeReader.Create(stream), PipeWriter.Create(stream), parser, Take, TimeProvider.System, _exit.Token);
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException or AuthenticationException)
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException)
         {
             // The end of an incoming connection means nothing to libprocess.
         }
     }
 
-    private ValueTask<HttpStatusCode> Take(MessageHead head, ReadOnlyMemory<byte>? body)
+    private async ValueTask<HttpStatusCode> Take(MessageHead head, ReadOnlyMemory<byte>? body)
     {
         Counts.AddOrUpdate(head.Name, 1, (_, count) => count + 1);
-        _inbox.Writer.TryWrite(new Message(head.From, head.To, head.Name, body!.Value));
-        return new(HttpStatusCode.Accepted);
+        var message = new Message(head.From, head.To, head.Name, body!.Value);
+        if (Responder?.Invoke(message) is var (name, answer))
+        {
+            await using var connection = await Connect();
+            await connection.WriteAsync(Frame(name, answer));
+        }
+        else
+        {
+            _inbox.Writer.TryWrite(message);
+        }
+
+        return HttpStatusCode.Accepted;
     }
 }
