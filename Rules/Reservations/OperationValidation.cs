@@ -83,7 +83,33 @@ public static class OperationValidation
             { IsShared: true, IsVolume: false } => "Only persistent volumes can be shared",
             { Disk.Volume: not null, IsVolume: false } => "A volume needs 'persistence'",
             _ => Stack(entry.Reservations),
-        });
+        }) ?? Overlap(resources);
+
+    /// <summary>
+    /// The ledger checks only the sum of what the entries consume. That sum hides a port that is named twice, and joins the parts of a
+    /// MOUNT disk, whose volumes would then share one directory.
+    /// </summary>
+    private static string? Overlap(Resources resources)
+    {
+        var (mounts, items) = (new HashSet<DiskSource>(), Resources.Empty);
+        foreach (var entry in resources.Others)
+        {
+            if (entry.Disk?.Source is { Type: DiskSourceType.Mount } mount && !mounts.Add(mount))
+            {
+                return $"{entry}: A MOUNT disk cannot be divided, so name it once and whole";
+            }
+
+            var own = entry.Type == ValueType.Scalar ? default : Resources.Of(entry).Flatten();
+            if (items.Intersect(own).Entries is [var twice])
+            {
+                return $"{entry}: Another entry also names {twice.ValueText}, which can have only one reservation";
+            }
+
+            items += own;
+        }
+
+        return null;
+    }
 
     private static string? Stack(ImmutableArray<Reservation> stack) =>
         stack.Any(entry => entry.Role == Resource.AnyRole) ? "Role '*' cannot have reservations: name a role"

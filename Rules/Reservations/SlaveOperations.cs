@@ -209,15 +209,19 @@ public sealed class SlaveOperations(SlaveLedger ledger)
 
     /// <summary>
     /// Most operations take one flush, so the whole slave waits, and the results of one call arrive in one offer. Deleting a volume can
-    /// take long, so only the free space of its disk waits, under whichever reservation later operations have given it.
+    /// take long, so only the free space of its disk waits, under whichever reservation later operations have given it, and a
+    /// new volume in the same directory.
     /// </summary>
     private void Withhold()
     {
         var pending = _records.Where(record => !record.HasOutcome).Select(record => record.Operation).ToList();
-        var disks = pending.SelectMany(operation => operation.Resources.List).Select(entry => entry.Disk?.Source).ToHashSet();
+        var named = pending.SelectMany(operation => operation.Resources.List).ToList();
+        var disks = named.Select(entry => entry.Disk?.Source).ToHashSet();
+        var volumes = named.Select(entry => (entry.Role, entry.Disk?.Persistence?.Id)).ToHashSet();
         ledger.Withhold(pending.Count == 0 ? null
             : pending.Exists(operation => operation.Type != OperationType.Destroy) ? _ => true
             : entry => entry.Name == "disk" && disks.Contains(entry.Disk?.Source)
-                && (!entry.IsVolume || entry.Disk!.Source?.Type == DiskSourceType.Mount));
+                && (!entry.IsVolume || entry.Disk!.Source?.Type == DiskSourceType.Mount
+                    || volumes.Contains((entry.Role, entry.Disk.Persistence!.Id))));
     }
 }

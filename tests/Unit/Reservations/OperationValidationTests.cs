@@ -12,6 +12,7 @@ public sealed class OperationValidationTests
     private static readonly Resources Free = Cpu.Flatten();
     private static readonly Resources Ads = Free.Reserve(new("ads", "bob"));
     private static readonly Resource OnMount = Data.WithSource(new(DiskSourceType.Mount, "/mnt"));
+    private static readonly Resources Mount = Resources.Of(OnMount.WithoutVolume().Unreserve());
 
     private static readonly (OfferOperation Operation, string Rule)[] Invalid =
     [
@@ -28,6 +29,10 @@ public sealed class OperationValidationTests
         (Reserve(Cpu + Cpu) with { Source = Ads + Free }, "reserved alike"),
         (Reserve(Cpu) with { Source = Cpu }, "already has"),
         (Reserve(Cpu) with { Source = Resources.Parse("cpus(ads):1") }, "static reservation"),
+        (ReserveApart(Resources.Parse("ports:[1-5]"), Resources.Parse("ports:[5-9]")), "also names [5-5]"),
+        (ReserveApart(Resources.Parse("cards:{a,b}"), Resources.Parse("cards:{b}")), "also names {b}"),
+        (ReserveApart(Mount, Mount), "cannot be divided"),
+        (Create(OnMount, OnMount.AsVolume("w", "data", "ann")), "cannot be divided"),
         (Unreserve(Free), "not dynamically reserved"),
         (Unreserve(Resources.Of(Data)), "destroy the persistent volume first"),
         (Create(Space), "not a persistent volume"),
@@ -91,4 +96,16 @@ public sealed class OperationValidationTests
             asked);
         Assert.NotNull(OperationAuthorization.Denial(Reserve(Cpu + Ads), null, (_, role) => role == "ads"));
     }
+
+    [Fact]
+    public void One_operation_may_give_separate_ports_and_disks_to_several_reservations()
+    {
+        var otherMount = Mount.Select(disk => disk.WithSource(new(DiskSourceType.Mount, "/other")));
+        var reserve = ReserveApart(Resources.Parse("cpus:1;ports:[1-4]") + Mount, Resources.Parse("cpus:1;ports:[5-9]") + otherMount);
+
+        Assert.Null(OperationValidation.Validate(reserve, "ann"));
+    }
+
+    private static OfferOperation ReserveApart(Resources first, Resources second) =>
+        Reserve(first.Reserve(Eng) + second.Reserve(Eng with { Labels = [new("app", "db")] }));
 }

@@ -77,6 +77,18 @@ public sealed class SlaveOperationsTests
     }
 
     [Fact]
+    public void A_volume_that_is_created_again_is_withheld_while_its_former_data_is_deleted()
+    {
+        _scene.Create(Data);
+        _scene.Create(SharedData);
+        _scene.Accept(Destroy(Data), Create(Data));
+        _scene.Deliver(erases: false);
+
+        Assert.Null(_scene.Offer(Resources.Of(Data)));
+        Assert.NotNull(_scene.Offer(Resources.Of(SharedData)));
+    }
+
+    [Fact]
     public void A_failure_at_the_agent_undoes_the_operation_and_those_that_needed_it()
     {
         _scene.Accept(Reserve(Resources.Of(Space)), Create(Data), Reserve(Cpu));
