@@ -8,6 +8,9 @@ public static class OfferSteps
 {
     private static readonly Resources Room = Resources.Parse("cpus:1;mem:256");
 
+    // With a short filter, two parts of an agent could come back in turns and never merge.
+    private static readonly Filters UntilRevived = new() { RefuseSeconds = 3600 };
+
     /// <summary>Declines offers until one has the resources, and room for a few tasks.</summary>
     public static async Task<Offer> OfferWith(this TestFramework framework, Resources needed)
     {
@@ -16,9 +19,10 @@ public static class OfferSteps
         {
             offer = await framework.Offer();
             if (offer.Resources.Contains(needed + Room)) return true;
-            framework.Scheduler.Decline(offer, Filters.None);
+            framework.Scheduler.Decline(offer, UntilRevived);
             return false;
         });
+        framework.Scheduler.Revive();
         return offer;
     }
 

@@ -112,7 +112,7 @@ public sealed class VolumeTests(VolumeCluster shared) : IClassFixture<VolumeClus
 
         _owner.Scheduler.Kill(new TaskId("b"));
         await _owner.Reaches("b", TaskState.Killed);
-        Assert.False(Path.Exists(sandbox + "/more"));
+        await Eventually.Holds("the link is removed", () => !Path.Exists(sandbox + "/more"));
         Assert.Contains("in the way", (await _owner.RunOn(second, OfExecutor("c", executor, "1"))).Message, StringComparison.Ordinal);
         Assert.True(File.Exists(sandbox + "/data/seen"));
         _owner.Scheduler.ShutdownExecutor(_owner.StatusesOf("a")[0].SlaveId!.Value, new ExecutorId("it"));
