@@ -17,19 +17,27 @@ internal sealed class ReservationUsage
 {
     private static readonly Comparer<Resource> ByIdentity = Comparer<Resource>.Create((a, b) => a.CompareIdentity(b));
 
+    /// <summary>Compared by reference. Most steps of a slave leave both lists alone, and need not walk its reservations.</summary>
+    private (Resource[]? Total, Resource[]? Used) _observed;
+
     public ImmutableArray<ReservationUse> All { get; private set; } = [];
 
-    public void Restore(ImmutableArray<ReservationUse> stored) => All = [.. stored.OrderBy(use => use.Resource, ByIdentity)];
+    public void Restore(ImmutableArray<ReservationUse> stored)
+    {
+        All = [.. stored.OrderBy(use => use.Resource, ByIdentity)];
+        _observed = default;
+    }
 
     /// <summary>Call after the total or its use has changed. New entries count as made by <paramref name="madeBy"/>.</summary>
     /// <returns>True if <see cref="All"/> has changed.</returns>
     public bool Observe(Resources total, Resources used, DateTimeOffset now, FrameworkId? madeBy = null)
     {
-        if (All.IsEmpty && !total.HasDetails)
+        if ((All.IsEmpty && !total.HasDetails) || _observed == (total.Rest, used.Rest))
         {
             return false;
         }
 
+        _observed = (total.Rest, used.Rest);
         var before = All;
         var known = before.Select(use => use.Resource).ToArray();
         All = [.. total.Rest.Where(entry => entry.IsDynamicallyReserved || entry.IsVolume).Select(entry =>

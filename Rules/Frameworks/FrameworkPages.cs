@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Frameworks;
@@ -50,13 +51,13 @@ public static class FrameworkPages
         {
             if (!task.State.IsTerminal())
             {
-                SumOf(held, task.Role ?? Resource.AnyRole) += task.Resources;
+                SumOf(held, task.Role ?? Resource.AnyRole) += task.Resources.Amounts();
             }
         }
 
         foreach (var offer in view.Offers)
         {
-            SumOf(held, offer.Role) += offer.Resources;
+            SumOf(held, offer.Role) += offer.Resources.Amounts();
         }
 
         return [.. held.Select(role => new FrameworkShare(new FrameworkRole(view.Info.Id ?? default, role.Key), role.Value))];

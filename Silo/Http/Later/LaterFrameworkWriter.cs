@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 
@@ -34,7 +35,7 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json, ILookup<FrameworkI
         foreach (var offer in page.Offers)
         {
             Reach(1);
-            _offered += offer.Resources;
+            _offered += offer.Resources.Amounts();
             json.WriteStartObject();
             json.WriteString("id", offer.Id.Value);
             json.WriteString("framework_id", offer.FrameworkId.Value);
@@ -49,7 +50,7 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json, ILookup<FrameworkI
         foreach (var task in page.Tasks)
         {
             Reach(2);
-            _used += task.Resources;
+            _used += task.Resources.Amounts();
             json.WriteTask(task);
         }
     }
@@ -76,7 +77,7 @@ public sealed class LaterFrameworkWriter(Utf8JsonWriter json, ILookup<FrameworkI
     private void WriteExecutor(PlacedExecutor executor)
     {
         var info = executor.Info;
-        _used += info.Resources;
+        _used += info.Resources.Amounts();
         json.WriteStartObject();
         json.WriteString("executor_id", info.ExecutorId.Value);
         json.WriteString("framework_id", info.FrameworkId?.Value);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Slaves;
 using MesosOrleans.Tasks;
 using MesosOrleans.Values;
@@ -40,13 +41,13 @@ public sealed class SummaryWriter(Utf8JsonWriter json, ILookup<FrameworkId?, Pla
 
         foreach (var offer in page.Offers)
         {
-            _offered += offer.Resources;
+            _offered += offer.Resources.Amounts();
         }
 
         foreach (var task in page.Tasks)
         {
             Add(task);
-            _used += task.Resources;
+            _used += task.Resources.Amounts();
         }
     }
 
@@ -60,7 +61,7 @@ public sealed class SummaryWriter(Utf8JsonWriter json, ILookup<FrameworkId?, Pla
 
         foreach (var executor in executors[_framework.Info.Id])
         {
-            _used += executor.Info.Resources;
+            _used += executor.Info.Resources.Amounts();
         }
 
         json.BeginFramework(_framework);

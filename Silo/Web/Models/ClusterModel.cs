@@ -72,9 +72,10 @@ public sealed class ClusterModel
         {
             if (slave.RegisteredAt is not null)
             {
+                // Without Flatten, the sums would grow with each labelled reservation, and merge the shared volumes of different agents.
                 total += slave.Info.Resources;
-                used += slave.Used;
-                offered += slave.Offered;
+                used += slave.Used.Flatten();
+                offered += slave.Offered.Flatten();
             }
         }
 
