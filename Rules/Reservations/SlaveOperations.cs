@@ -41,7 +41,7 @@ public sealed class SlaveOperations(SlaveLedger ledger)
             var shown = registration.Operations.FirstOrDefault(record => record.Uuid == sent.Uuid);
             if (shown?.HasOutcome != false)
             {
-                effects.EndedOperations.Add(shown ?? FrameworkOperations.Dropped(sent));
+                effects.EndedOperations.Add(shown ?? Missing(sent));
             }
         }
 
@@ -141,6 +141,11 @@ public sealed class SlaveOperations(SlaveLedger ledger)
         _records.Clear();
         (lost.UnreachableSince is null ? effects.EndedOperations : _records).AddRange(open);
     }
+
+    // Another activation may have served the agent in between, and it acknowledges an operator's operation without telling anybody.
+    private static OperationRecord Missing(OperationRecord sent) => sent.FrameworkId is null
+        ? sent with { State = OperationState.Unreachable, Message = "The agent reconnected before it reported the outcome" }
+        : FrameworkOperations.Dropped(sent);
 
     private static FrameworkId? Listener(OperationRecord record) => record.Operation.Id is null ? null : record.FrameworkId;
 
