@@ -39,7 +39,8 @@ internal static class CommandTable
         List(AllListings.OfFrameworks),
         List(AllListings.Offers),
         List(AllListings.Roles),
-        new("quota", "Lists, sets or removes the guarantees and limits of roles.", args => QuotaCommand.Run(args), () => QuotaCommand.Set),
+        new("quota", "Lists, sets or removes the guarantees and limits of roles.", args => QuotaCommand.Run(args), () => QuotaCommand.Set)
+            { Subcommands = () => QuotaCommand.Verbs },
         new("events", "Prints cluster changes as they happen.", args => EventsCommand.Run(args), () => EventsCommand.Set),
         new("ls", "Lists a task's sandbox.", args => LsCommand.Run(args), () => LsCommand.Set, ArgumentKind.Tasks),
         new("cat", "Prints a file from a task's sandbox.", args => CatCommand.Run(args), () => CatCommand.Set, ArgumentKind.Tasks),

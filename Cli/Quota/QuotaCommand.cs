@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Commands;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Flags;
 using MesosOrleans.Operators;
@@ -24,6 +25,12 @@ internal static class QuotaCommand
         "mesos quota", "Lists, sets or removes the guarantees and limits of roles.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Guarantee, Limit, Force],
         "[list [ROLE] | set ROLE | remove ROLE]");
+
+    public static readonly Command[] Verbs =
+    [
+        Verb("list", "Shows guarantees, limits and consumption."), Verb("set", "Changes a role's quota."),
+        Verb("remove", "Removes a role's quota."),
+    ];
 
     public static async Task<int> Run(string[] args)
     {
@@ -57,6 +64,8 @@ internal static class QuotaCommand
         await Console.Out.WriteAsync(isJson ? ListingText.Json(quotas) : Table(quotas));
         return ExitCodes.Ok;
     }
+
+    private static Command Verb(string name, string summary) => new(name, summary, args => Run([name, .. args]), () => Set);
 
     private static string? Validate(FlagValues values) => (values.Positional, (values.Get(Guarantee) ?? values.Get(Limit)).HasValue) switch
     {

@@ -110,19 +110,31 @@ internal sealed class AllocationSlave(SlaveId id)
     }
 
     /// <summary>What is proposed is not available any more, unless it is shared.</summary>
-    public void Propose(AllocationFramework framework, Resources candidate)
+    /// <param name="framework">Who is to be offered it.</param>
+    /// <param name="offer">All of it.</param>
+    /// <param name="unreservedPart">See <see cref="OfferChooser.UnreservedPart"/>.</param>
+    public void Propose(AllocationFramework framework, Resources offer, Resources? unreservedPart)
     {
-        SetUnreserved(Unreserved - candidate);
-        _reserved?.Remove(framework.Role.Name, Features.HasFlag(ResourceFeatures.Shared) ? candidate.NonShared : candidate);
+        SetUnreserved(Unreserved - (unreservedPart ?? offer));
+        if (_reserved is not null && unreservedPart is { } part)
+        {
+            framework.Allocate(part + _reserved.RemoveOwn(framework.Role.Name));
+        }
+        else
+        {
+            _reserved?.Remove(framework.Role.Name, offer.NonShared);
+            framework.Allocate(offer);
+        }
+
         _reserved = _reserved is { IsEmpty: false } ? _reserved : null;
-        Proposed.Add((framework, candidate));
+        Proposed.Add((framework, offer));
     }
 
-    /// <summary>Gets what is unreserved, or reserved for the role or an ancestor (rule 7.2). False if that cannot make an offer.</summary>
-    public bool TryGetCandidate(string role, out Resources candidate)
+    /// <summary>Gets what is free for the role besides <see cref="Unreserved"/>. False if the two cannot make an offer.</summary>
+    public bool TryGetReserved(string role, out Resources reserved, out bool isInherited)
     {
-        var reserved = _reserved?.For(role) ?? default;
-        candidate = reserved.IsEmpty ? Unreserved : Unreserved + reserved;
+        isInherited = false;
+        reserved = _reserved is null ? default : _reserved.For(role, out isInherited);
         return _isUnreservedOfUse || !reserved.IsEmpty;
     }
 

@@ -19,6 +19,33 @@ public sealed class DrfPool
 
     public void Subtract(Resources resources) => Change(resources, -1);
 
+    /// <summary>The same shares in few entries, for resources that will be counted more than once.</summary>
+    internal static Resources Condense(Resources resources)
+    {
+        var (cpus, disk, mem) = resources.Common;
+        Resources others = default;
+        foreach (var entry in resources.Others)
+        {
+            switch (Counts(entry) ? entry.Name : null)
+            {
+                case "cpus":
+                    cpus += entry.Milli;
+                    break;
+                case "disk":
+                    disk += entry.Milli;
+                    break;
+                case "mem":
+                    mem += entry.Milli;
+                    break;
+                case not null:
+                    others += Resources.Of(entry);
+                    break;
+            }
+        }
+
+        return Resources.OfCommon(cpus, disk, mem) + others;
+    }
+
     /// <summary>Adds <paramref name="resources"/>, <paramref name="sign"/> times, to sums that are ordered as this pool's.</summary>
     internal void Sum(ref Int128[] sums, Resources resources, int sign)
     {
@@ -29,7 +56,7 @@ public sealed class DrfPool
         sums[2] += (Int128)mem * sign;
         foreach (var entry in resources.Others)
         {
-            if (entry.Type == ValueType.Scalar && (entry.Role == Resource.AnyRole || IsReservedFromPool(entry)))
+            if (Counts(entry))
             {
                 var index = IndexOf(entry.Name);
                 Array.Resize(ref sums, _names.Count);
@@ -56,9 +83,9 @@ public sealed class DrfPool
         return dominant;
     }
 
-    // Or a role could escape its share by reserving. A shared volume is left out, because each of its users would count it.
-    private static bool IsReservedFromPool(Resource entry) =>
-        entry is { Details.Stack: [{ Type: ReservationType.Dynamic }, ..], IsShared: false };
+    // A role must not escape its share by reserving. A shared volume is left out, because each of its users would count it.
+    private static bool Counts(Resource entry) => entry.Type == ValueType.Scalar
+        && entry is { Role: Resource.AnyRole } or { Details.Stack: [{ Type: ReservationType.Dynamic }, ..], IsShared: false };
 
     private void Change(Resources resources, int sign)
     {

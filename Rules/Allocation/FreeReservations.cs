@@ -8,21 +8,21 @@ namespace MesosOrleans.Allocation;
 /// </summary>
 internal sealed class FreeReservations
 {
-    private readonly (string Role, Resources Free)[] _groups;
+    private readonly Group[] _groups;
 
-    private FreeReservations((string, Resources)[] groups) => _groups = groups;
+    private FreeReservations(Group[] groups) => _groups = groups;
 
     public bool IsEmpty => Array.TrueForAll(_groups, static group => group.Free.IsEmpty);
 
     /// <summary>Null if nothing is reserved.</summary>
     public static FreeReservations? Of(Resources available)
     {
-        (string Role, Resources Free)[] groups = [];
+        Group[] groups = [];
         foreach (var entry in available.Others)
         {
             if (entry.Role != Resource.AnyRole && !Has(groups, entry.Role))
             {
-                groups = [.. groups, (entry.Role, available.ForRole(entry.Role))];
+                groups = [.. groups, new(entry.Role, available.ForRole(entry.Role))];
             }
         }
 
@@ -30,14 +30,16 @@ internal sealed class FreeReservations
     }
 
     /// <summary>What is reserved for the role or one of its ancestors.</summary>
-    public Resources For(string role)
+    public Resources For(string role, out bool isInherited)
     {
+        isInherited = false;
         Resources sum = default;
         foreach (ref readonly var group in _groups.AsSpan())
         {
             if (!group.Free.IsEmpty && RolePath.IsWithin(role, group.Role))
             {
                 sum += group.Free;
+                isInherited |= group.Role.Length < role.Length;
             }
         }
 
@@ -50,12 +52,28 @@ internal sealed class FreeReservations
         {
             if (RolePath.IsWithin(role, group.Role))
             {
-                group.Free -= taken;
+                group = new(group.Role, group.Free - taken);
             }
         }
     }
 
-    private static bool Has((string Role, Resources Free)[] groups, string role)
+    /// <summary>Removes all of the role's own reservations, and returns them condensed.</summary>
+    public Resources RemoveOwn(string role)
+    {
+        foreach (ref var group in _groups.AsSpan())
+        {
+            if (group.Role == role)
+            {
+                var condensed = group.Condensed;
+                group = new(role, default);
+                return condensed;
+            }
+        }
+
+        return default;
+    }
+
+    private static bool Has(Group[] groups, string role)
     {
         foreach (ref readonly var group in groups.AsSpan())
         {
@@ -66,5 +84,10 @@ internal sealed class FreeReservations
         }
 
         return false;
+    }
+
+    private readonly record struct Group(string Role, Resources Free)
+    {
+        public Resources Condensed { get; } = DrfPool.Condense(Free);
     }
 }

@@ -173,9 +173,8 @@ public sealed partial class HierarchicalAllocator
             return null;
         }
 
-        slave.Propose(framework, chooser.Offer);
-        framework.Allocate(chooser.Offer);
-        _quota?.Take(framework.Role.Quota!, chooser.Offer);
+        slave.Propose(framework, chooser.Offer, chooser.UnreservedPart);
+        _quota?.Take(framework.Role.Quota!, chooser.UnreservedPart ?? chooser.Offer);
         return new OfferProposal(slave.Id, framework.Holder, chooser.Offer) { Basis = _quota is null ? null : slave.Basis };
     }
 

@@ -14,6 +14,12 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
     /// <summary>What the framework that <see cref="Choose"/> returned is to be offered.</summary>
     public Resources Offer { get; private set; }
 
+    /// <summary>
+    /// Set in the usual case that the rest of the offer is all of the role's own reservations. Those cost no quota and move as one
+    /// group, so their number does not matter.
+    /// </summary>
+    public Resources? UnreservedPart { get; private set; }
+
     /// <summary>Quota kept something from some role.</summary>
     public bool HasCut { get; private set; }
 
@@ -46,8 +52,8 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
     private AllocationFramework? ChooseIn(AllocationRole role)
     {
         if (role.Frameworks.Count == 0
-            || !slave.TryGetCandidate(role.Name, out var candidate)
-            || (_isForGuarantee && !quota!.IsEntitled(role.Quota!, slave.Unreserved)))
+            || (_isForGuarantee && !quota!.IsEntitled(role.Quota!, slave.Unreserved))
+            || !slave.TryGetReserved(role.Name, out var reserved, out var isInherited))
         {
             return null;
         }
@@ -61,9 +67,16 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
             if (features != shapedFor)
             {
                 shapedFor = features;
-                Offer = Cut(role, features == slave.Features ? candidate : candidate.VisibleTo(features));
+                var seesAll = features == slave.Features && !features.HasFlag(ResourceFeatures.Shared);
+                UnreservedPart = seesAll && !isInherited ? Cut(role, slave.Unreserved) : null;
+                Offer = UnreservedPart is { } part ? part + reserved : Cut(role, (slave.Unreserved + reserved).VisibleTo(features));
+                if (_isForGuarantee && !quota!.IsEntitled(role.Quota!, UnreservedPart ?? Offer.Unreserved))
+                {
+                    Offer = default;
+                }
+
                 isOfUse = AllocationSlave.IsOfUse(Offer);
-                if (!isOfUse && features == slave.Features && !features.HasFlag(ResourceFeatures.Shared))
+                if (!isOfUse && seesAll)
                 {
                     return null;
                 }
@@ -82,13 +95,12 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
 
     private Resources Cut(AllocationRole role, Resources candidate)
     {
-        if (quota?.Excess(role.Quota!, candidate) is not { IsEmpty: false } excess)
+        if (candidate.IsEmpty || quota?.Excess(role.Quota!, candidate) is not { IsEmpty: false } excess)
         {
             return candidate;
         }
 
         HasCut = true;
-        var rest = candidate - excess;
-        return _isForGuarantee && !quota.IsEntitled(role.Quota!, rest.Unreserved) ? default : rest;
+        return candidate - excess;
     }
 }

@@ -46,9 +46,9 @@ internal sealed class QuotaAccount
         }
     }
 
-    /// <summary>The unmet guarantees that it may draw on: its own and its ancestors', less what other roles are promised.</summary>
-    public Int128 Entitlement(int resource) =>
-        _balances[resource].Need - _balances[resource].ChildrenNeed + (_parent?.Entitlement(resource) ?? 0);
+    /// <summary>Whether its own guarantee or an ancestor's lacks more than other roles are promised.</summary>
+    public bool IsEntitled(int resource) =>
+        _parent is not null && (_balances[resource].Need > _balances[resource].ChildrenNeed || _parent.IsEntitled(resource));
 
     public bool IsOverLimit(int resource, int scope) =>
         PaysFor(scope) && (_balances[resource].Consumed > _balances[resource].Limit || _parent?.IsOverLimit(resource, scope) == true);

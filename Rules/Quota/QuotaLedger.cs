@@ -74,9 +74,9 @@ internal sealed class QuotaLedger
     /// <summary>Whether some guarantee lacks something that these unreserved resources have.</summary>
     public bool IsNeeded(Resources unreserved)
     {
-        foreach (var cost in CostsOf(_root, unreserved))
+        for (var resource = 0; resource < _names.Length; resource++)
         {
-            if (_root.Need(cost.Resource) > 0)
+            if (_root.Need(resource) > 0 && unreserved.Milli(_names[resource]) > 0)
             {
                 return true;
             }
@@ -88,9 +88,9 @@ internal sealed class QuotaLedger
     /// <summary>Whether these unreserved resources bring the account nearer to a guarantee.</summary>
     public bool IsEntitled(QuotaAccount account, Resources unreserved)
     {
-        foreach (var cost in CostsOf(account, unreserved))
+        for (var resource = 0; resource < _names.Length; resource++)
         {
-            if (account.Entitlement(cost.Resource) > 0)
+            if (account.IsEntitled(resource) && unreserved.Milli(_names[resource]) > 0)
             {
                 return true;
             }

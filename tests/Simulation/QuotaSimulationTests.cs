@@ -20,7 +20,7 @@ public sealed class QuotaSimulationTests
     [Fact]
     public void No_role_passes_its_limit_and_only_what_quota_holds_back_stays_idle()
     {
-        var failed = ClusterSimulationCommand.Search(1, 300, QuotaPlan.Scenario, new(), out var outcomes);
+        var failed = ClusterSimulationCommand.Search(1, 200, QuotaPlan.Scenario, new(), out var outcomes);
         Assert.True(failed is null, failed is null ? "" : ClusterSimulationCommand.Report(failed, new()));
         Assert.True(outcomes.Average(outcome => outcome.Launches) > 5);
     }

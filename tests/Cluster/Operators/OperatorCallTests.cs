@@ -107,8 +107,6 @@ public sealed class OperatorCallTests(SharedCluster shared)
     [Fact]
     public async Task A_call_that_is_not_known_is_refused_by_its_name()
     {
-        Assert.Equal(
-            (HttpStatusCode.NotImplemented, "These masters do not know the call UPDATE_QUOTA"), await OperatorApi.Post(shared.Cluster.Master, OperatorApi.Call("UPDATE_QUOTA", "")));
         Assert.Equal((HttpStatusCode.NotImplemented, "This agent does not know the call PRUNE_IMAGES"), await OperatorApi.Post(Agent, OperatorApi.Call("PRUNE_IMAGES", "")));
     }
 

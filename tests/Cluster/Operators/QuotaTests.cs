@@ -47,13 +47,13 @@ public sealed class QuotaTests(QuotaTests.Site site) : IClassFixture<QuotaTests.
         Assert.Equal(Conflict, (await site.Send(Ada, "POST /quota", Request(5))).Status);
         await Eventually.Holds("the agent's CPUs count", async () => (await site.Send(Ada, "POST /quota", Request(4))).Status == OK);
         Assert.Equal(BadRequest, (await site.Call(Ada, "SET_QUOTA", $"\"quota_request\":{Request(1)}")).Status);
-        Assert.Contains(
-            """{"role":"db/quota/ü","guarantees":{"cpus":{"value":4}},"limits":{"cpus":{"value":4}}}""",
-            (await site.Send(null, "GET /quota")).Text.Replace("4.0", "4", StringComparison.Ordinal), StringComparison.Ordinal);
-
+        var listed = await site.Cluster.Get("/quota");
         Assert.Equal(Unauthorized, (await site.Send(null, "DELETE /quota/db/quota/ü")).Status);
         Assert.Equal(OK, (await site.Send(Ada, "DELETE /master/quota/db/quota/ü")).Status);
         Assert.Equal((BadRequest, "Role 'db/quota/ü' has no quota set"), await site.Call(Ada, "REMOVE_QUOTA", "\"role\":\"db/quota/ü\""));
+
+        var expected = JsonNode.Parse("""{"role":"db/quota/ü","guarantees":{"cpus":{"value":4}},"limits":{"cpus":{"value":4}}}""");
+        Assert.Contains(listed["configs"]!.AsArray(), config => JsonNode.DeepEquals(expected, config));
     }
 
     [Fact]

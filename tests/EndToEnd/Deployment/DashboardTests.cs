@@ -35,6 +35,8 @@ public sealed class DashboardTests
     {
         await using var cluster = await LocalCluster.Start();
         await using var framework = await TestFramework.Subscribe(cluster.Master);
+        await Mesos.Run(
+            "quota", "set", "ads", "--guarantee=cpus:0.1;mem:1", "--limit=cpus:1;mem:64", "--force", $"--master={cluster.Master}");
         var port = FreePorts.Next();
         await using var prometheus = await PrometheusServer.Start(cluster.Master, $"127.0.0.1:{port}");
         await Eventually.Holds("the silo was asked", async () => await prometheus.Answer("sum(up{job=\"silo\"})") == "1");

@@ -2,6 +2,8 @@ using CsCheck;
 using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
+using MesosOrleans.Slaves;
+using MesosOrleans.Tests.Unit.Slaves;
 using MesosOrleans.Values;
 using Xunit;
 using static MesosOrleans.Values.Resources;
@@ -186,6 +188,29 @@ public sealed class QuotaAllocationTests
         Assert.Equal(2, _scene.Rescind());
         Assert.Equal([7], _scene.Cpus("ads"));
         Assert.Equal(0, _scene.Rescind());
+    }
+
+    [Fact]
+    public void A_proposal_that_a_report_has_overtaken_is_refused_and_the_next_one_is_taken_once()
+    {
+        var (slave, effects) = (ASlave.Registered().Machine, new SlaveEffects());
+        OfferRequest[] Propose()
+        {
+            _scene.Intake.Take(slave.ReportLedger(), _scene.Now);
+            return [Assert.Single(_scene.Allocator.Allocate(_scene.Now)).ToRequest()];
+        }
+
+        _scene.Quota("db", limit: "cpus:0.5;mem:40");
+        _scene.Frameworks("db");
+        var (late, current) = (Propose(), Propose());
+        slave.Offer(late, effects);
+        Assert.Equal(0, slave.OfferCount);
+        Assert.Equal(current[0].Basis!.Value.Number, slave.AnswerOutdated(late)!.Version);
+
+        slave.Offer(current, effects);
+        slave.ReportLedger();
+        slave.Offer(current, effects);
+        Assert.Equal(1, slave.OfferCount);
     }
 
     [Fact]

@@ -84,6 +84,18 @@ public sealed class RoleTreeTests
         Assert.Equal([0, 8], _scene.Cpus("ads", "web"));
     }
 
+    [Theory, InlineData("cpus"), InlineData("mem"), InlineData("disk"), InlineData("gpus")]
+    public void A_proposed_reservation_counts_in_the_share_until_its_ledger_refuses_it(string name)
+    {
+        var total = Parse($"{name}:3") + Parse($"{name}:1").Reserve(new("ads"));
+        _scene.Frameworks("ads");
+        _scene.Slave("s", total);
+        _scene.Allocator.Allocate(_scene.Now);
+        Assert.Equal(1, _scene.Allocator.MeasureRoles()["ads"].Share);
+        _scene.Slave("s", total);
+        Assert.Equal(0, _scene.Allocator.MeasureRoles()["ads"].Share);
+    }
+
     [Fact]
     public void What_the_ledger_withholds_is_not_offered()
     {
