@@ -47,6 +47,7 @@ internal sealed class AllocationFramework
     public void Hold(Resources resources)
     {
         Mentions++;
+        resources = DrfPool.Condense(resources);
         Client.Hold(resources);
         Role.Change(resources, static (client, changed) => client.Hold(changed));
     }
@@ -54,6 +55,7 @@ internal sealed class AllocationFramework
     public void Release(Resources resources)
     {
         Mentions--;
+        resources = DrfPool.Condense(resources);
         Client.Release(resources);
         Role.Change(resources, static (client, changed) => client.Release(changed));
     }

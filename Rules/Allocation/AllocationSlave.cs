@@ -131,11 +131,10 @@ internal sealed class AllocationSlave(SlaveId id)
     }
 
     /// <summary>Gets what is free for the role besides <see cref="Unreserved"/>. False if the two cannot make an offer.</summary>
-    public bool TryGetReserved(string role, out Resources reserved, out bool isInherited)
+    public bool TryGetReserved(string role, out ReservedPart reserved)
     {
-        isInherited = false;
-        reserved = _reserved is null ? default : _reserved.For(role, out isInherited);
-        return _isUnreservedOfUse || !reserved.IsEmpty;
+        reserved = _reserved is null ? default : _reserved.For(role);
+        return _isUnreservedOfUse || !reserved.Resources.IsEmpty;
     }
 
     /// <summary>A shared volume is always free, so it is a reason for an offer only while the framework has no offer of it.</summary>

@@ -22,6 +22,11 @@ public sealed class DrfPool
     /// <summary>The same shares in few entries, for resources that will be counted more than once.</summary>
     internal static Resources Condense(Resources resources)
     {
+        if (!resources.HasDetails)
+        {
+            return resources;
+        }
+
         var (cpus, disk, mem) = resources.Common;
         Resources others = default;
         foreach (var entry in resources.Others)

@@ -30,16 +30,14 @@ internal sealed class FreeReservations
     }
 
     /// <summary>What is reserved for the role or one of its ancestors.</summary>
-    public Resources For(string role, out bool isInherited)
+    public ReservedPart For(string role)
     {
-        isInherited = false;
-        Resources sum = default;
+        ReservedPart sum = default;
         foreach (ref readonly var group in _groups.AsSpan())
         {
             if (!group.Free.IsEmpty && RolePath.IsWithin(role, group.Role))
             {
-                sum += group.Free;
-                isInherited |= group.Role.Length < role.Length;
+                sum = new(sum.Resources + group.Free, sum.IsInherited || group.Role.Length < role.Length, sum.IsOfUse || group.IsOfUse);
             }
         }
 
@@ -89,5 +87,13 @@ internal sealed class FreeReservations
     private readonly record struct Group(string Role, Resources Free)
     {
         public Resources Condensed { get; } = DrfPool.Condense(Free);
+
+        public bool IsOfUse { get; } = AllocationSlave.IsOfUse(Free);
     }
 }
+
+/// <summary>The free reservations that a role may be offered.</summary>
+/// <param name="Resources">All of them.</param>
+/// <param name="IsInherited">Some are an ancestor's.</param>
+/// <param name="IsOfUse">They are known to be worth an offer by themselves.</param>
+internal readonly record struct ReservedPart(Resources Resources, bool IsInherited, bool IsOfUse);

@@ -53,7 +53,7 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
     {
         if (role.Frameworks.Count == 0
             || (_isForGuarantee && !quota!.IsEntitled(role.Quota!, slave.Unreserved))
-            || !slave.TryGetReserved(role.Name, out var reserved, out var isInherited))
+            || !slave.TryGetReserved(role.Name, out var reserved))
         {
             return null;
         }
@@ -68,14 +68,16 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
             {
                 shapedFor = features;
                 var seesAll = features == slave.Features && !features.HasFlag(ResourceFeatures.Shared);
-                UnreservedPart = seesAll && !isInherited ? Cut(role, slave.Unreserved) : null;
-                Offer = UnreservedPart is { } part ? part + reserved : Cut(role, (slave.Unreserved + reserved).VisibleTo(features));
+                UnreservedPart = seesAll && !reserved.IsInherited ? Cut(role, slave.Unreserved) : null;
+                Offer = UnreservedPart is { } part
+                    ? part + reserved.Resources
+                    : Cut(role, (slave.Unreserved + reserved.Resources).VisibleTo(features));
+                isOfUse = (UnreservedPart is not null && reserved.IsOfUse) || AllocationSlave.IsOfUse(Offer);
                 if (_isForGuarantee && !quota!.IsEntitled(role.Quota!, UnreservedPart ?? Offer.Unreserved))
                 {
-                    Offer = default;
+                    (Offer, isOfUse) = (default, false);
                 }
 
-                isOfUse = AllocationSlave.IsOfUse(Offer);
                 if (!isOfUse && seesAll)
                 {
                     return null;

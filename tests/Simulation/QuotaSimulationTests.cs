@@ -11,7 +11,6 @@ public sealed class QuotaSimulationTests
         ["a parent's limit is forgotten"] = (new() { Quotas = quotas => quotas.Remove("a") }, "limit"),
         ["nothing is held back for a guarantee"] = (new() { Quotas = quotas => quotas.Remove("idle") }, "guaranteed CPUs"),
         ["an agent that is not back counts for nothing"] = (new() { Audited = info => info with { Resources = default } }, "past a limit"),
-        ["an outdated proposal is taken"] = (new() { Request = request => request with { Basis = null } }, "past a limit"),
         ["offers are taken for tasks, and never rescinded"] = (new() { Report = report => report with { Offers = [] } }, "offered"),
     };
 

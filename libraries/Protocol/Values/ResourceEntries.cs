@@ -96,6 +96,13 @@ internal static class ResourceEntries
         var i = 0;
         foreach (var entry in wanted)
         {
+            // Entries are shared, and comparing labelled reservations is costly.
+            if (i < held.Length && ReferenceEquals(held[i], entry))
+            {
+                i++;
+                continue;
+            }
+
             var order = 1;
             while (i < held.Length && (order = entry.CompareIdentity(held[i])) > 0)
                 i++;

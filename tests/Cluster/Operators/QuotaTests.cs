@@ -24,7 +24,8 @@ public sealed class QuotaTests(QuotaTests.Site site) : IClassFixture<QuotaTests.
         await framework.Sees<SchedulerEvent.OfferRescinded>();
         var offer = await framework.Offer(offer => offer.Resources is { Cpus: 1.5, Mem: 1024 });
 
-        framework.Scheduler.Accept(offer, [TestFramework.Command("all", "sleep 600", "cpus:1.5;mem:1024")]);
+        var task = TestFramework.Command("all", "sleep 600", "cpus:1.5;mem:1024");
+        framework.Scheduler.Accept(offer, [task with { SlaveId = offer.SlaveId }]);
         await Eventually.Holds("the used-up offer is consumed", async () => await site.Consumed("eng") == 1.5);
         Assert.Equal("""{"cpus":1.5,"mem":1024}""", (await site.Role("eng/web"))["allocated"]!.ToJsonString());
         Assert.Equal(BadRequest, await site.Update(Ada, Limit("eng", 1)));

@@ -188,7 +188,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
         for (var next = 0; next < wave.Count;)
         {
             var (slave, requests) = OfferPacing.NextCall(wave, ref next);
-            Propose(slave, ImmutableArray.CreateRange(requests, Cluster.Machinery.Request));
+            Propose(slave, requests);
         }
 
         if (_allocator.HasMore)

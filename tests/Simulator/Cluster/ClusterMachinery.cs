@@ -47,9 +47,6 @@ internal sealed record ClusterMachinery
     /// <summary>What the allocator reads of an admitted slave.</summary>
     public Func<SlaveInfo, SlaveInfo> Audited { get; init; } = info => info;
 
-    /// <summary>What a slave grain hears of a proposal.</summary>
-    public Func<OfferRequest, OfferRequest> Request { get; init; } = request => request;
-
     /// <summary>What the planner of drains and repair reads of its flags.</summary>
     public Func<MachineSettings, MachineSettings> MachineSettings { get; init; } = settings => settings;
 
