@@ -165,19 +165,19 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IQuotaGrain
         return Task.CompletedTask;
     }
 
-    public async Task<ImmutableDictionary<string, RoleQuota>> ReadQuotas()
+    async Task<ImmutableDictionary<string, RoleQuota>> IQuotaGrain.ReadQuotas()
     {
         await _quota.EnsureLoaded();
         return _allocator.Quotas;
     }
 
-    public async Task<UsageReport> ReadUsage()
+    async Task<UsageReport> IQuotaGrain.ReadUsage()
     {
         await _quota.EnsureLoaded();
         return _allocator.MeasureUsage();
     }
 
-    public async Task<QuotaRefusal?> UpdateQuota(QuotaUpdate update)
+    async Task<QuotaRefusal?> IQuotaGrain.UpdateQuota(QuotaUpdate update)
     {
         await Wake();
         await _gathering;

@@ -4,7 +4,7 @@ namespace MesosOrleans.Quota;
 
 /// <summary>The allocator's quota. Callers get it from <see cref="QuotaGrains.FindQuota"/>.</summary>
 [Alias("mesos.IQuotaGrain")]
-public interface IQuotaGrain : IGrainWithStringKey
+internal interface IQuotaGrain : IGrainWithStringKey
 {
     [Alias("ReadQuotas")]
     Task<ImmutableDictionary<string, RoleQuota>> ReadQuotas();

@@ -108,7 +108,7 @@ public sealed partial class HierarchicalAllocator
     }
 
     /// <summary>Replaces all quotas. <see cref="PlanRescinds"/> says which offers are in their way.</summary>
-    public void SetQuotas(ImmutableDictionary<string, RoleQuota> quotas)
+    internal void SetQuotas(ImmutableDictionary<string, RoleQuota> quotas)
     {
         if (quotas.Count == Quotas.Count && quotas.All(Quotas.Contains))
         {

@@ -64,7 +64,7 @@ public sealed partial class HierarchicalAllocator
     /// <summary>When time alone makes another allocation worth while; null: never.</summary>
     public DateTimeOffset? NextWake => _cut.NextSweep is { } sweep && !(_filters.NextExpiry < sweep) ? sweep : _filters.NextExpiry;
 
-    public ImmutableDictionary<string, RoleQuota> Quotas { get; private set; } = [];
+    internal ImmutableDictionary<string, RoleQuota> Quotas { get; private set; } = [];
 
     internal IEnumerable<SlaveId> SlaveIds => _slaveList.Select(slave => slave.Id);
 
@@ -80,7 +80,7 @@ public sealed partial class HierarchicalAllocator
         _roles.Values.ToDictionary(role => role.Name, role => new RoleFigures(role.Client.CurrentShare, role.FilterCount));
 
     /// <summary>Walks all slaves.</summary>
-    public UsageReport MeasureUsage() => UsageTally.Of(_slaveList, Quotas);
+    internal UsageReport MeasureUsage() => UsageTally.Of(_slaveList, Quotas);
 
     /// <inheritdoc cref="QuotaLedger.PlanRescinds"/>
     public IReadOnlyList<SlaveId> PlanRescinds() => _quota?.PlanRescinds(_slaveList).ConvertAll(slave => slave.Id) ?? [];

@@ -53,7 +53,7 @@ public static class RecordKinds
     internal static readonly RecordKind<DisruptionLedger> DisruptionLedger = new("disruption-ledger");
 
     /// <summary>By role.</summary>
-    public static readonly RecordKind<RoleQuota> Quota = new("quota");
+    internal static readonly RecordKind<RoleQuota> Quota = new("quota");
 
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");

@@ -15,10 +15,10 @@ namespace MesosOrleans.Http;
 public sealed record RoleView(string Name, double Weight, ImmutableArray<FrameworkId> Frameworks, Resources Held)
 {
     /// <summary>Null if the allocator did not tell.</summary>
-    public RoleUsage? Usage { get; init; }
+    internal RoleUsage? Usage { get; init; }
 
     /// <summary>Adds the usage, the roles that have only quota or reservations, and all ancestors, as Mesos 1.x lists them.</summary>
-    public static IEnumerable<RoleView> Complete(ImmutableArray<RoleView> roles, UsageReport? usage)
+    internal static IEnumerable<RoleView> Complete(ImmutableArray<RoleView> roles, UsageReport? usage)
     {
         var known = roles.ToDictionary(role => role.Name);
         return RolePath.WithAncestors(known.Keys.Concat(usage?.Roles.Keys.AsEnumerable() ?? [])).Select(name =>

@@ -59,7 +59,7 @@ public sealed class ClusterModel
     /// <param name="now">When.</param>
     /// <param name="usage">The roles' quota and use, if the allocator told.</param>
     /// <param name="history">Limits the rows. <see cref="View"/> stays whole, because event streams need every end.</param>
-    public static ClusterModel Of(
+    internal static ClusterModel Of(
         ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now, UsageReport? usage = null,
         HistoryLimits? history = null)
     {

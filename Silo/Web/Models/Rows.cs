@@ -100,5 +100,5 @@ public sealed record RoleRow(string Name, double Weight, IReadOnlyList<Framework
     /// <summary>What the allocation compares: the share by the weight; the role with the least is offered first.</summary>
     public double WeightedShare => Share / Weight;
 
-    public RoleUsage? Usage { get; init; }
+    internal RoleUsage? Usage { get; init; }
 }

@@ -4,7 +4,7 @@ namespace MesosOrleans.Quota;
 
 /// <summary>The quota of a role and its descendants, by resource name. A missing guarantee is 0, and a missing limit is none.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RoleQuota")]
-public sealed record RoleQuota
+internal sealed record RoleQuota
 {
     public static readonly RoleQuota None = new();
 
@@ -29,12 +29,12 @@ public sealed record RoleQuota
 
 /// <summary>Replaces the whole quota of each named role, or of none. <see cref="RoleQuota.None"/> removes a quota.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.QuotaUpdate")]
-public sealed record QuotaUpdate(
+internal sealed record QuotaUpdate(
     [property: Id(0)] ImmutableDictionary<string, RoleQuota> Quotas,
     [property: Id(1)] bool Force = false,
     [property: Id(2)] QuotaUpdateKind Kind = QuotaUpdateKind.Update);
 
-public enum QuotaUpdateKind
+internal enum QuotaUpdateKind
 {
     Update,
 
@@ -47,4 +47,4 @@ public enum QuotaUpdateKind
 
 /// <summary>Why an update was refused. A conflict is HTTP 409, and anything else 400.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.QuotaRefusal")]
-public sealed record QuotaRefusal([property: Id(0)] string Message, [property: Id(1)] bool IsConflict = false);
+internal sealed record QuotaRefusal([property: Id(0)] string Message, [property: Id(1)] bool IsConflict = false);

@@ -2,7 +2,7 @@ namespace MesosOrleans.Quota;
 
 /// <summary>The scalars of a role and its descendants, by resource name. Amounts of 0 are left out.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RoleUsage")]
-public sealed record RoleUsage
+internal sealed record RoleUsage
 {
     [Id(0)]
     public RoleQuota Quota { get; init; } = RoleQuota.None;
@@ -24,5 +24,5 @@ public sealed record RoleUsage
 
 /// <summary>The roles that have quota, reservations or resources, with their ancestors, and the scalars of all admitted slaves.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.UsageReport")]
-public sealed record UsageReport(
+internal sealed record UsageReport(
     [property: Id(0)] Dictionary<string, RoleUsage> Roles, [property: Id(1)] Dictionary<string, double> Capacity);
