@@ -150,6 +150,7 @@ internal sealed partial class AgentService(
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former)
         {
             ResourceStore = volumes,
+            EnforcesLimits = true,
         };
         _session = session;
         effects.Reports = new SessionReports(session);

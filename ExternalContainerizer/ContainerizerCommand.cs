@@ -104,6 +104,6 @@ internal static class ContainerizerCommand
           --version  prints the version
 
         Flags (or set CONTAINERIZER_NAME in the agent's environment):
-        {string.Join(Environment.NewLine, Settings.Flags.Select(flag => $"  --{flag.Name + "=…",-21} {flag.Meaning}"))}
+        {string.Join(Environment.NewLine, Settings.Flags.Select(flag => $"  --{flag.Name + "=…",-27} {flag.Meaning}"))}
         """;
 }

@@ -15,6 +15,9 @@ internal interface IBackend
     /// <summary>Sends a signal to its first process; nothing if that has ended.</summary>
     Task Signal(string containerId, int signal, CancellationToken cancellation);
 
+    /// <summary>Sends the container's stop signal, which is SIGTERM unless the image or the task names another.</summary>
+    Task Stop(string containerId, CancellationToken cancellation);
+
     Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation);
 
     Task<ResourceStatistics> Usage(string containerId, CancellationToken cancellation);

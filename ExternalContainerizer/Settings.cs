@@ -30,6 +30,12 @@ internal sealed record Settings
         ("runtime", "path or name of the OCI runtime (default: runc, else crun)"),
         ("images", "directory of named root filesystems and OCI layouts (default: /var/lib/mesos/images)"),
         ("cpu_quota", "true enforces a container's CPUs as a hard limit"),
+        ("docker_store_dir", "directory of pulled OCI images (default: containerizer/ in the agent's work directory)"),
+        ("docker_registry", "URL of the registry for OCI images that name none (default: Docker Hub)"),
+        ("image_disk_headroom", "fraction of the disk to keep free by removing unused OCI images (default: 0.1)"),
+        ("docker_allowed_parameters", "container options that every user may use, separated by commas"),
+        ("max_task_rlimits", "highest rlimits of a container, such as nofile:65536,memlock:unlimited"),
+        ("legacy_commands", "true starts in the sandbox, and runs a task's program in place of the image's entry point"),
     ];
 
     /// <summary>Null for what is found.</summary>
@@ -50,6 +56,19 @@ internal sealed record Settings
     public TimeSpan DockerRemoveDelay { get; init; }
 
     public bool CpuQuota { get; init; }
+
+    public string? StoreDirectory { get; init; }
+
+    public Uri? DefaultRegistry { get; init; }
+
+    public double DiskHeadroom { get; init; }
+
+    public ImmutableArray<string> AllowedParameters { get; init; } = [];
+
+    public ImmutableDictionary<string, ulong> MaxRlimits { get; init; } = ImmutableDictionary<string, ulong>.Empty;
+
+    /// <summary>True to start commands as release 0.1.0 does.</summary>
+    public bool LegacyCommands { get; init; }
 
     /// <summary>The agent's work directory: what tells its containers from those of another agent of this machine.</summary>
     public string WorkDirectory { get; init; } = "";
@@ -99,7 +118,32 @@ internal sealed record Settings
             LibexecDirectory = variable("MESOS_LIBEXEC_DIRECTORY") ?? "",
             DefaultImage = variable("MESOS_DEFAULT_CONTAINER_IMAGE") is { Length: > 0 } image ? image : null,
             Given = given,
+            StoreDirectory = Parsed<string?>("docker_store_dir", null, text =>
+                text.StartsWith('/') ? text : throw new FormatException("expected a full path")),
+            DefaultRegistry = Parsed<Uri?>("docker_registry", null, text =>
+                new Uri(text) is { Scheme: "http" or "https", PathAndQuery: "/" } uri
+                    ? uri
+                    : throw new FormatException("expected https://HOST[:PORT]")),
+            DiskHeadroom = Parsed("image_disk_headroom", 0.1, text =>
+                double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var part) && part is >= 0 and <= 1
+                    ? part
+                    : throw new FormatException("expected a number from 0 to 1")),
+            AllowedParameters = Parsed("docker_allowed_parameters", fallback.AllowedParameters, Plans.TaskUserRules.ParseAllowed),
+            MaxRlimits = Parsed("max_task_rlimits", fallback.MaxRlimits, Protocol.Rlimit.ParseCeilings),
+            LegacyCommands = Parsed("legacy_commands", false, text => Boolean("legacy_commands", text)),
         };
+
+        T Parsed<T>(string name, T absent, Func<string, T> parse)
+        {
+            try
+            {
+                return values.TryGetValue(name, out var text) ? parse(text) : absent;
+            }
+            catch (FormatException e)
+            {
+                throw new ContainerizerException($"--{name}={values[name]}: {e.Message}", e);
+            }
+        }
     }
 
     private static BackendKind BackendOf(string text) => text switch

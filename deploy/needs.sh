@@ -32,6 +32,7 @@ mesos_need_for_tests() {
     mesos_need "command -v python3" "which runs an executor that is not ours" python3
     mesos_need "command -v node" "which runs another one" nodejs
     mesos_need "command -v dockerd && command -v runc" "which run the containers of the tests" docker.io runc
+    mesos_need "command -v skopeo && command -v docker-registry" "which pull and serve images" skopeo docker-registry
     mesos_need "command -v crun" "which runs them too" crun
     mesos_need "command -v prometheus && command -v promtool" "which answers the queries of the dashboards" prometheus
     mesos_need "command -v zsh && command -v fish" "whose completion is tested" zsh fish

@@ -41,6 +41,9 @@ internal sealed record ContainerSpec
     /// <summary>What it may use at first.</summary>
     public required Resources Resources { get; init; }
 
+    /// <summary>How far the container may burst at first.</summary>
+    public ResourceLimits Limits { get; init; }
+
     /// <summary>What the framework asks of the container itself, for isolators that know it; null for nothing.</summary>
     public ContainerInfo? Container { get; init; }
 

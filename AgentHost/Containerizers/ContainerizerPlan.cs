@@ -17,6 +17,9 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
     /// <summary>True if <c>mesos</c> can give volumes: <c>filesystem/shared</c> is in <c>--isolation</c>.</summary>
     public bool HasVolumes { get; init; }
 
+    /// <summary><c>--max_task_rlimits</c>.</summary>
+    public ImmutableDictionary<string, ulong> MaxRlimits { get; init; } = ImmutableDictionary<string, ulong>.Empty;
+
     public bool HasExternal => Order.Contains(External);
 
     public bool HasMesos => Order.Contains(Mesos);
@@ -37,8 +40,10 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         if (order.Contains(External) && string.IsNullOrWhiteSpace(flags.Get(ContainerizerFlags.ContainerizerPath)))
             throw new ContainerizerException("the containerizer 'external' needs --containerizer_path, the program that runs the containers");
         if (order.Contains(Docker)) order = order.Replace(Docker, External);
+        if (flags.Get(ImageFlags.Providers) is not null && !order.Contains(External)) order = order.Insert(0, External);
         return new ContainerizerPlan(order, !string.IsNullOrEmpty(flags.Get(ContainerizerFlags.DefaultContainerImage)))
         {
+            MaxRlimits = flags.Get(TaskLimitFlags.MaxRlimits),
             HasVolumes = Isolators.IsolatorSet.NamesOf(isolation).Contains("filesystem/shared"),
         };
     }
@@ -68,7 +73,8 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
     {
         { Volumes: [var volume, ..] } when !HasVolumes =>
             $"the volume at '{volume.ContainerPath}' cannot be given: this agent was started without filesystem/shared in --isolation, which a container without an image needs for it",
-        { RlimitInfo.IsEmpty: false } => "rlimit_info is not supported: a container without an image has the agent's own limits",
+        { Volumes: var volumes } when volumes.Any(volume => volume.Source?.DockerVolume is not null) =>
+            "volumes.source.docker_volume needs a Docker container: give the task an image, or use host_path",
         { NetworkInfos: var networks } when networks.Any(network => network.Name is not null || !network.PortMappings.IsEmpty) =>
             "network_infos is not supported: a container without an image is in the host's network",
         _ => ContainerSupport.Validate(container),

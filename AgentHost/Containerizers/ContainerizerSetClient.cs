@@ -21,6 +21,14 @@ internal sealed class ContainerizerSetClient(ContainerizerPlan plan, MesosContai
 
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
+        if (spec.Container is { RlimitInfo.IsEmpty: false } container)
+        {
+            var isRoot = ContainerUserClient.Account(spec.User) is { } account ? account.UserId == 0 : Environment.IsPrivilegedProcess;
+            var invalid = Rlimit.Validate(container.RlimitInfo)
+                ?? Rlimit.CheckCeilings(Rlimit.Of(container), plan.MaxRlimits, isRoot ? null : Launcher.Native.HardLimit);
+            if (invalid is not null) throw new ContainerizerException(invalid);
+        }
+
         switch (plan.Choose(spec.CommandContainer, spec.Container, out var refusal))
         {
             case ContainerizerPlan.External:

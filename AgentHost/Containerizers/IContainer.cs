@@ -25,7 +25,7 @@ internal interface IContainer
 
     /// <summary>Changes what it may use; of one that ends meanwhile nothing is changed.</summary>
     /// <exception cref="ContainerizerException">An isolator refuses; the message says why.</exception>
-    Task Update(Resources resources, CancellationToken cancel);
+    Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel);
 
     /// <summary>What it uses now, with its limits. What an isolator cannot tell is missing.</summary>
     Task<ResourceStatistics> Usage(CancellationToken cancel);

@@ -17,6 +17,7 @@ internal sealed class MesosContainer : IContainer
     private readonly TimeProvider _time;
     private readonly Lock _gate = new();
     private Resources _resources;
+    private ResourceLimits _limits;
     private Limitation? _limitation;
 
     /// <param name="spec">What it was started from.</param>
@@ -27,6 +28,7 @@ internal sealed class MesosContainer : IContainer
     public MesosContainer(ContainerSpec spec, int pid, LaunchedTask task, ImmutableArray<IIsolation> isolations, TimeProvider time)
     {
         (Id, Pid, _task, _isolations, _time, _resources) = (spec.Id, pid, task, isolations, time, spec.Resources);
+        _limits = spec.Limits;
         foreach (var isolation in isolations)
         {
             if (pid > 0) isolation.Isolate(pid);
@@ -44,13 +46,13 @@ internal sealed class MesosContainer : IContainer
 
     public void Kill(TimeSpan? grace = null) => _task.Kill(grace ?? Grace);
 
-    public Task Update(Resources resources, CancellationToken cancel)
+    public Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel)
     {
         if (Ended.IsCompleted) return Task.CompletedTask;
-        lock (_gate) _resources = resources;
+        lock (_gate) (_resources, _limits) = (resources, limits);
         try
         {
-            foreach (var isolation in _isolations) isolation.Update(resources);
+            foreach (var isolation in _isolations) isolation.Update(resources, limits);
         }
         catch (IsolatorException e) when (!_task.Exited.IsCompleted)
         {
@@ -69,7 +71,8 @@ internal sealed class MesosContainer : IContainer
     public Task<ResourceStatistics> Usage(CancellationToken cancel)
     {
         Resources resources;
-        lock (_gate) resources = _resources;
+        ResourceLimits limits;
+        lock (_gate) (resources, limits) = (_resources, _limits);
         var usage = new ResourceStatistics
         {
             Timestamp = (_time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalSeconds,
@@ -77,6 +80,9 @@ internal sealed class MesosContainer : IContainer
             MemLimitBytes = (ulong)(Math.Max(0, resources.Milli("mem")) * 1024 * 1024 / 1000),
         };
         usage = usage with { CpusSoftLimit = usage.CpusLimit, MemSoftLimitBytes = usage.MemLimitBytes };
+        if (limits.Cpus is { } cpus) usage = usage with { CpusLimit = double.IsFinite(cpus) ? cpus : Environment.ProcessorCount };
+        if (limits.Mem is { } mem)
+            usage = usage with { MemLimitBytes = Math.Min(Cgroups.CgroupMemory.BurstLimit(mem), (ulong)Launcher.Native.MachineMemory()) };
         foreach (var isolation in _isolations) usage = isolation.Usage(usage);
         return Task.FromResult(usage);
     }

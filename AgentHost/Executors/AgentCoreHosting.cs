@@ -50,6 +50,8 @@ internal static class AgentCoreHosting
         DefaultExecutor = new CommandInfo { Value = Path.Combine(ContainerizerHosting.LibexecDirectory, "mesos-executor"), Shell = false, Arguments = ["mesos-executor", "--group"] },
         Networks = ip is null ? [] : [new NetworkInfo { IpAddresses = [NetworkAddress.Of(ip)] }],
         Checkpoint = flags.Get(AgentFlags.Checkpoint),
+        Limits = new TaskLimitPolicy(
+            flags.Get(TaskLimitFlags.MaxLimits), Containerizers.Isolators.IsolatorSet.NamesOf(flags.Get(IsolationFlags.Isolation)), plan),
         CompletedExecutorsMax = flags.Get(AgentFlags.MaxCompletedExecutors),
         ExternalGrace = plan.HasExternal ? flags.Get(DockerFlags.StopTimeout) : TimeSpan.Zero,
         RegistrationTimeout = flags.Get(AgentFlags.ExecutorRegistrationTimeout),

@@ -137,9 +137,9 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>The newest size counts.</summary>
-    public void Resize(ContainerId id, Resources resources)
+    public void Resize(ContainerId id, Resources resources, ResourceLimits limits = default)
     {
-        if (_runs.TryGetValue(id, out var run) && run.Resize(resources))
+        if (_runs.TryGetValue(id, out var run) && run.Resize(resources, limits))
         {
             _ = Apply(run);
         }
@@ -262,11 +262,11 @@ internal sealed partial class ContainerRunsService(
     /// <summary>One change is under way at a time, then the newest that came meanwhile.</summary>
     private async Task Apply(Run run)
     {
-        while (run.NextSize() is { } resources)
+        while (run.NextSize() is var (resources, limits))
         {
             try
             {
-                await run.Container!.Update(resources, _closing.Token);
+                await run.Container!.Update(resources, limits, _closing.Token);
             }
             catch (Exception e) when (e is ContainerizerException or OperationCanceledException)
             {
@@ -281,7 +281,7 @@ internal sealed partial class ContainerRunsService(
         private readonly Lock _gate = new();
         private bool _isKilled;
         private TimeSpan? _grace;
-        private Resources? _size;
+        private (Resources, ResourceLimits)? _size;
         private bool _isResizing;
         private bool _hasEnded;
 
@@ -344,11 +344,11 @@ internal sealed partial class ContainerRunsService(
         }
 
         /// <summary>True if the caller is to apply it, and what comes meanwhile.</summary>
-        public bool Resize(Resources resources)
+        public bool Resize(Resources resources, ResourceLimits limits)
         {
             lock (_gate)
             {
-                _size = resources;
+                _size = (resources, limits);
             }
 
             return BeginResizing();
@@ -368,7 +368,7 @@ internal sealed partial class ContainerRunsService(
         }
 
         /// <summary>The newest size that is not applied; null if there is none, which ends the resizing.</summary>
-        public Resources? NextSize()
+        public (Resources, ResourceLimits)? NextSize()
         {
             lock (_gate)
             {

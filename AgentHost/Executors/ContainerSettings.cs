@@ -69,6 +69,7 @@ internal sealed record ContainerSettings
             Environment = TaskEnvironment.Of(this, executor, start.Task),
             User = UserOf(executor),
             Resources = start.Resources,
+            Limits = start.Limits,
             Container = executor.IsCommand ? start.Task.Container : executor.Info.Container,
             CommandContainer = command.Container,
             External = HasExternal ? ExternalOf(executor, start.Task) : null,

@@ -94,7 +94,7 @@ internal sealed partial class EffectsService(
                 containers.Kill(kill.Container, kill.Grace);
                 break;
             case AgentAction.Resize resize:
-                containers.Resize(resize.Container, resize.Resources);
+                containers.Resize(resize.Container, resize.Resources, resize.Limits);
                 break;
             case AgentAction.Attach attach:
                 _ = containers.AttachVolumes(attach, settings.UserOf(attach.Executor));

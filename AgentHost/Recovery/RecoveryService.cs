@@ -24,7 +24,7 @@ internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId
 internal sealed partial class RecoveryService(
     CheckpointStore checkpoints, IContainerizer containerizer, ContainerRunsService containers, ContainerSettings settings,
     ExecutorService executors, IGarbageCollector collector, RecoverySettings recovery, ILogger<RecoveryService> log,
-    VolumeAttachments volumes)
+    VolumeAttachments volumes, AgentRules rules)
 {
     // Of a run that is only to end nothing else is known.
     private static readonly ExecutorInfo Nobody = new() { ExecutorId = new ExecutorId(""), Command = new CommandInfo { Value = "" } };
@@ -201,8 +201,9 @@ internal sealed partial class RecoveryService(
             resources += task.IsDone ? Resources.Empty : task.Info.Resources;
         }
 
-        return settings.SpecOf(
+        var spec = settings.SpecOf(
             framework, executor.Info, executor.Container, executor.RunDirectory, SandboxOf(slave, framework, executor).Directory, resources);
+        return spec with { Limits = rules.Limits.Sum(resources, executor.Tasks.Where(task => !task.IsDone).Select(task => task.Info)) };
     }
 
     private ContainerSpec SpecOf(LeftoverRun run) =>

@@ -28,6 +28,8 @@ internal abstract record AgentAction
     /// <param name="Resources">What it may use at first.</param>
     internal sealed record Start(AgentExecutor Executor, TaskInfo Task, Resources Resources) : AgentAction
     {
+        public ResourceLimits Limits { get; init; }
+
         /// <summary>The persistent volumes of the executor, the task and the rest of its group.</summary>
         public ImmutableArray<VolumeUse> Volumes { get; init; } = [];
     }
@@ -44,7 +46,7 @@ internal abstract record AgentAction
     internal sealed record Kill(ContainerId Container, TimeSpan? Grace) : AgentAction;
 
     /// <summary>A container may use this from now on.</summary>
-    internal sealed record Resize(ContainerId Container, Resources Resources) : AgentAction;
+    internal sealed record Resize(ContainerId Container, Resources Resources, ResourceLimits Limits = default) : AgentAction;
 
     /// <summary>Tell an executor.</summary>
     internal sealed record Send(IExecutorConnection Connection, ExecutorEvent Event) : AgentAction;

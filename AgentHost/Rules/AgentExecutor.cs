@@ -79,6 +79,9 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     /// <summary>Of its unfinished tasks.</summary>
     public Resources TaskResources { get; set; } = Resources.Empty;
 
+    /// <summary>True once any task has had limits. Other executors are resized without a pass over their tasks.</summary>
+    public bool HasLimits { get; set; }
+
     /// <summary>What its container may use: its own, and its unfinished tasks'.</summary>
     public Resources Resources => Info.Resources + TaskResources;
 

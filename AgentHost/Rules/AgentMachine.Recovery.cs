@@ -113,6 +113,7 @@ internal sealed partial class AgentMachine
         {
             executor.Launched.Add(task.Id, task);
             executor.TaskResources += task.Info.Resources;
+            executor.HasLimits |= !task.Info.Limits.IsEmpty;
         }
     }
 }

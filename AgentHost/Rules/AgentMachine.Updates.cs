@@ -303,12 +303,12 @@ internal sealed partial class AgentMachine
         }
     }
 
-    private static void Resize(AgentExecutor executor, AgentEffects effects)
+    private void Resize(AgentExecutor executor, AgentEffects effects)
     {
         // The container of a command ends with its task, and has been of one size from its launch on.
         if (executor is { IsCommand: false, TakesTasks: true })
         {
-            effects.Actions.Add(new AgentAction.Resize(executor.Container, executor.Resources));
+            effects.Actions.Add(new AgentAction.Resize(executor.Container, executor.Resources, LimitsOf(executor)));
         }
     }
 }

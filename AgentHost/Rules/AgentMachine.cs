@@ -68,6 +68,12 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
     /// <summary>Tasks that fit come together: one, or those of a group, which one executor gets at once.</summary>
     public void Launch(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
     {
+        if (rules.Limits.Validate(tasks) is { } refusal)
+        {
+            RefuseAll(info, tasks, refusal, now, effects);
+            return;
+        }
+
         ImmutableArray<VolumeUse> volumes = [];
         foreach (var task in tasks)
         {
@@ -113,6 +119,33 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         Deliver(attach.Executor, effects);
     }
 
+    private void RefuseAll(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)
+    {
+        if (_frameworks.GetValueOrDefault(info.Id!.Value) is { IsTerminating: true })
+        {
+            return;
+        }
+
+        var framework = FrameworkOf(info, effects);
+        foreach (var task in tasks)
+        {
+            Counted(TaskState.Staging);
+            Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.TaskInvalid, now, effects);
+        }
+
+        // The ledgers have counted the resources of an executor that now never starts.
+        if (tasks[0].Executor is { } executor && !framework.Executors.ContainsKey(executor.ExecutorId))
+        {
+            effects.Actions.Add(new AgentAction.Exited(framework.Id, executor.ExecutorId, -1));
+        }
+
+        RemoveIfDone(framework, effects);
+    }
+
+    private ResourceLimits LimitsOf(AgentExecutor executor) => executor.HasLimits
+        ? rules.Limits.Sum(executor.Resources, executor.Queued.Values.Concat(executor.Launched.Values).Select(task => task.Info))
+        : default;
+
     private VolumeLayout Layout => new(rules.WorkDirectory);
 
     /// <summary>A task that fits comes (rules 11.2, 11.3).</summary>
@@ -138,7 +171,8 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
             executor = Add(framework, task, effects);
             Enqueue(executor, task, effects);
             volumes = volumes.AddRange(Layout.UsesOf(executor.Info));
-            effects.Actions.Add(new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes });
+            effects.Actions.Add(
+                new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes, Limits = LimitsOf(executor) });
         }
         else if (executor.IsCommand)
         {
@@ -293,6 +327,7 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         executor.Queued.Add(task.Id, task);
         executor.Framework.Holders[task.Id] = executor;
         executor.TaskResources += info.Resources;
+        executor.HasLimits |= !info.Limits.IsEmpty;
         if (Keeps(executor.Framework))
         {
             effects.Checkpoints.Add(new CheckpointChange.Task(KeyOf(executor), info));

@@ -15,6 +15,8 @@ internal sealed record AgentRules
     /// <summary><c>--checkpoint</c>: state of checkpointing frameworks is kept for the next process.</summary>
     public bool Checkpoint { get; init; } = true;
 
+    public Tasks.TaskLimitPolicy Limits { get; init; } = new(default, []);
+
     /// <summary>Starts the agent's own executor for task groups.</summary>
     public CommandInfo DefaultExecutor { get; init; } = CommandInfo.None;
 

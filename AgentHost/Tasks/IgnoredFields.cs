@@ -29,10 +29,10 @@ internal static class IgnoredFields
     private static bool HasImage(ContainerizerPlan plan, CommandInfo? command, ContainerInfo? container) =>
         container is not null && plan.Choose(command?.Container, container, out _) != ContainerizerPlan.Mesos;
 
-    // An external containerizer gets a shell command, which cannot set argv[0]. The arguments of a Docker container hold no name.
+    // Neither a container runtime nor prlimit can set argv[0]. The arguments of a Docker container hold no name.
     private static bool LosesName(ContainerizerPlan plan, CommandInfo? command, ContainerInfo? container) =>
         ProgramName.IsCustom(command) && container?.Type is not ContainerType.Docker
-        && plan.Choose(command!.Container, container, out _) == ContainerizerPlan.External;
+        && (container is { RlimitInfo.IsEmpty: false } || plan.Choose(command!.Container, container, out _) == ContainerizerPlan.External);
 
     private static void AddCommand(List<string> fields, string path, CommandInfo? command, bool isCheck = false)
     {
@@ -57,9 +57,8 @@ internal static class IgnoredFields
             ("mesos.image", container is { Docker: not null, Mesos.Image: not null }),
             ("tty_info", container.TtyInfo is not null),
             ("linux_info.share_pid_namespace", linux?.SharePidNamespace is not null),
-            ("linux_info.seccomp.unconfined", linux?.Seccomp?.Unconfined == true),
             ("linux_info.ipc_mode", linux?.IpcMode is not null),
-            ("linux_info.shm_size", linux?.ShmSize is not null),
+            ("linux_info.shm_size", !hasImage && linux?.ShmSize is not null),
             ("linux_info.share_cgroups", linux?.ShareCgroups == false),
             ("volumes.source.host_path.mount_propagation", container.Volumes.Any(v => v.Source?.HostPath?.MountPropagation is not null)),
             ("network_infos.name", container.Docker is { Network: not DockerNetwork.User } && networks.Any(n => n.Name is not null)),

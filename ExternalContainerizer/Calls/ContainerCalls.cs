@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
 using MesosOrleans.Launcher;
@@ -15,13 +16,19 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
     {
         var launch = CallStreams.Read(ContainerizerLaunchCodec.Instance);
         var asked = LaunchRules.Plan(launch, Environment.GetEnvironmentVariable, settings);
+        var isRoot = launch.User is null || FileOwner.Of(asked.Directory).IsRoot;
+        if (Rlimit.CheckCeilings(asked.Rlimits, settings.MaxRlimits, isRoot ? null : Native.HardLimit) is { } refusal)
+            throw new ContainerizerException(refusal);
+        if (asked.Limits.MemoryReservation is { } request)
+            asked = asked with { OomScore = CgroupMemory.OomScore(request, Native.MachineMemory()) };
+
         ContainerPlan ForUser()
         {
             if (launch.User is not { } name) return asked;
 
             // The agent has given it to him (rule 18.8).
             var user = FileOwner.Of(asked.Directory);
-            return TaskUserRules.Apply(asked, name, user, path => user.Reach(path, asked.Directory));
+            return TaskUserRules.Apply(asked, name, user, path => user.Reach(path, asked.Directory), settings.AllowedParameters);
         }
 
         var plan = ForUser();
@@ -78,7 +85,8 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
     public async Task<int> Update()
     {
         var update = CallStreams.Read(ContainerizerUpdateCodec.Instance);
-        await backend.Update(LaunchRules.Checked(update.ContainerId), ContainerLimits.Of(update.Resources, settings.CpuQuota), CancellationToken.None);
+        var limits = ContainerLimits.Of(update.Resources, settings.CpuQuota).WithBurst(ResourceLimits.Of(update.Limits));
+        await backend.Update(LaunchRules.Checked(update.ContainerId), limits.ForUpdate(), CancellationToken.None);
         return 0;
     }
 
@@ -113,7 +121,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
 
     private async Task End(string id, TimeSpan grace)
     {
-        await backend.Signal(id, Native.SigTerm, CancellationToken.None);
+        await backend.Stop(id, CancellationToken.None);
         using var patience = new CancellationTokenSource(grace);
         try
         {

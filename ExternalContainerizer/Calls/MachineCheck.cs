@@ -57,7 +57,9 @@ internal sealed class MachineCheck(Settings settings, ProgramFile self, TextWrit
         var complaint = works ? BundleStore.ProbeMount(folder) : null;
         if (works) works = Line(complaint is null, "oci root filesystems", complaint ?? "overlays can be mounted");
         var images = Directory.Exists(settings.Images) ? Directory.GetDirectories(settings.Images).Length : 0;
-        Line(images > 0, "oci images", $"{images} in {settings.Images}{(images > 0 ? "" : ": put root filesystems or image layouts there, give --images, or name images by full paths")}");
+        Line(true, "oci images", $"{images} in {settings.Images}");
+        var skopeo = RuntimeClient.Find("skopeo");
+        Line(skopeo is not null, "oci pulls", skopeo ?? "install skopeo to pull images from registries");
         return works;
     }
 

@@ -20,13 +20,16 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
 
     private readonly DockerEngineClient _engine = new(settings.DockerSocket);
 
+    private Task _copying = Task.CompletedTask;
+
     public void Dispose() => _engine.Dispose();
 
     public async Task Launch(ContainerPlan plan, CancellationToken cancellation)
     {
         var image = await Image(plan, cancellation);
         var name = DockerRequest.NameOf(plan.Id);
-        var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), self.RunsInImages ? self.Path : null);
+        var entry = self.RunsInImages ? self.Path : null;
+        var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), entry);
         await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be made");
         try
         {
@@ -38,6 +41,9 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
                 VolumeOwnership.Give(plan, uid);
             }
 
+            if (DockerRequest.IsAttached(plan, entry))
+                _copying = AttachedOutput.Copy(await Asked(() => _engine.Attach(name, cancellation), $"container '{plan.Id}'"), plan);
+            if (_copying.IsFaulted) await _copying;
             cancellation.ThrowIfCancellationRequested();
             await Asked(() => _engine.Start(name, cancellation), $"container '{plan.Id}' cannot be started");
         }
@@ -51,6 +57,9 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
     public async Task<Ending> AwaitEnd(string containerId, CancellationToken cancellation)
     {
         var name = DockerRequest.NameOf(containerId);
+
+        // The copy ignores cancellation, because it must go on while the agent is down.
+        await _copying;
         while (true)
         {
             try
@@ -91,11 +100,18 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         }
     }
 
-    public async Task Signal(string containerId, int signal, CancellationToken cancellation)
+    public Task Stop(string containerId, CancellationToken cancellation) => Kill(containerId, null, cancellation);
+
+    public Task Signal(string containerId, int signal, CancellationToken cancellation) =>
+        Kill(containerId, signal.ToString(CultureInfo.InvariantCulture), cancellation);
+
+    private async Task Kill(string containerId, string? signal, CancellationToken cancellation)
     {
         try
         {
-            await _engine.Signal(DockerRequest.NameOf(containerId), signal.ToString(CultureInfo.InvariantCulture), cancellation);
+            var name = DockerRequest.NameOf(containerId);
+            signal ??= (await _engine.Inspect(name, cancellation)).Config.StopSignal is { Length: > 0 } own ? own : "15";
+            await _engine.Signal(name, Uri.EscapeDataString(signal), cancellation);
         }
         catch (DockerRefusalException e) when (e.Code is HttpStatusCode.Conflict or HttpStatusCode.NotFound)
         {
@@ -177,8 +193,9 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var found = await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'");
         if (found is not null && !plan.ForcePull) return found;
         await log.WriteLineAsync($"pulling {reference}");
-        var credentials = RegistryCredentialStore.Find(plan.Image, plan.Directory, settings.DockerConfig);
-        await Asked(() => _engine.Pull(plan.Image, credentials, log.WriteLine, cancellation), $"image '{reference}' cannot be pulled");
+        var credentials = RegistryCredentialStore.Find(RemoteImage.Of(plan.Image).Registry, plan.Directory, settings.DockerConfig, log);
+        await Asked(() => _engine.Pull(plan.Image, credentials?.ToHeader(), log.WriteLine, cancellation),
+            $"image '{reference}' cannot be pulled");
         return await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'")
             ?? throw new ContainerizerException($"image '{reference}' was pulled and is not there");
     }

@@ -15,7 +15,7 @@ internal sealed class DockerRefusalException(HttpStatusCode code, string message
 }
 
 /// <summary>
-/// The Engine API on its Unix socket, without a version in the path: the engine takes its newest, and what is used here is in all since 1.24 (Docker 1.12).
+/// The Engine API on its Unix socket, in the newest version that both sides know.
 /// </summary>
 /// <remarks><see cref="DockerRefusalException"/> is what the engine refuses, <see cref="HttpRequestException"/> and <see cref="IOException"/> what did not come through.</remarks>
 internal sealed class DockerEngineClient(string socket) : IDisposable
@@ -46,6 +46,10 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         BaseAddress = new Uri("http://docker"),
         Timeout = Timeout.InfiniteTimeSpan,
     };
+
+    private static readonly Version Oldest = new(1, 24), Newest = new(1, 48);
+
+    private Version? _version;
 
     public void Dispose() => _http.Dispose();
 
@@ -86,6 +90,9 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         (await Post($"/containers/create?name={name}", JsonSerializer.SerializeToUtf8Bytes(container, DockerJson.Default.CreateRequest), cancellation)).Dispose();
 
     public async Task Start(string name, CancellationToken cancellation) => (await Post($"/containers/{name}/start", null, cancellation)).Dispose();
+
+    public Task<HttpResponseMessage> Attach(string name, CancellationToken cancellation) =>
+        Post($"/containers/{name}/attach?stream=1&stdout=1&stderr=1", null, cancellation);
 
     public Task<ContainerDocument> Inspect(string name, CancellationToken cancellation) =>
         Get($"/containers/{name}/json", DockerJson.Default.ContainerDocument, cancellation);
@@ -163,6 +170,8 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
 
     public async Task<HttpResponseMessage> Send(HttpRequestMessage request, HttpCompletionOption completion, CancellationToken cancellation)
     {
+        _version ??= await Negotiate(cancellation);
+        request.RequestUri = new Uri($"/v{_version}{request.RequestUri!.OriginalString}", UriKind.Relative);
         var response = await _http.SendAsync(request, completion, cancellation);
         if (response.IsSuccessStatusCode || response.StatusCode is HttpStatusCode.NotModified or HttpStatusCode.SwitchingProtocols)
             return response;
@@ -171,6 +180,13 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
             var text = await response.Content.ReadAsStringAsync(cancellation);
             throw new DockerRefusalException(response.StatusCode, MessageOf(text) ?? $"{(int)response.StatusCode} {text}");
         }
+    }
+
+    private async Task<Version> Negotiate(CancellationToken cancellation)
+    {
+        using var ping = await _http.GetAsync(new Uri("/_ping", UriKind.Relative), cancellation);
+        if (!ping.Headers.TryGetValues("Api-Version", out var values) || !Version.TryParse(values.First(), out var theirs)) return Oldest;
+        return theirs < Newest ? theirs : Newest;
     }
 
     private static string? MessageOf(string text)

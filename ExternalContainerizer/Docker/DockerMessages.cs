@@ -21,6 +21,8 @@ internal sealed record CreateRequest
 
     public string? WorkingDir { get; init; }
 
+    public string? StopSignal { get; init; }
+
     public string? Hostname { get; init; }
 
     public ImmutableSortedDictionary<string, string>? Labels { get; init; }
@@ -37,7 +39,7 @@ internal sealed record HostConfig
 {
     public ImmutableArray<string>? Binds { get; init; }
 
-    /// <summary>For paths with a colon, which <see cref="Binds"/> cannot express.</summary>
+    /// <summary>For named volumes and paths with a colon, which <see cref="Binds"/> cannot express.</summary>
     public ImmutableArray<HostMount>? Mounts { get; init; }
 
     public string? NetworkMode { get; init; }
@@ -58,6 +60,20 @@ internal sealed record HostConfig
 
     /// <summary>Memory and swap together.</summary>
     public long? MemorySwap { get; init; }
+
+    public long? MemoryReservation { get; init; }
+
+    public int? OomScoreAdj { get; init; }
+
+    public ImmutableArray<Ulimit>? Ulimits { get; init; }
+
+    public long? ShmSize { get; init; }
+
+    public ImmutableSortedDictionary<string, string>? Tmpfs { get; init; }
+
+    public bool? Init { get; init; }
+
+    public string? VolumeDriver { get; init; }
 
     public LogConfig? LogConfig { get; init; }
 
@@ -83,11 +99,18 @@ internal sealed record HostConfig
 /// <summary>An empty object, as the API has it for the members of a set.</summary>
 internal sealed record NoValue;
 
-internal sealed record HostMount(string Type, string Source, string Target, bool ReadOnly);
+internal sealed record HostMount(string Type, string Source, string Target, bool ReadOnly, VolumeOptions? VolumeOptions = null);
+
+internal sealed record VolumeOptions(DriverConfig? DriverConfig);
+
+internal sealed record DriverConfig(string? Name, ImmutableSortedDictionary<string, string>? Options);
+
+/// <summary>-1 means unlimited.</summary>
+internal sealed record Ulimit(string Name, long Soft, long Hard);
 
 internal sealed record PortBinding(string HostIp, string HostPort);
 
-internal sealed record LogConfig(string Type);
+internal sealed record LogConfig(string Type, ImmutableSortedDictionary<string, string>? Config = null);
 
 internal sealed record Device(string PathOnHost, string PathInContainer, string CgroupPermissions);
 
@@ -96,6 +119,8 @@ internal sealed record ImageDocument(string Id, ImageConfig? Config);
 
 internal sealed record ImageConfig
 {
+    public string? WorkingDir { get; init; }
+
     public ImmutableArray<string>? Entrypoint { get; init; }
 
     public ImmutableArray<string>? Cmd { get; init; }
@@ -108,7 +133,7 @@ internal sealed record ImageConfig
 /// <summary>GET /containers/ID/json.</summary>
 internal sealed record ContainerDocument(string Id, ContainerState State, ContainerConfig Config, HostConfig HostConfig);
 
-internal sealed record ContainerConfig(ImmutableSortedDictionary<string, string>? Labels);
+internal sealed record ContainerConfig(ImmutableSortedDictionary<string, string>? Labels, string? StopSignal = null);
 
 internal sealed record ContainerState
 {

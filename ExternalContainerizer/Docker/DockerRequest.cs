@@ -25,19 +25,28 @@ internal static class DockerRequest
     /// <exception cref="ContainerizerException">There is nothing to run, or something that Docker does not have.</exception>
     public static CreateRequest Of(ContainerPlan plan, ImageConfig image, string? self)
     {
-        var words = Words(plan, image);
+        var (words, directory) = ImageCommand.Of(plan, image.Entrypoint ?? [], image.Cmd ?? [], image.WorkingDir);
+        var isAttached = IsAttached(plan, self);
         var ports = plan.Ports.Length > 0 || plan.Network is "host" or "none" ? plan.Ports : Paired(plan.OwnPorts, image);
         ImmutableArray<string> entry = self is null ? ["/bin/sh", "-c", ByShell, "enter"] : [Entry, Host.EnterProgram.Command];
         var withColon = plan.Volumes.RemoveAll(volume => volume.Source?.Contains(':', StringComparison.Ordinal) != true);
+        ImmutableArray<HostMount> mounts =
+        [
+            .. withColon.Select(volume => new HostMount("bind", volume.Source!, volume.Target, volume.IsReadOnly)),
+            .. plan.Docker.Volumes.Select(volume => MountOf(volume, plan.Docker.VolumeDriver)),
+        ];
         return new CreateRequest
         {
             Image = plan.Image.Reference
                 ?? throw new ContainerizerException($"image '{plan.Image.Text}': Docker takes names only, such as docker:///ubuntu:14.04; use --backend=oci for folders"),
-            Entrypoint = [.. entry, $"{ContainerPlan.Sandbox}/{plan.Stdout}", $"{ContainerPlan.Sandbox}/{plan.Stderr}"],
-            Cmd = words,
+            Entrypoint = isAttached
+                ? [words[0]]
+                : [.. entry, $"{ContainerPlan.Sandbox}/{plan.Stdout}", $"{ContainerPlan.Sandbox}/{plan.Stderr}"],
+            Cmd = isAttached ? words[1..] : words,
             Env = [.. plan.Environment.Select(variable => $"{variable.Key}={variable.Value}")],
             User = plan.User,
-            WorkingDir = plan.WorkingDirectory,
+            WorkingDir = directory,
+            StopSignal = plan.StopSignal,
             Hostname = plan.Hostname,
             Labels = plan.Labels,
             Volumes = Set(plan.Volumes.Where(volume => volume.Source is null).Select(volume => volume.Target)),
@@ -50,15 +59,21 @@ internal static class DockerRequest
                         .Select(volume => $"{volume.Source}:{volume.Target}:{(volume.IsReadOnly ? "ro" : "rw")}"),
                     .. self is null ? [] : new[] { $"{self}:{Entry}:ro" },
                 ],
-                Mounts = withColon.IsEmpty
+                Mounts = mounts.IsEmpty ? null : mounts,
+                VolumeDriver = plan.Docker.VolumeDriver,
+                Tmpfs = plan.Tmpfs.IsEmpty ? null : plan.Tmpfs,
+                ShmSize = plan.ShmBytes,
+                Init = plan.Init,
+                OomScoreAdj = plan.OomScore,
+                Ulimits = plan.Rlimits.IsEmpty
                     ? null
-                    : [.. withColon.Select(volume => new HostMount("bind", volume.Source!, volume.Target, volume.IsReadOnly))],
+                    : [.. plan.Rlimits.Select(limit => unchecked(new Ulimit(limit.Name, (long)limit.Soft, (long)limit.Hard)))],
                 NetworkMode = plan.Network,
                 PortBindings = ports.Length == 0 ? null : ports.GroupBy(KeyOf).ToImmutableSortedDictionary(
                     port => port.Key, port => port.Select(p => new PortBinding(p.HostAddress, Text(p.HostPort))).ToImmutableArray(), StringComparer.Ordinal),
                 Privileged = plan.Privileged ? true : null,
                 CpusetCpus = plan.CpuSet,
-                LogConfig = new LogConfig("none"),
+                LogConfig = plan.Docker.IsLogged ? new(plan.Docker.LogDriver ?? "", plan.Docker.LogOptions) : new("none"),
                 CapAdd = Given(plan.Docker.CapAdd),
                 CapDrop = Given(plan.Docker.CapDrop),
                 Devices = plan.Docker.Devices.Length == 0 ? null : [.. plan.Docker.Devices.Select(DeviceOf)],
@@ -67,7 +82,9 @@ internal static class DockerRequest
                 ExtraHosts = Given(plan.Docker.ExtraHosts),
                 Links = Given(plan.Docker.Links),
                 VolumesFrom = Given(plan.Docker.VolumesFrom),
-                SecurityOpt = plan.GainsNoPrivileges ? ["no-new-privileges"] : Given(plan.Docker.SecurityOptions),
+                SecurityOpt = plan.GainsNoPrivileges
+                    ? [.. plan.Docker.SecurityOptions, "no-new-privileges"]
+                    : Given(plan.Docker.SecurityOptions),
             },
         };
     }
@@ -79,16 +96,23 @@ internal static class DockerRequest
         CpuPeriod = limits.CpuQuotaMicroseconds is null ? null : ContainerLimits.PeriodMicroseconds,
         CpuQuota = limits.CpuQuotaMicroseconds,
         Memory = limits.MemoryBytes,
+        MemoryReservation = limits.MemoryReservation,
         MemorySwap = limits.MemoryBytes,
     };
 
-    /// <summary>As Docker has it: another entry point makes the image's command void.</summary>
-    private static ImmutableArray<string> Words(ContainerPlan plan, ImageConfig image)
+    /// <summary>
+    /// True if the output goes through the engine (<see cref="AttachedOutput"/>): for a log driver, and when only a shell could redirect
+    /// it and the image may have none.
+    /// </summary>
+    public static bool IsAttached(ContainerPlan plan, string? self) =>
+        plan.Docker.IsLogged || (self is null && plan.Entrypoint is not ["/bin/sh", ..]);
+
+    private static HostMount MountOf(NamedVolume volume, string? defaultDriver)
     {
-        ImmutableArray<string> words = plan.Entrypoint is { } entrypoint
-            ? [.. entrypoint, .. plan.Arguments]
-            : [.. image.Entrypoint ?? [], .. plan.Arguments.Length > 0 ? plan.Arguments : image.Cmd ?? []];
-        return words.Length > 0 ? words : throw new ContainerizerException($"image '{plan.Image.Text}' has no command of its own, and the task has none either");
+        var options = volume.Options.Aggregate(
+            ImmutableSortedDictionary<string, string>.Empty, (all, option) => all.SetItem(option.Key, option.Value));
+        var driver = new DriverConfig(volume.Driver ?? defaultDriver, options);
+        return new HostMount("volume", volume.Name, volume.Target, volume.IsReadOnly, new VolumeOptions(driver));
     }
 
     /// <summary>The image's ports get the task's, one by one, as the programs of Mesos 0.19 did it.</summary>

@@ -1,29 +1,41 @@
 using System.Text;
 using System.Text.Json;
 using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.ExternalContainerizer.Oci;
 using MesosOrleans.ExternalContainerizer.Plans;
 
 namespace MesosOrleans.ExternalContainerizer.Docker;
 
 /// <summary>
 /// Credentials of a registry, for a pull: from <c>.docker/config.json</c> or <c>.dockercfg</c> in the sandbox, else
-/// from <c>--docker_config</c> or the home directory. They are handed to the engine and shown nowhere.
+/// from <c>--docker_config</c>, DOCKER_CONFIG or the home directory. They are shown nowhere.
 /// </summary>
 internal static class RegistryCredentialStore
 {
     private const string DefaultRegistry = "https://index.docker.io/v1/";
 
-    /// <summary>The value of the header X-Registry-Auth; null if nobody knows the registry.</summary>
+    /// <summary>Null if no file knows the registry.</summary>
     /// <exception cref="ContainerizerException">A file is there and cannot be understood.</exception>
-    public static string? Find(ImageName image, string sandbox, string? configured)
+    public static RegistryLogin? Find(string registry, string sandbox, string? configured, TextWriter log)
     {
-        string?[] files = [.. FilesIn(sandbox), configured, .. FilesIn(Environment.GetEnvironmentVariable("HOME"))];
+        // systemd sets no HOME for a service without User=. Credential helpers need the variable too.
+        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")) && File.Exists("/etc/passwd"))
+        {
+            var account = AccountText.Find($"{Launcher.Native.geteuid()}", File.ReadAllText("/etc/passwd"), "");
+            Environment.SetEnvironmentVariable("HOME", account.Home);
+        }
+
+        var own = Environment.GetEnvironmentVariable("DOCKER_CONFIG") is { Length: > 0 } folder
+            ? [Path.GetFullPath(Path.Combine(folder, "config.json"))]
+            : FilesIn(Environment.GetEnvironmentVariable("HOME"));
+        string?[] files = [.. FilesIn(sandbox), configured, .. own];
         foreach (var file in files)
         {
             if (!File.Exists(file)) continue;
 
             // A fetched link must not make this program, which may be root, read another user's credentials.
-            if (file.StartsWith(sandbox + "/", StringComparison.Ordinal) && !FileOwner.IsBelow(file, sandbox))
+            var isFetched = file.StartsWith(sandbox + "/", StringComparison.Ordinal);
+            if (isFetched && !FileOwner.IsBelow(file, sandbox))
                 throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");
 
             // An archive may hold a pipe, which has no length and would block the read.
@@ -31,7 +43,7 @@ internal static class RegistryCredentialStore
                 throw new ContainerizerException($"{file}: expected credentials as docker login writes them, but it is empty or a pipe");
             try
             {
-                if (Header(image.Name!, Encoding.UTF8.GetBytes(File.ReadAllText(file))) is { } header) return header;
+                if (Read(registry, File.ReadAllText(file), mayRunHelpers: !isFetched, log) is { } login) return login;
             }
             catch (Exception e) when (e is JsonException or FormatException or IOException or UnauthorizedAccessException or InvalidOperationException)
             {
@@ -43,38 +55,60 @@ internal static class RegistryCredentialStore
         return null;
     }
 
-    /// <summary>The header for an image out of a file's text: <c>{"auths": {REGISTRY: {"auth": base64 of user:password}}}</c>, or without the outer object.</summary>
-    public static string? Header(string imageName, ReadOnlyMemory<byte> file)
+    /// <summary>Reads the text of <c>config.json</c>, or of <c>.dockercfg</c>, which is its <c>auths</c> alone.</summary>
+    public static RegistryLogin? Read(string registry, string text, bool mayRunHelpers, TextWriter log)
     {
-        using var document = JsonDocument.Parse(file);
-        var entries = document.RootElement.TryGetProperty("auths", out var auths) ? auths : document.RootElement;
-        var first = imageName.Split('/')[0];
-        var registry = imageName.Contains('/', StringComparison.Ordinal) && (first.Contains('.', StringComparison.Ordinal) || first.Contains(':', StringComparison.Ordinal) || first == "localhost")
-            ? first
-            : DefaultRegistry;
-        foreach (var entry in entries.EnumerateObject())
+        using var document = JsonDocument.Parse(text);
+        var root = document.RootElement;
+        var helper = (root.TryGetProperty("credHelpers", out var helpers)
+            ? EntriesFor(registry, helpers).Select(entry => entry.Value.GetString()).FirstOrDefault()
+            : null) ?? Text(root, "credsStore");
+        if (helper is { Length: > 0 })
         {
-            if (entry.Name != registry && !HostOf(entry.Name).Equals(registry, StringComparison.OrdinalIgnoreCase)) continue;
-            if (entry.Value.ValueKind != JsonValueKind.Object || !entry.Value.TryGetProperty("auth", out var auth) || auth.GetString() is not { Length: > 0 } encoded) continue;
-            var parts = Encoding.UTF8.GetString(Convert.FromBase64String(encoded)).Split(':', 2);
-            using var text = new MemoryStream();
-            using (var json = new Utf8JsonWriter(text))
-            {
-                json.WriteStartObject();
-                json.WriteString("username", parts[0]);
-                json.WriteString("password", parts.Length > 1 ? parts[1] : "");
-                json.WriteString("serveraddress", entry.Name);
-                json.WriteEndObject();
-            }
+            // A helper runs as the agent's user, so a task must not choose one.
+            if (!mayRunHelpers) log.WriteLine("credential helpers that are named in the sandbox are not run");
+            else if (AskHelper("docker-credential-" + helper, registry, log) is { } login) return login;
+        }
 
-            return Convert.ToBase64String(text.ToArray()).Replace('+', '-').Replace('/', '_');
+        foreach (var entry in EntriesFor(registry, root.TryGetProperty("auths", out var auths) ? auths : root))
+        {
+            if (entry.Value.ValueKind != JsonValueKind.Object) continue;
+            var parts = Text(entry.Value, "auth") is { } encoded
+                ? Encoding.UTF8.GetString(Convert.FromBase64String(encoded)).Split(':', 2)
+                : [Text(entry.Value, "username") ?? "", Text(entry.Value, "password") ?? ""];
+            var (identity, bearer) = (Text(entry.Value, "identitytoken"), Text(entry.Value, "registrytoken"));
+            if (parts is not ["", ""] || (identity ?? bearer) is not null)
+                return new RegistryLogin(entry.Name, parts[0], parts.Length > 1 ? parts[1] : "", identity, bearer);
         }
 
         return null;
     }
 
+    // A failed helper does not fail the pull, because the image may be public.
+    private static RegistryLogin? AskHelper(string name, string registry, TextWriter log)
+    {
+        var server = registry == RemoteImage.DockerHub ? DefaultRegistry : registry;
+        var result = RuntimeClient.Find(name) is { } program ? ToolClient.Run([program, "get"], server, CancellationToken.None) : null;
+        if (result is not { ExitCode: 0 })
+        {
+            log.WriteLine(result is null ? $"{name} is not in PATH" : $"{name} gave no login for {server} (exit code {result.ExitCode})");
+            return null;
+        }
+
+        using var answer = JsonDocument.Parse(result.Output);
+        var user = Text(answer.RootElement, "Username") ?? "";
+        return Text(answer.RootElement, "Secret") is not { } secret ? null
+            : user == "<token>" ? new RegistryLogin(server, "", "", secret)
+            : new RegistryLogin(server, user, secret, null);
+    }
+
+    private static IEnumerable<JsonProperty> EntriesFor(string registry, JsonElement entries) => entries.ValueKind == JsonValueKind.Null
+        ? []
+        : entries.EnumerateObject().Where(entry => RemoteImage.HostOf(entry.Name) == registry).OrderBy(entry => entry.Name != registry);
+
+    private static string? Text(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out var value) && value.GetString() is { Length: > 0 } text ? text : null;
+
     private static string[] FilesIn(string? folder) =>
         string.IsNullOrEmpty(folder) ? [] : [Path.Combine(folder, ".docker/config.json"), Path.Combine(folder, ".dockercfg")];
-
-    private static string HostOf(string registry) => Uri.TryCreate(registry, UriKind.Absolute, out var uri) && uri.Host.Length > 0 ? uri.Authority : registry;
 }

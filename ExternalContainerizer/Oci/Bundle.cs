@@ -3,7 +3,7 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 /// <summary>Where the OCI backend keeps what it has, below the agent's work directory.</summary>
 internal sealed record OciLayout(string WorkDirectory)
 {
-    private string Top => Path.Combine(WorkDirectory, "containerizer");
+    public string Top => Path.Combine(WorkDirectory, "containerizer");
 
     /// <summary>The runtime's own state.</summary>
     public string State => Path.Combine(Top, "state");
@@ -38,6 +38,9 @@ internal sealed record Bundle(string Folder)
 
     /// <summary>The first process's status as <c>waitpid</c> gave it, once it has ended.</summary>
     public string Exit => Path.Combine(Folder, "exit");
+
+    /// <summary>The stop signal, if the image or the task names one.</summary>
+    public string StopSignal => Path.Combine(Folder, "stop-signal");
 
     /// <summary>What the runtime complains of.</summary>
     public string RuntimeLog => Path.Combine(Folder, "runtime.log");

@@ -11,7 +11,7 @@ internal static partial class BundleStore
 {
     private const int DetachMount = 2, NoFollow = 8, NotMounted = 22, Missing = 2;
 
-    private static readonly ImmutableArray<string> NameFiles = ["/etc/resolv.conf", "/etc/hosts"];
+    private static readonly ImmutableArray<string> Inits = ["docker-init", "tini-static", "catatonit"];
 
     /// <exception cref="ContainerizerException">It cannot be made; what there is of it is for <see cref="Remove"/>.</exception>
     public static void Make(Bundle bundle, ContainerPlan plan, string root, OciImageConfig image, bool countsSwap)
@@ -35,10 +35,13 @@ internal static partial class BundleStore
                 User = user,
                 Home = home,
                 NewVolumes = NewVolumes(bundle, plan),
-                NameFiles = plan.Network == "none" ? [] : [.. NameFiles.Where(File.Exists)],
+                NameFiles = [.. NameFiles(bundle, plan)],
+                Init = plan.Init == true ? FindInit() : null,
                 CountsSwap = countsSwap,
                 HidesCgroups = File.Exists("/proc/self/ns/cgroup"),
             });
+            if ((plan.StopSignal ?? image.StopSignal) is { Length: > 0 } signal)
+                File.WriteAllText(bundle.StopSignal, $"{StopSignal.Parse(signal)}");
             File.WriteAllBytes(bundle.Spec, OciSpecText.Of(spec));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -96,6 +99,28 @@ internal static partial class BundleStore
         finally
         {
             Remove(bundle);
+        }
+    }
+
+    private static string FindInit() => Inits.Select(RuntimeClient.Find).FirstOrDefault(path => path is not null)
+        ?? throw new ContainerizerException($"container option '--init' needs one of {string.Join(", ", Inits)} in PATH: install tini");
+
+    private static IEnumerable<string> NameFiles(Bundle bundle, ContainerPlan plan)
+    {
+        yield return Write("hosts", NameResolution.Hosts(plan, OfMachine("hosts") ?? "127.0.0.1\tlocalhost"));
+        var resolver = OfMachine("resolv.conf");
+        if (plan.Docker is not { Dns.IsEmpty: true, DnsSearch.IsEmpty: true })
+            yield return Write("resolv.conf", NameResolution.Resolver(plan.Docker, resolver ?? ""));
+        else if (resolver is not null) yield return "/etc/resolv.conf";
+
+        string? OfMachine(string name) => plan.Network != "none" && File.Exists("/etc/" + name) ? File.ReadAllText("/etc/" + name) : null;
+
+        string Write(string name, string text)
+        {
+            var path = Path.Combine(bundle.Folder, name);
+            File.WriteAllText(path, text);
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+            return path;
         }
     }
 

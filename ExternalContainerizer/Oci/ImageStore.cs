@@ -25,10 +25,15 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         return File.Exists(Path.Combine(folder, Index)) ? FromLayout(folder, image) : (folder, new OciImageConfig());
     }
 
+    /// <summary>False for a name that is not in the images directory, and must come from a registry.</summary>
+    public bool IsLocal(ImageName image) => image.Path is not null || Candidates(image).Any(Directory.Exists);
+
+    // A digest has a colon too, and names the layout's own blob.
+    private string[] Candidates(ImageName image) => [Path.Combine(images, $"{image.Name}:{image.Tag}"), Path.Combine(images, image.Name!)];
+
     private string Named(ImageName image)
     {
-        // A digest has a colon too, and names the layout's own blob.
-        var candidates = new[] { $"{image.Name}:{image.Tag}", image.Name! }.Select(name => Path.Combine(images, name)).ToArray();
+        var candidates = Candidates(image);
         return candidates.FirstOrDefault(Directory.Exists)
             ?? throw new ContainerizerException($"image '{image.Text}': neither {candidates[0]} nor {candidates[1]} is there; put a root filesystem or an image layout there, or give --images");
     }
@@ -72,7 +77,8 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
             foreach (var layer in manifest.Layers)
             {
                 var blob = Blob(layout, layer);
-                store.Apply(() => File.OpenRead(blob), layer.MediaType);
+                if (layer.MediaType.EndsWith("zstd", StringComparison.Ordinal)) ApplyZstd(store, blob, partial + ".tar");
+                else store.Apply(() => File.OpenRead(blob), layer.MediaType);
             }
 
             Directory.Move(partial, root);
@@ -85,6 +91,21 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         {
             Directory.Delete(partial, recursive: true);
             throw;
+        }
+    }
+
+    private static void ApplyZstd(LayerStore store, string blob, string tar)
+    {
+        var zstd = RuntimeClient.Find("zstd") ?? throw new ContainerizerException("the image has zstd layers: install zstd");
+        try
+        {
+            if (ToolClient.Run([zstd, "-dqf", "-o", tar, "--", blob]) is { ExitCode: not 0 } failed)
+                throw new ContainerizerException($"a layer of the image cannot be unpacked: {failed.Errors.Trim()}");
+            store.Apply(() => File.OpenRead(tar), "tar");
+        }
+        finally
+        {
+            File.Delete(tar);
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed partial class LayerStore(string root)
         using var file = open();
         using var content = mediaType.EndsWith("gzip", StringComparison.Ordinal) ? new GZipStream(file, CompressionMode.Decompress)
             : mediaType.EndsWith("tar", StringComparison.Ordinal) ? file
-            : throw new ContainerizerException($"layers of the type '{mediaType}' are unknown; known are tar and tar+gzip");
+            : throw new ContainerizerException($"layers of the type '{mediaType}' are unknown; known are tar, tar+gzip and tar+zstd");
         using var archive = new TarReader(content);
         while (archive.GetNextEntry() is { } entry) act(entry);
     }

@@ -9,6 +9,7 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 internal sealed class OciBackendClient(Settings settings, TextWriter log, TimeProvider time) : IBackend, IDisposable
 {
     private readonly OciLayout _layout = new(settings.WorkDirectory);
+    private readonly ImagePuller _puller = new(settings, log);
     private readonly RuntimeClient _runtime = new(
         RuntimeClient.Find(settings.Runtime) ?? throw new ContainerizerException($"there is no OCI runtime: expected {settings.Runtime ?? "runc or crun in PATH"}; install runc, or give --runtime"),
         new OciLayout(settings.WorkDirectory).State);
@@ -25,7 +26,10 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         _own = new OciContainerClient(_runtime, settings.WorkDirectory, plan.Id, bundle, plan);
         try
         {
-            var (root, image) = new ImageStore(settings.Images, _layout.Images, log).Find(plan.Image);
+            // A plan that cannot run must not cost a download.
+            OciSpecRules.Refuse(plan);
+            var local = new ImageStore(settings.Images, _layout.Images, log);
+            var (root, image) = local.IsLocal(plan.Image) ? local.Find(plan.Image) : _puller.Get(plan, bundle, cancellation);
             BundleStore.Make(bundle, plan, root, image, CgroupStore.CountsSwap);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
@@ -61,6 +65,12 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         return Task.CompletedTask;
     }
 
+    public Task Stop(string containerId, CancellationToken cancellation)
+    {
+        var file = _layout.BundleOf(containerId).StopSignal;
+        return Signal(containerId, File.Exists(file) ? StopSignal.Parse(File.ReadAllText(file)) : Native.SigTerm, cancellation);
+    }
+
     public Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation)
     {
         _runtime.Update(containerId, limits, CgroupStore.CountsSwap);
@@ -80,6 +90,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         }
 
         Remove(containerId);
+        _puller.Prune();
     }
 
     public Task<IReadOnlyList<string>> List(CancellationToken cancellation) =>
@@ -94,6 +105,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         // In this order: what a monitor that is gone has started, the runtime lists.
         var left = Bundles().Union(_runtime.List().Select(state => state.Id)).Where(id => MonitorSocket.FindProcess(settings.WorkDirectory, id) is null).ToArray();
         foreach (var id in left.Except(Started())) Remove(id);
+        _puller.Prune();
         return Task.CompletedTask;
     }
 

@@ -37,6 +37,10 @@ internal sealed record OciProcess
     public required OciCapabilities Capabilities { get; init; }
 
     public bool NoNewPrivileges { get; init; }
+
+    public ImmutableArray<Protocol.Rlimit> Rlimits { get; init; } = [];
+
+    public int? OomScoreAdj { get; init; }
 }
 
 internal sealed record OciUser(uint Uid, uint Gid, ImmutableArray<uint> AdditionalGids);
@@ -49,6 +53,9 @@ internal sealed record OciMount(string Destination, string Type, string Source, 
 
 internal sealed record OciLinux
 {
+    /// <summary>True to apply <see cref="SeccompProfile"/>.</summary>
+    public bool HasSeccomp { get; init; }
+
     public required string CgroupsPath { get; init; }
 
     public required OciResources Resources { get; init; }
@@ -76,7 +83,7 @@ internal sealed record OciDeviceRule(bool Allow, string Access);
 internal sealed record OciCpu(long? Shares, long? Quota, long? Period, string? Cpus);
 
 /// <summary>Bytes; swap is memory and swap together.</summary>
-internal sealed record OciMemory(long? Limit, long? Swap);
+internal sealed record OciMemory(long? Limit, long? Swap, long? Reservation);
 
 /// <summary>What a runtime tells of a container.</summary>
 internal sealed record OciState
@@ -120,6 +127,12 @@ internal sealed record OciImageConfig
 {
     [JsonPropertyName("User")]
     public string? User { get; init; }
+
+    [JsonPropertyName("WorkingDir")]
+    public string? WorkingDir { get; init; }
+
+    [JsonPropertyName("StopSignal")]
+    public string? StopSignal { get; init; }
 
     [JsonPropertyName("Env")]
     public ImmutableArray<string>? Env { get; init; }

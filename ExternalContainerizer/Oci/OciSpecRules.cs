@@ -18,8 +18,11 @@ internal sealed record OciSurroundings
     /// <summary>New directories for volumes without a source, as many as there are.</summary>
     public required ImmutableArray<string> NewVolumes { get; init; }
 
-    /// <summary>Files of this machine that tell names of the network, which its containers share.</summary>
+    /// <summary>Files for name resolution, each to be mounted under its own name in /etc.</summary>
     public required ImmutableArray<string> NameFiles { get; init; }
+
+    /// <summary>The static init program of this machine, if the plan asks for one.</summary>
+    public string? Init { get; init; }
 
     /// <summary>Whether the kernel counts swap.</summary>
     public required bool CountsSwap { get; init; }
@@ -34,6 +37,7 @@ internal sealed record OciSurroundings
 /// </summary>
 internal static class OciSpecRules
 {
+    private const string InitPath = "/dev/init";
     private const string Path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private static readonly ImmutableArray<string> Capabilities =
@@ -65,23 +69,39 @@ internal static class OciSpecRules
     public static OciSpec Of(ContainerPlan plan, OciSurroundings around)
     {
         Refuse(plan);
+        var (words, directory) = ImageCommand.Of(plan, around.Image.Entrypoint ?? [], around.Image.Cmd ?? [], around.Image.WorkingDir);
         return new OciSpec
         {
             Root = new OciRoot(around.Root),
-            Hostname = plan.Hostname ?? (plan.Id.Length > 12 ? plan.Id[..12] : plan.Id),
+            Hostname = HostnameOf(plan),
             Annotations = plan.Labels,
             Process = new OciProcess
             {
                 User = around.User,
-                Args = Words(plan, around.Image),
+                Args = around.Init is null ? words : [InitPath, "--", .. words],
                 Env = [.. Environment(plan, around).Select(variable => $"{variable.Key}={variable.Value}")],
-                Cwd = plan.WorkingDirectory,
+                Cwd = directory,
+                Rlimits = plan.Rlimits,
+                OomScoreAdj = plan.OomScore,
                 NoNewPrivileges = plan.GainsNoPrivileges,
                 Capabilities = new OciCapabilities(Capabilities, around.User.Uid == 0 ? Capabilities : [], around.User.Uid == 0 ? Capabilities : []),
             },
-            Mounts = [.. Kernel, .. around.NameFiles.Select(file => Bind(file, file, true)), .. Volumes(plan, around)],
+            Mounts =
+            [
+                .. Kernel.Select(mount => mount.Source == "shm" && plan.ShmBytes is { } size
+                    ? mount with { Options = [.. mount.Options[..^1], $"size={size}"] }
+                    : mount),
+                .. around.Init is { } init ? [Bind(init, InitPath, true)] : Array.Empty<OciMount>(),
+                .. around.NameFiles.Select(file => Bind(file, "/etc/" + System.IO.Path.GetFileName(file), true)),
+
+                // A mount must come after the one that it lies in.
+                .. plan.Tmpfs.IsEmpty
+                    ? Volumes(plan, around)
+                    : Volumes(plan, around).Concat(plan.Tmpfs.Select(Tmpfs)).OrderBy(mount => mount.Destination.Length),
+            ],
             Linux = new OciLinux
             {
+                HasSeccomp = !plan.Docker.SecurityOptions.Contains(DockerOnly.Unconfined),
                 CgroupsPath = CgroupOf(plan.Id),
                 Resources = ResourcesOf(plan.Limits, around.CountsSwap, plan.CpuSet),
                 Namespaces =
@@ -102,10 +122,11 @@ internal static class OciSpecRules
         Cpu = limits.CpuShares is null && cpuSet is null
             ? null
             : new OciCpu(limits.CpuShares, limits.CpuQuotaMicroseconds, limits.CpuQuotaMicroseconds is null ? null : ContainerLimits.PeriodMicroseconds, cpuSet),
-        Memory = limits.MemoryBytes is null ? null : new OciMemory(limits.MemoryBytes, countsSwap ? limits.MemoryBytes : null),
+        Memory = limits.MemoryBytes is { } bytes ? new OciMemory(bytes, countsSwap ? bytes : null, limits.MemoryReservation) : null,
     };
 
-    private static void Refuse(ContainerPlan plan)
+    /// <summary>Throws if the plan needs Docker.</summary>
+    public static void Refuse(ContainerPlan plan)
     {
         if (plan.Network is not (null or "host" or "none"))
             throw new ContainerizerException($"the network '{plan.Network}' is Docker's; the OCI backend has host and none");
@@ -114,18 +135,16 @@ internal static class OciSpecRules
         if (plan.Docker.Any is { } option) throw new ContainerizerException($"container option '--{option}' is Docker's; the OCI backend does not have it");
     }
 
-    private static ImmutableArray<string> Words(ContainerPlan plan, OciImageConfig image)
-    {
-        ImmutableArray<string> words = plan.Entrypoint is { } entrypoint
-            ? [.. entrypoint, .. plan.Arguments]
-            : [.. image.Entrypoint ?? [], .. plan.Arguments.Length > 0 ? plan.Arguments : image.Cmd ?? []];
-        return words.Length > 0 ? words : throw new ContainerizerException($"image '{plan.Image.Text}' has no command of its own, and the task has none either");
-    }
+    public static string HostnameOf(ContainerPlan plan) => plan.Hostname ?? (plan.Id.Length > 12 ? plan.Id[..12] : plan.Id);
+
+    private static OciMount Tmpfs(KeyValuePair<string, string> mount) =>
+        new(mount.Key, "tmpfs", "tmpfs", ["noexec", "nosuid", "nodev", .. mount.Value.Split(',', StringSplitOptions.RemoveEmptyEntries)]);
 
     private static ImmutableSortedDictionary<string, string> Environment(ContainerPlan plan, OciSurroundings around)
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables["PATH"] = Path;
+        variables["HOSTNAME"] = HostnameOf(plan);
         if (around.Home is { Length: > 0 } home) variables["HOME"] = home;
         foreach (var variable in around.Image.Env ?? [])
         {

@@ -52,6 +52,18 @@ internal static class OciSpecText
         Write(json, "permitted", process.Capabilities.Permitted);
         json.WriteEndObject();
         json.WriteBoolean("noNewPrivileges", process.NoNewPrivileges);
+        Write(json, "oomScoreAdj", process.OomScoreAdj);
+        json.WriteStartArray("rlimits");
+        foreach (var limit in process.Rlimits)
+        {
+            json.WriteStartObject();
+            json.WriteString("type", "RLIMIT_" + limit.Name.ToUpperInvariant());
+            json.WriteNumber("soft", limit.Soft);
+            json.WriteNumber("hard", limit.Hard);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
         json.WriteEndObject();
     }
 
@@ -81,6 +93,7 @@ internal static class OciSpecText
         json.WriteEndArray();
         Write(json, "maskedPaths", linux.MaskedPaths);
         Write(json, "readonlyPaths", linux.ReadonlyPaths);
+        if (linux.HasSeccomp) SeccompProfile.Write(json);
         json.WriteEndObject();
     }
 
@@ -112,6 +125,7 @@ internal static class OciSpecText
             json.WriteStartObject("memory");
             Write(json, "limit", memory.Limit);
             Write(json, "swap", memory.Swap);
+            Write(json, "reservation", memory.Reservation);
             json.WriteEndObject();
         }
 

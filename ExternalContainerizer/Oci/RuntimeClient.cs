@@ -66,6 +66,7 @@ internal sealed class RuntimeClient(string program, string stateFolder)
             if (countsSwap) words.AddRange(["--memory-swap", Text(memory)]);
         }
 
+        if (limits.MemoryReservation is { } request) words.AddRange(["--memory-reservation", Text(request)]);
         if (words.Count == 1) return;
         var result = ToolClient.Run(Words([.. words, containerId]));
         if (result.ExitCode != 0) throw new ContainerizerException($"the limits of container '{containerId}' cannot be changed: {result.Errors.Trim()}");

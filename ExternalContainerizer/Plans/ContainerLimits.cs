@@ -1,3 +1,5 @@
+using MesosOrleans.AgentHost.Containerizers.Cgroups;
+using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.ExternalContainerizer.Plans;
@@ -10,6 +12,27 @@ internal sealed record ContainerLimits(long? CpuShares, long? CpuQuotaMicrosecon
 {
     public const long PeriodMicroseconds = 100_000;
     private const long SharesPerCpu = 1024, SharesMin = 10, QuotaMin = 1_000, Megabyte = 1024 * 1024, MemoryMin = 32 * Megabyte;
+
+    /// <summary>The memory request of a container that may use more; null for other containers.</summary>
+    public long? MemoryReservation { get; init; }
+
+    public ContainerLimits WithBurst(ResourceLimits limits)
+    {
+        var memory = limits.Mem is { } megabytes ? (long)CgroupMemory.BurstLimit(megabytes) : MemoryBytes;
+        return this with
+        {
+            CpuQuotaMicroseconds = limits.Cpus is { } cpus ? CgroupCpu.QuotaMicroseconds(cpus) : CpuQuotaMicroseconds,
+            MemoryBytes = memory,
+            MemoryReservation = memory > MemoryBytes ? MemoryBytes : null,
+        };
+    }
+
+    /// <summary>An update keeps what it does not name, so it must undo the burst of a task that has ended.</summary>
+    public ContainerLimits ForUpdate() => this with
+    {
+        CpuQuotaMicroseconds = CpuQuotaMicroseconds ?? CgroupCpu.NoQuota,
+        MemoryReservation = MemoryReservation ?? MemoryBytes,
+    };
 
     public static ContainerLimits Of(Resources resources, bool cpuQuota)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.ExternalContainerizer.Plans;
 
@@ -41,7 +42,26 @@ internal sealed record ContainerPlan
     /// <summary>True if no program in it may become somebody else, as those may that belong to root and say so.</summary>
     public bool GainsNoPrivileges { get; init; }
 
-    public string WorkingDirectory { get; init; } = Sandbox;
+    /// <summary>Null leaves the choice to <see cref="ImageCommand"/>.</summary>
+    public string? WorkingDirectory { get; init; }
+
+    /// <summary>True for the image of a MESOS container, for which Mesos has other rules than <c>docker run</c>.</summary>
+    public bool IsMesosImage { get; init; }
+
+    /// <summary>Null for the image's.</summary>
+    public string? StopSignal { get; init; }
+
+    public ImmutableArray<Rlimit> Rlimits { get; init; } = [];
+
+    public int? OomScore { get; init; }
+
+    public long? ShmBytes { get; init; }
+
+    /// <summary>Mount options by path.</summary>
+    public ImmutableSortedDictionary<string, string> Tmpfs { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Whether the first process is an init that forwards signals and reaps orphans; null for the backend's default.</summary>
+    public bool? Init { get; init; }
 
     public string? Hostname { get; init; }
 
@@ -74,12 +94,36 @@ internal sealed record ContainerPlan
 /// <summary>A directory of this machine inside the container; without a source a new one.</summary>
 internal sealed record VolumeMount(string? Source, string Target, bool IsReadOnly = false);
 
+/// <summary>A volume of Docker's engine, which outlives the container.</summary>
+internal sealed record NamedVolume(string Name, string Target, bool IsReadOnly)
+{
+    public string? Driver { get; init; }
+
+    public ImmutableArray<Parameter> Options { get; init; } = [];
+
+    public static bool IsName(string text) =>
+        text.Length > 0 && char.IsAsciiLetterOrDigit(text[0]) && !text.Contains('/', StringComparison.Ordinal);
+}
+
 /// <summary>A port of this machine that leads to one of the container.</summary>
 internal sealed record PublishedPort(int HostPort, int ContainerPort, string Protocol = "tcp", string HostAddress = "");
 
-/// <summary>Options of <c>docker run</c> that other backends do not have.</summary>
+/// <summary>Options of <c>docker run</c> that need the engine, apart from name resolution and <see cref="Unconfined"/>.</summary>
 internal sealed record DockerOnly
 {
+    public const string Unconfined = "seccomp=unconfined";
+
+    public ImmutableArray<NamedVolume> Volumes { get; init; } = [];
+
+    public string? VolumeDriver { get; init; }
+
+    public string? LogDriver { get; init; }
+
+    public ImmutableSortedDictionary<string, string> LogOptions { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>True if the engine must see the output. Options without a driver are for the engine's default one.</summary>
+    public bool IsLogged => LogDriver is null ? !LogOptions.IsEmpty : LogDriver != "none";
+
     public ImmutableArray<string> CapAdd { get; init; } = [];
 
     public ImmutableArray<string> CapDrop { get; init; } = [];
@@ -106,11 +150,11 @@ internal sealed record DockerOnly
         : CapDrop.Length > 0 ? "cap-drop"
         : Devices.Length > 0 ? "device"
         : Expose.Length > 0 ? "expose"
-        : Dns.Length > 0 ? "dns"
-        : DnsSearch.Length > 0 ? "dns-search"
-        : ExtraHosts.Length > 0 ? "add-host"
+        : Volumes.Length > 0 ? $"volume {Volumes[0].Name}"
+        : VolumeDriver is not null ? "volume-driver"
+        : IsLogged ? "log-driver"
         : Links.Length > 0 ? "link"
         : VolumesFrom.Length > 0 ? "volumes-from"
-        : SecurityOptions.Length > 0 ? "security-opt"
+        : SecurityOptions.Any(option => option != Unconfined) ? "security-opt"
         : null;
 }

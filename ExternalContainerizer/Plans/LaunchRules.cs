@@ -47,10 +47,11 @@ internal static class LaunchRules
             OwnPorts = PortsOf(resources),
             Volumes = [new VolumeMount(launch.Directory, ContainerPlan.Sandbox)],
             OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id)),
-            Limits = ContainerLimits.Of(resources, settings.CpuQuota),
+            Limits = ContainerLimits.Of(resources, settings.CpuQuota).WithBurst(ResourceLimits.Of(launch.Limits)),
             Labels = ContainerLabels.Of(launch, settings.WorkDirectory),
         };
         plan = WithCommand(plan, command);
+        plan = settings.LegacyCommands ? plan with { WorkingDirectory = ContainerPlan.Sandbox } : WithImageRules(plan, launch, container);
         plan = RunOptions.Apply(plan, command.Container is { } old ? [.. old.Options] : []);
         return container is null ? plan : WithContainer(plan, container, resources);
     }
@@ -104,6 +105,37 @@ internal static class LaunchRules
     private static ContainerPlan WithCommand(ContainerPlan plan, CommandInfo command) =>
         command.Value.Length == 0 ? plan with { Arguments = command.Arguments } : plan with { Entrypoint = ["/bin/sh", "-c"], Arguments = [command.Value] };
 
+    private static ContainerPlan WithImageRules(ContainerPlan plan, ContainerizerLaunch launch, ContainerInfo? container)
+    {
+        // A command in the style of Mesos 0.19, or in the agent's default image, expects its fetched files in the working directory.
+        var expectsSandbox = plan.Entrypoint is not null && container is null or { Docker: null, Mesos: null or { Image: null } };
+        plan = plan with
+        {
+            WorkingDirectory = expectsSandbox ? ContainerPlan.Sandbox : null,
+            IsMesosImage = container is { Docker: null, Mesos.Image: not null },
+        };
+        return launch.Argv.IsEmpty
+            ? plan
+            : plan with { Entrypoint = container is { Type: ContainerType.Docker } ? null : [], Arguments = launch.Argv };
+    }
+
+    private static ContainerPlan WithVolume(ContainerPlan plan, Volume volume, bool hasDriver)
+    {
+        var (target, isReadOnly) = (Path.Combine(ContainerPlan.Sandbox, volume.ContainerPath), volume.Mode == VolumeMode.Ro);
+        var named = volume switch
+        {
+            // The engine would make an anonymous volume, and delete it with the container.
+            { Source.DockerVolume.Name: "" } => throw new ContainerizerException($"the docker_volume at '{target}' needs a name"),
+            { Source.DockerVolume: { } source } =>
+                new NamedVolume(source.Name, target, isReadOnly) { Driver = source.Driver, Options = source.DriverOptions },
+            { HostPath: [not '/', ..] name } when hasDriver => new NamedVolume(name, target, isReadOnly),
+            _ => null,
+        };
+        if (named is not null) return plan with { Docker = plan.Docker with { Volumes = plan.Docker.Volumes.Add(named) } };
+        var path = volume.SourcePath is { } given ? Path.Combine(plan.Directory, given) : null;
+        return plan with { Volumes = plan.Volumes.Add(new VolumeMount(path, target, isReadOnly)) };
+    }
+
     private static ContainerPlan WithContainer(ContainerPlan plan, ContainerInfo container, Values.Resources resources)
     {
         if (ContainerSupport.Validate(container) is { } refusal) throw new ContainerizerException(refusal);
@@ -111,11 +143,14 @@ internal static class LaunchRules
         {
             ForcePull = container.Mesos?.Image?.Cached == false,
             Hostname = container.Hostname ?? plan.Hostname,
-            Volumes = plan.Volumes.AddRange(container.Volumes.Select(volume => new VolumeMount(
-                volume.SourcePath is { } path ? Path.Combine(plan.Directory, path) : null,
-                Path.Combine(ContainerPlan.Sandbox, volume.ContainerPath),
-                volume.Mode == VolumeMode.Ro))),
+            Rlimits = [.. Rlimit.Of(container).UnionBy(plan.Rlimits, limit => limit.Name)],
+            ShmBytes = container.LinuxInfo?.ShmSize is > 0 and var megabytes ? (long)megabytes << 20 : plan.ShmBytes,
         };
+        var driver = container.Docker?.VolumeDriver ?? "";
+        if (driver.Length > 0) plan = RunOptions.Apply(plan, "volume-driver", driver);
+        foreach (var volume in container.Volumes) plan = WithVolume(plan, volume, driver.Length > 0);
+        if (container.LinuxInfo?.Seccomp?.Unconfined == true) plan = RunOptions.Apply(plan, "security-opt", DockerOnly.Unconfined);
+
         // Mesos's own containers share the network of their host.
         if (container.Docker is not { } docker) return container.Mesos?.Image is null ? plan : plan with { Network = "host" };
         var ports = resources.RangesOf("ports");

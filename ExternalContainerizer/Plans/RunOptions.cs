@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.ExternalContainerizer.Plans;
 
@@ -13,7 +14,17 @@ internal static class RunOptions
 
     private static readonly ImmutableArray<Option> Known =
     [
-        new("volume", 'v', false, (plan, value) => plan with { Volumes = plan.Volumes.Add(VolumeOf(value)) }),
+        new("volume", 'v', false, WithVolume),
+        new("volume-driver", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { VolumeDriver = value } }),
+        new("tmpfs", '\0', false, WithTmpfs),
+        new("shm-size", '\0', false, (plan, value) => plan with { ShmBytes = BytesOf(value) }),
+        new("ulimit", '\0', false, (plan, value) =>
+            plan with { Rlimits = [.. plan.Rlimits.Prepend(Rlimit.Parse(value)).DistinctBy(limit => limit.Name)] }),
+        new("init", '\0', true, (plan, value) => plan with { Init = SwitchOf(value) }),
+        new("stop-signal", '\0', false, (plan, value) => plan with { StopSignal = value }),
+        new("log-driver", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { LogDriver = value } }),
+        new("log-opt", '\0', false, (plan, value) =>
+            plan with { Docker = plan.Docker with { LogOptions = WithVariable(plan.Docker.LogOptions, value) } }),
         new("publish", 'p', false, (plan, value) => plan with { Ports = plan.Ports.Add(PortOf(value)) }),
         new("expose", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { Expose = plan.Docker.Expose.AddRange(ExposedBy(value)) } }),
         new("env", 'e', false, (plan, value) => plan with { Environment = WithVariable(plan.Environment, value) }),
@@ -46,8 +57,11 @@ internal static class RunOptions
         ("the agent keeps the container until its end was told", ["rm", "restart", "detach", "d", "name", "cidfile", "cgroup-parent"]),
         ("a task has no terminal and no input", ["tty", "t", "interactive", "i", "attach", "a", "sig-proxy", "detach-keys"]),
         ("only the task's own ports may be used", ["publish-all", "P"]),
-        ("outputs go to the sandbox", ["log-driver", "log-opt"]),
     ];
+
+    // Other options, such as bind, would make the mount something else than a tmpfs.
+    private static readonly ImmutableArray<string> TmpfsOptions =
+        ["size", "mode", "uid", "gid", "nr_inodes", "rw", "ro", "exec", "noexec", "suid", "nosuid", "dev", "nodev", "noatime", "relatime"];
 
     /// <summary>The plan with the options of a command line over it.</summary>
     /// <exception cref="ContainerizerException">One is unknown, refused or malformed; the message names it.</exception>
@@ -104,13 +118,43 @@ internal static class RunOptions
         throw Bad(word, $"known are {string.Join(", ", Known.Select(option => "--" + option.Name))}");
     }
 
+    private static ContainerPlan WithVolume(ContainerPlan plan, string text) =>
+        text.Split(':') is [var name, ['/', ..] target, .. var mode] && NamedVolume.IsName(name) && mode is [] or ["rw" or "ro"]
+            ? plan with { Docker = plan.Docker with { Volumes = plan.Docker.Volumes.Add(new NamedVolume(name, target, mode is ["ro"])) } }
+            : plan with { Volumes = plan.Volumes.Add(VolumeOf(text)) };
+
+    private static ContainerPlan WithTmpfs(ContainerPlan plan, string text)
+    {
+        var (path, options) = text.Split(':', 2) is [var before, var after] ? (before, after) : (text, "");
+        return path.StartsWith('/') && (options.Length == 0 || options.Split(',').All(one => TmpfsOptions.Contains(one.Split('=')[0])))
+            ? plan with { Tmpfs = plan.Tmpfs.SetItem(path, options) }
+            : throw new FormatException($"expected /PATH[:OPTION,...] with the options {string.Join(", ", TmpfsOptions)}");
+    }
+
+    private static long BytesOf(string text)
+    {
+        var size = text.ToLowerInvariant().TrimEnd('b').TrimEnd('i');
+        var power = size.Length == 0 ? 0 : "kmgt".IndexOf(size[^1], StringComparison.Ordinal) + 1;
+        return double.TryParse(power > 0 ? size[..^1] : size, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+            && number * (1L << (10 * power)) is >= 1 and < long.MaxValue and var bytes
+                ? (long)bytes
+                : throw new FormatException("expected a size such as 512m or 2g");
+    }
+
+    private static bool SwitchOf(string text) => text.ToLowerInvariant() switch
+    {
+        "true" or "1" or "" => true,
+        "false" or "0" => false,
+        _ => throw new FormatException("expected true or false"),
+    };
+
     private static VolumeMount VolumeOf(string text) => text.Split(':') switch
     {
         [['/', ..] target] => new VolumeMount(null, target),
         [['/', ..] source, ['/', ..] target] => new VolumeMount(source, target),
         [['/', ..] source, ['/', ..] target, "rw"] => new VolumeMount(source, target),
         [['/', ..] source, ['/', ..] target, "ro"] => new VolumeMount(source, target, IsReadOnly: true),
-        _ => throw new FormatException("expected /HOST/PATH:/CONTAINER/PATH, with :ro to read only"),
+        _ => throw new FormatException("expected /HOST/PATH:/CONTAINER/PATH or NAME:/CONTAINER/PATH, with :ro to read only"),
     };
 
     private static PublishedPort PortOf(string text)

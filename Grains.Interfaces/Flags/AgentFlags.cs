@@ -101,6 +101,7 @@ public static class AgentFlags
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
         KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors,
         .. MachineFlags.OfAgent,
+        ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials, SecurityFlags.Insecure,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All, LibprocessFlags.Enabled,

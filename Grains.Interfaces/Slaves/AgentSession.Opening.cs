@@ -62,7 +62,7 @@ public sealed partial class AgentSession
             registration = _ledger.Registration(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
         }
 
-        registration = registration with { IsAfterReboot = _isAfterReboot };
+        registration = registration with { IsAfterReboot = _isAfterReboot, EnforcesLimits = EnforcesLimits };
         try
         {
             var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);

@@ -79,6 +79,9 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <summary>With its ID as soon as the slave is admitted.</summary>
     public SlaveInfo Info => _info;
 
+    /// <summary>See <see cref="AgentRegistration.EnforcesLimits"/>.</summary>
+    internal bool EnforcesLimits { get; init; }
+
     /// <summary>With a store, the agent takes reservations and volumes.</summary>
     internal IResourceStore? ResourceStore
     {

@@ -141,6 +141,10 @@ public sealed record AgentRegistration
     [Id(30)]
     public bool AppliesOperations { get; init; }
 
+    /// <summary>True if the agent enforces <see cref="TaskInfo.Limits"/>, or fails the tasks for which it cannot.</summary>
+    [Id(63)]
+    public bool EnforcesLimits { get; init; }
+
     /// <summary>The resources of <see cref="Info"/> with the stored reservations and volumes; null if there are none.</summary>
     [Id(31)]
     public Values.Resources? Total { get; init; }

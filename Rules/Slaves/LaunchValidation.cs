@@ -13,7 +13,10 @@ public static class LaunchValidation
     private delegate string? Check(in LaunchRequest launch);
 
     private static readonly Check[] Checks =
-        [HasResources, ResourcesAreSound, FitsTheOffer, ExecutorResourcesAreSound, FitsWithItsExecutor, HasCommandOrExecutor, ExecutorIsCompatible, SlaveCheckpoints, HealthCheckIsSound, CheckIsSound, TimeIsSound, HasNoLimits];
+    [
+        HasResources, ResourcesAreSound, FitsTheOffer, ExecutorResourcesAreSound, FitsWithItsExecutor, HasCommandOrExecutor,
+        ExecutorIsCompatible, SlaveCheckpoints, HealthCheckIsSound, CheckIsSound, TimeIsSound, LimitsAreValid,
+    ];
 
     /// <summary>Null: it may be launched. Otherwise why not.</summary>
     public static string? Judge(in LaunchRequest launch)
@@ -23,6 +26,20 @@ public static class LaunchValidation
             if (check(launch) is { } refusal)
             {
                 return refusal;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>For an agent that would ignore <c>limits</c>, like one of Mesos without the capability TASK_RESOURCE_LIMITS.</summary>
+    internal static string? RefuseLimits(ReadOnlySpan<TaskInfo> tasks)
+    {
+        foreach (var task in tasks)
+        {
+            if (!task.Limits.IsEmpty)
+            {
+                return $"Task has 'limits', which agent {task.SlaveId} cannot enforce: upgrade the agent, or request the maximum";
             }
         }
 
@@ -77,9 +94,7 @@ public static class LaunchValidation
 
     private static string? TimeIsSound(in LaunchRequest launch) => launch.Task.MaxCompletionTime < TimeSpan.Zero ? "Task's 'max_completion_time' must be non-negative" : null;
 
-    /// <summary>As with agents of Mesos that lack the capability TASK_RESOURCE_LIMITS.</summary>
-    private static string? HasNoLimits(in LaunchRequest launch) =>
-        launch.Task.Limits.IsEmpty ? null : $"Task has 'limits', which slave {launch.Slave.Id} cannot hold it to: ask in 'resources' for as much as it may use";
+    private static string? LimitsAreValid(in LaunchRequest launch) => ResourceLimits.Validate(launch.Task);
 
     private static string? Unsound(Resources resources) =>
         !resources.IsCanonical ? "entries that are out of order, or there twice"

@@ -8,6 +8,8 @@ namespace MesosOrleans.Slaves;
 /// <summary>How offers are used up, and tasks launched with them (rules 8.3 to 8.9).</summary>
 public sealed partial class SlaveMachine
 {
+    private bool _enforcesLimits;
+
     private void Accept(FrameworkInfo framework, FrameworkCall.Accept accept, double now, SlaveEffects effects)
     {
         var id = framework.Id!.Value;
@@ -69,6 +71,7 @@ public sealed partial class SlaveMachine
         var (first, running) = (tasks[0], RunningExecutor(id, tasks[0]));
         var refusal = error is not null ? $"Task launched with invalid offers: {error}"
             : twin is not null ? $"Task has duplicate ID: {twin.TaskId}; the end of the task that had it is not acknowledged"
+            : !_enforcesLimits && LaunchValidation.RefuseLimits(tasks) is { } unsupported ? unsupported
             : first.Group is null ? LaunchValidation.Judge(new LaunchRequest(framework, first, left, Info, running))
             : GroupValidation.Judge(framework, tasks, left, Info, running);
         if (refusal is not null)

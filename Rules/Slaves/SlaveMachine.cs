@@ -83,6 +83,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Connected = false;
         _witness.Clear();
         _tasks.Clear();
+        _enforcesLimits = registration.EnforcesLimits;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
         ShowExecutors(registration.Executors, effects);

@@ -10,7 +10,10 @@ namespace MesosOrleans.Http.Later;
 internal static class LaterJson
 {
     public static readonly ImmutableArray<string> AgentCapabilities =
-        ["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT", "RESIZE_VOLUME", "AGENT_OPERATION_FEEDBACK", "AGENT_DRAINING"];
+    [
+        "MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT", "RESIZE_VOLUME", "AGENT_OPERATION_FEEDBACK", "AGENT_DRAINING",
+        "TASK_RESOURCE_LIMITS",
+    ];
 
     public static void WriteStrings(this Utf8JsonWriter json, string name, IEnumerable<string> values) =>
         json.WriteArray(name, values, value => json.WriteStringValue(value));

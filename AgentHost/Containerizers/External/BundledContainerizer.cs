@@ -33,9 +33,10 @@ internal static class BundledContainerizer
     public static ImmutableDictionary<string, string> Configure(FlagValues flags, string workDirectory)
     {
         var variables = ImmutableDictionary.CreateBuilder<string, string>();
-        if (flags.Get(ContainerizerFlags.Containerizers)?.Contains(ContainerizerPlan.Docker) == true)
+        var hasEngine = flags.Get(ContainerizerFlags.Containerizers)?.Contains(ContainerizerPlan.Docker) == true;
+        if (hasEngine || flags.Get(ImageFlags.Providers) is not null)
         {
-            variables["CONTAINERIZER_BACKEND"] = "docker";
+            variables["CONTAINERIZER_BACKEND"] = hasEngine ? "docker" : "oci";
             if (flags.Get(IsolationFlags.CgroupsEnableCfs)) variables["CONTAINERIZER_CPU_QUOTA"] = "true";
         }
 
@@ -44,6 +45,13 @@ internal static class BundledContainerizer
         if (flags.Get(DockerFlags.RemoveDelay) is { Ticks: > 0 } delay)
             variables["CONTAINERIZER_DOCKER_REMOVE_DELAY"] = Math.Ceiling(delay.TotalSeconds).ToString(CultureInfo.InvariantCulture);
         if (flags.Get(DockerFlags.Config) is { } config) variables["CONTAINERIZER_DOCKER_CONFIG"] = SaveLogins(config, workDirectory);
+        if (flags.Get(DockerFlags.AllowedParameters) is { } allowed) variables["CONTAINERIZER_DOCKER_ALLOWED_PARAMETERS"] = allowed;
+        if (flags.Get(ImageFlags.StoreDirectory) is { } store) variables["CONTAINERIZER_DOCKER_STORE_DIR"] = Path.GetFullPath(store);
+        if (flags.Get(ImageFlags.Registry) is { } registry) variables["CONTAINERIZER_DOCKER_REGISTRY"] = registry;
+        if (flags.IsGiven(ImageFlags.DiskHeadroom))
+            variables["CONTAINERIZER_IMAGE_DISK_HEADROOM"] = flags.Get(ImageFlags.DiskHeadroom).ToString(CultureInfo.InvariantCulture);
+        if (flags.Get(TaskLimitFlags.MaxRlimits) is { IsEmpty: false } ceilings)
+            variables["CONTAINERIZER_MAX_TASK_RLIMITS"] = string.Join(',', ceilings.Select(one => $"{one.Key}:{one.Value}"));
         return variables.ToImmutable();
     }
 

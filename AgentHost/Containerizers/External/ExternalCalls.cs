@@ -42,8 +42,10 @@ internal sealed class ExternalCalls(ExternalSettings settings)
     public ExternalCall Wait(ContainerSpec spec, UserAccount? owner) =>
         About(spec, owner, ContainerizerCommand.Wait, HostFrame.Of(ContainerizerWaitCodec.Instance, new ContainerizerWait(spec.Id))) with { Limit = null };
 
-    public ExternalCall Update(ContainerSpec spec, UserAccount? owner, Resources resources) => About(
-        spec, owner, ContainerizerCommand.Update, HostFrame.Of(ContainerizerUpdateCodec.Instance, new ContainerizerUpdate { ContainerId = spec.Id, Resources = resources }));
+    public ExternalCall Update(ContainerSpec spec, UserAccount? owner, Resources resources, ResourceLimits limits = default) => About(
+        spec, owner, ContainerizerCommand.Update, HostFrame.Of(
+            ContainerizerUpdateCodec.Instance,
+            new ContainerizerUpdate { ContainerId = spec.Id, Resources = resources, Limits = limits.ToList() }));
 
     public ExternalCall Usage(ContainerSpec spec, UserAccount? owner) =>
         About(spec, owner, ContainerizerCommand.Usage, HostFrame.Of(ContainerizerUsageCodec.Instance, new ContainerizerUsage(spec.Id)));

@@ -50,9 +50,9 @@ internal sealed class ExternalContainer : IContainer
         if (_isKept) await Destroy(TimeSpan.Zero);
     }
 
-    public async Task Update(Resources resources, CancellationToken cancel)
+    public async Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel)
     {
-        if (!Ended.IsCompleted) await _calls.Update(resources, cancel);
+        if (!Ended.IsCompleted) await _calls.Update(resources, limits, cancel);
     }
 
     /// <summary>However many ask, one call is under way.</summary>

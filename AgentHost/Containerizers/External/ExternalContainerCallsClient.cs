@@ -50,9 +50,9 @@ internal sealed class ExternalContainerCallsClient(ExternalProgramClient program
     }
 
     /// <exception cref="ContainerizerException">The program refuses or fails.</exception>
-    public async Task Update(Resources resources, CancellationToken cancel)
+    public async Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel)
     {
-        var ending = await program.Run(calls.Update(spec, owner, resources), cancel);
+        var ending = await program.Run(calls.Update(spec, owner, resources, limits), cancel);
         if (CallVerdict.Problem(ContainerizerCommand.Update, ending) is { } problem) throw new ContainerizerException(problem);
     }
 

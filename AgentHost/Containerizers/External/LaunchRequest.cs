@@ -36,8 +36,16 @@ internal static class LaunchRequest
             SlaveId = request.SlaveId,
             SlavePid = request.SlavePid,
             Checkpoint = spec.Checkpoint,
+            Limits = spec.Limits.ToList(),
+            Argv = request.Task is { } command
+                ? [.. Argv(command.Command!, command.Container)]
+                : [.. Argv(request.Executor.Command, request.Executor.Container)],
         };
     }
+
+    private static string[] Argv(CommandInfo command, ContainerInfo? container) => command is { Shell: false, Value.Length: > 0 }
+        ? [command.Value, .. command.Arguments.Skip(container is { Type: ContainerType.Docker } ? 0 : 1)]
+        : [];
 
     // A container runtime would make a second mount of a read-only persistent volume writable.
     private static bool IsInReadOnlyVolume(Volume mount, ContainerSpec spec)
@@ -78,7 +86,8 @@ internal static class LaunchRequest
         { Value.Length: 0 } => command with { Shell = true },
         _ => command with
         {
-            Value = string.Join(' ', new[] { command.Value }.Concat(command.Arguments.Skip(container is { Type: ContainerType.Docker } ? 0 : 1)).Select(word => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
+            Value = string.Join(' ', Argv(command, container)
+                .Select(word => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
             Shell = true,
             Arguments = [],
         },

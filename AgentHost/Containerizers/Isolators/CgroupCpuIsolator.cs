@@ -15,7 +15,7 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
     {
         if (spec.Resources.Milli("cpus") <= 0) throw new IsolatorException("it has no cpus, which cgroups/cpu needs");
         var isolation = new Isolation(layout, spec.Id, quota);
-        isolation.Create(spec.Resources);
+        isolation.Create(spec.Resources, spec.Limits);
         return isolation;
     }
 
@@ -27,9 +27,12 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
     {
         private readonly ContainerId _container = container;
 
-        public override void Update(Resources resources)
+        public override void Update(Resources resources, ResourceLimits limits)
         {
-            foreach (var write in CgroupCpu.Limits(Layout.Version, resources.Milli("cpus"), quota)) CgroupStore.Write(Cgroup, write);
+            // The quota goes when the last task with a limit has ended.
+            var isLeftOver = !quota && limits.Cpus is null
+                && CgroupStore.Read(Cgroup, Layout.Version == CgroupVersion.V1 ? "cpu.cfs_quota_us" : "cpu.max") is [>= '1' and <= '9', ..];
+            Begin(resources, isLeftOver ? limits with { Cpus = double.PositiveInfinity } : limits);
         }
 
         public override ResourceStatistics Usage(ResourceStatistics known)
@@ -46,6 +49,11 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
             };
         }
 
-        protected override void Begin(Resources resources) => Update(resources);
+        protected override void Begin(Resources resources, ResourceLimits limits)
+        {
+            var writes = CgroupCpu.Limits(Layout.Version, resources.Milli("cpus"), quota && limits.Cpus is null);
+            if (limits.Cpus is { } most) writes = writes.AddRange(CgroupCpu.Quota(Layout.Version, most));
+            foreach (var write in writes) CgroupStore.Write(Cgroup, write);
+        }
     }
 }

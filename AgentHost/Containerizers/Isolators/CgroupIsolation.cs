@@ -15,12 +15,12 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
     protected string Cgroup => layout.Of(controllers[0], container);
 
     /// <exception cref="IsolatorException">The kernel refuses; nothing is left.</exception>
-    public void Create(Resources resources)
+    public void Create(Resources resources, ResourceLimits limits = default)
     {
         try
         {
             foreach (var controller in controllers) CgroupStore.Create(layout.Of(controller, container));
-            Begin(resources);
+            Begin(resources, limits);
         }
         catch
         {
@@ -34,7 +34,7 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
     {
     }
 
-    public virtual void Update(Resources resources)
+    public virtual void Update(Resources resources, ResourceLimits limits)
     {
     }
 
@@ -45,7 +45,7 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
     public virtual Task CleanUp() => Task.WhenAll(controllers.Select(controller => CgroupStore.Destroy(
         layout.Of(controller, container), layout.Of(CgroupFreezerIsolator.Controller, container))));
 
-    protected virtual void Begin(Resources resources)
+    protected virtual void Begin(Resources resources, ResourceLimits limits)
     {
     }
 

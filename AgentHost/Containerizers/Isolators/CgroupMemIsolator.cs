@@ -17,7 +17,7 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
     {
         if (spec.Resources.Milli("mem") <= 0) throw new IsolatorException("it has no mem, which cgroups/mem needs");
         var isolation = new Isolation(layout, spec.Id, watch, limitsSwap, spares.Take(layout.Of(Controllers[0], spec.Id)));
-        isolation.Create(spec.Resources);
+        isolation.Create(spec.Resources, spec.Limits);
         return isolation;
     }
 
@@ -38,6 +38,7 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         private readonly CgroupMemory _memory = new(layout.Version);
         private readonly Lock _gate = new();
         private ulong _wanted;
+        private int? _oomScore;
         private IDisposable? _watch;
         private int _looksLeft;
         private volatile bool _isOver;
@@ -46,19 +47,20 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         {
             // Of a recovered container: a former agent has removed it, or the machine has started anew.
             if (!Directory.Exists(Cgroup)) return;
+            if (_oomScore is { } score) OomScores.Set(Cgroup, score);
             _watch = watch.Add(Layout.Version, Cgroup, () => _ = Look(tell));
 
             // For what came before the watch.
             if (Judge() is { } limitation) tell(limitation);
         }
 
-        public override void Update(Resources resources)
+        public override void Update(Resources resources, ResourceLimits limits)
         {
             lock (_gate)
             {
-                _wanted = CgroupMemory.Limit(resources.Milli("mem"));
-                CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, _wanted));
-                SetHardLimit(Number(_memory.HardLimitFile));
+                SetRequest(resources, limits);
+                SetHardLimit(CurrentLimit());
+                if (_oomScore is { } score) OomScores.Set(Cgroup, score);
             }
         }
 
@@ -67,7 +69,7 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
             // A lower limit that was not safe when it was asked for may be so now.
             lock (_gate)
             {
-                if (_wanted > 0 && Number(_memory.HardLimitFile) is { } current && current > _wanted) SetHardLimit(current);
+                if (_wanted > 0 && CurrentLimit() is { } current && current > _wanted) SetHardLimit(current);
             }
 
             var memory = _memory.Usage(Number(_memory.UsageFile), CgroupStore.Read(Cgroup, "memory.stat"));
@@ -99,12 +101,22 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         }
 
         /// <summary>It is empty, so that any limit is safe.</summary>
-        protected override void Begin(Resources resources)
+        protected override void Begin(Resources resources, ResourceLimits limits)
         {
-            _wanted = CgroupMemory.Limit(resources.Milli("mem"));
-            CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, _wanted));
+            SetRequest(resources, limits);
             WriteHardLimit(_wanted, isRaised: false);
         }
+
+        private void SetRequest(Resources resources, ResourceLimits limits)
+        {
+            var request = CgroupMemory.Limit(resources.Milli("mem"));
+            _wanted = limits.Mem is { } most ? CgroupMemory.BurstLimit(most) : request;
+            _oomScore = _wanted > request ? CgroupMemory.OomScore((long)request, Launcher.Native.MachineMemory()) : null;
+            CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, request));
+        }
+
+        private ulong? CurrentLimit() =>
+            CgroupStore.Read(Cgroup, _memory.HardLimitFile) is { } text ? ControlText.Number(text) ?? CgroupMemory.Unlimited : null;
 
         /// <summary>At an event; one that comes meanwhile makes the looks that go on last longer.</summary>
         private async Task Look(Action<Limitation> tell)

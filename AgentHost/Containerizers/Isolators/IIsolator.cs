@@ -35,7 +35,7 @@ internal interface IIsolation
     }
 
     /// <exception cref="IsolatorException">The new limits cannot be set.</exception>
-    void Update(Resources resources)
+    void Update(Resources resources, ResourceLimits limits)
     {
     }
 

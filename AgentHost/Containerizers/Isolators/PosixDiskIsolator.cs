@@ -36,13 +36,13 @@ internal sealed class PosixDiskIsolator(TimeSpan interval, bool enforce, TimePro
         {
             (_directory, _enforce, _interval) = (spec.Directory, enforce, interval);
             _layout = layout;
-            Update(spec.Resources);
+            Update(spec.Resources, spec.Limits);
             _timer = time.CreateTimer(_ => Look(), null, interval, Timeout.InfiniteTimeSpan);
         }
 
         public void Watch(Action<Limitation> tell) => Volatile.Write(ref _tell, tell);
 
-        public void Update(Resources resources)
+        public void Update(Resources resources, ResourceLimits limits)
         {
             // A task whose only disk is a volume still writes its output, so its sandbox may be as large as the volume.
             var own = LimitOf(resources.Where(entry => !entry.IsVolume));

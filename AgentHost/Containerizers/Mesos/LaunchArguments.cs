@@ -36,6 +36,7 @@ internal static class LaunchArguments
         if (spec.GoesOn) yield return "--goes-on";
         if (spec.Argv0 is { } name) yield return $"--argv0={name}";
         yield return "--";
+        foreach (var word in Prlimit.BeforeCommand(spec.Rlimits)) yield return word;
         foreach (var argument in spec.Argv) yield return argument;
     }
 

@@ -33,6 +33,8 @@ internal sealed record LaunchSpec
     /// <summary>Who it runs as; null for the agent's own user.</summary>
     public UserAccount? Account { get; init; }
 
+    public System.Collections.Immutable.ImmutableArray<Protocol.Rlimit> Rlimits { get; init; } = [];
+
     /// <summary>Whether its launcher is to offer itself for another command afterwards.</summary>
     public bool GoesOn { get; init; }
 

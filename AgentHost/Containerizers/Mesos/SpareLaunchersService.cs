@@ -26,6 +26,9 @@ internal sealed class SpareLaunchersService(TaskLauncherClient launchers, TimePr
         // What makes namespaces is given the launcher's own command line.
         if (spec.Isolation is { PidNamespace: true } or { Mounts.Length: > 0 }) return launchers.Launch(spec);
 
+        // The next command must not inherit raised limits.
+        if (!spec.Rlimits.IsEmpty) return launchers.Launch(spec);
+
         spec = spec with { GoesOn = true };
         var order = LaunchArguments.Order(spec, LauncherProcess.ControlFd);
         var spare = _spares.Take(launcher => IsSame(launcher.Account, spec.Account), out var turn);

@@ -46,7 +46,8 @@ internal sealed partial class TaskLauncherClient
         var (ours, theirs) = LauncherNative.SocketPair();
         try
         {
-            var pid = LauncherProcess.Start([.. _launcher, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)], spec.Environment, spec.WorkingDirectory, theirs);
+            string[] argv = [.. Prlimit.BeforeLauncher(spec.Rlimits), .. _launcher, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)];
+            var pid = LauncherProcess.Start(argv, spec.Environment, spec.WorkingDirectory, theirs);
             return new LaunchedTask(pid, LauncherControlClient.Of(ours), spec.RunDirectory?.Status, idle);
         }
         catch

@@ -18,5 +18,9 @@ internal static class DockerFlags
         "Minimum time to keep an ended container for inspection. Expired ones are removed when a container ends or the agent starts.",
         max: TimeSpan.FromDays(3650));
 
-    public static ImmutableArray<Flag> All { get; } = [Socket, Config, StopTimeout, RemoveDelay];
+    public static readonly Flag<string?> AllowedParameters = Flag.Optional("docker_allowed_parameters",
+        FlagKinds.Word with { Placeholder = "NAMES" },
+        "Container options that tasks of every user may use, and not only root's, for example named-volume,log-driver.");
+
+    public static ImmutableArray<Flag> All { get; } = [Socket, Config, StopTimeout, RemoveDelay, AllowedParameters];
 }

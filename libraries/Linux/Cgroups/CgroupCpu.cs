@@ -9,6 +9,11 @@ namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 /// </summary>
 internal static class CgroupCpu
 {
+    public const long NoQuota = -1;
+
+    // No machine has more, and the kernel refuses quotas that are far higher.
+    private const double QuotaMaxCpus = 1_000_000;
+
     private const long SharesPerCpu = 1024, SharesMin = 10;
     private const long WeightPerCpu = 100, WeightMin = 1, WeightMax = 10_000;
     private const long PeriodMicroseconds = 100_000, QuotaMinMicroseconds = 1_000;
@@ -24,12 +29,20 @@ internal static class CgroupCpu
         var share = version == CgroupVersion.V1
             ? new ControlWrite("cpu.shares", Text(Math.Max(SharesMin, milliCpus * SharesPerCpu / 1000)))
             : new ControlWrite("cpu.weight", Text(Math.Clamp((milliCpus * WeightPerCpu + 500) / 1000, WeightMin, WeightMax)));
-        if (!quota) return [share];
-        var most = Text(Math.Max(QuotaMinMicroseconds, milliCpus * PeriodMicroseconds / 1000));
-        return version == CgroupVersion.V1
-            ? [share, new ControlWrite("cpu.cfs_period_us", Text(PeriodMicroseconds)), new ControlWrite("cpu.cfs_quota_us", most)]
-            : [share, new ControlWrite("cpu.max", $"{most} {Text(PeriodMicroseconds)}")];
+        return quota ? [share, .. Quota(version, milliCpus / 1000.0)] : [share];
     }
+
+    /// <summary>Sets the quota, or removes it if <paramref name="cpus"/> is infinite.</summary>
+    public static ImmutableArray<ControlWrite> Quota(CgroupVersion version, double cpus)
+    {
+        var most = QuotaMicroseconds(cpus);
+        return version == CgroupVersion.V1
+            ? [new ControlWrite("cpu.cfs_period_us", Text(PeriodMicroseconds)), new ControlWrite("cpu.cfs_quota_us", Text(most))]
+            : [new ControlWrite("cpu.max", $"{(most == NoQuota ? "max" : Text(most))} {Text(PeriodMicroseconds)}")];
+    }
+
+    public static long QuotaMicroseconds(double cpus) =>
+        cpus > QuotaMaxCpus ? NoQuota : Math.Max(QuotaMinMicroseconds, (long)Math.Round(cpus * PeriodMicroseconds));
 
     /// <param name="version">Whose files.</param>
     /// <param name="cpuStat">The text of <c>cpu.stat</c>; null if it cannot be read.</param>

@@ -5,6 +5,9 @@ namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 /// <summary>The arithmetic of <c>cgroups/mem</c> (rule 16.12; Mesos 0.19 <c>src/slave/containerizer/isolators/cgroups/mem.cpp</c>).</summary>
 internal sealed record CgroupMemory(CgroupVersion Version)
 {
+    /// <summary>The kernel takes this limit as none, in both versions.</summary>
+    public const ulong Unlimited = long.MaxValue - 4095;
+
     private const ulong Megabyte = 1024 * 1024, LimitMin = 32 * Megabyte;
 
     /// <summary>What the kernel reclaims first beyond; in version 2 it is put the other way: what it reclaims last up to.</summary>
@@ -24,6 +27,12 @@ internal sealed record CgroupMemory(CgroupVersion Version)
 
     /// <summary>Bytes for thousandths of megabytes, not below 32 MB.</summary>
     public static ulong Limit(long milliMegabytes) => Math.Max(LimitMin, (ulong)Math.Max(0, milliMegabytes) * Megabyte / 1000);
+
+    /// <summary>The bytes of a task's memory limit, which may be infinite.</summary>
+    public static ulong BurstLimit(double megabytes) => (ulong)Math.Clamp(megabytes * Megabyte, LimitMin, Unlimited);
+
+    /// <summary>The <c>oom_score_adj</c> of a container that may burst: the less it requested, the sooner it is killed.</summary>
+    public static int OomScore(long requestBytes, long machineBytes) => (int)Math.Max(0, 1000 - (1000.0 * requestBytes / machineBytes));
 
     /// <summary>
     /// The hard limit to set: the first one, and a higher one, at once; a lower one only if it is above what is used, since

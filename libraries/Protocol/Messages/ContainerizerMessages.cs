@@ -42,6 +42,14 @@ public sealed record ContainerizerLaunch
     /// <summary>True if the container outlives its agent; null if that was not said.</summary>
     [Id(8)]
     public bool? Checkpoint { get; init; }
+
+    /// <summary>An extension: how far the whole container may burst above its resources.</summary>
+    [Id(98)]
+    internal ImmutableArray<TaskLimit> Limits { get; init; } = [];
+
+    /// <summary>An extension: the program and arguments of a command without a shell, which the command's value holds quoted.</summary>
+    [Id(99)]
+    internal ImmutableArray<string> Argv { get; init; } = [];
 }
 
 /// <summary>A container's resources have changed (mesos.containerizer.Update).</summary>
@@ -55,6 +63,10 @@ public sealed record ContainerizerUpdate
     /// <summary>All that it may use from now on.</summary>
     [Id(2)]
     public Resources Resources { get; init; } = Resources.Empty;
+
+    /// <summary>An extension: how far the whole container may burst above its resources.</summary>
+    [Id(98)]
+    internal ImmutableArray<TaskLimit> Limits { get; init; } = [];
 }
 
 /// <summary>Asks for a container's end, when it has ended (mesos.containerizer.Wait). The answer is <see cref="ContainerizerTermination"/>.</summary>

@@ -3,7 +3,7 @@ using MesosOrleans.Wire;
 
 namespace MesosOrleans.Protocol;
 
-// Custom executors and other containerizer programs receive these messages. The built-in containerizers do not implement them.
+// Custom executors and other containerizer programs receive these messages. The built-in containerizers implement few of them.
 [GenerateSerializer, Immutable, Alias("mesos.LinuxInfo"), Message]
 internal sealed record LinuxInfo
 {

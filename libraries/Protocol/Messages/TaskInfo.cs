@@ -64,7 +64,7 @@ public sealed record TaskInfo
     [Id(14)]
     public TimeSpan? MaxCompletionTime { get; init; }
 
-    /// <summary>What it may use beyond its resources (since Mesos 1.10). No slave here can hold it to them, so a task that has any is refused.</summary>
+    /// <summary>The cpus and mem that the task may burst to, at or above its resources (since Mesos 1.10).</summary>
     [Id(15), Wire(IsMap = true)]
     public ImmutableArray<TaskLimit> Limits { get; init; } = [];
 

@@ -24,14 +24,13 @@ internal static class ContainerSupport
     public static string? Validate(ContainerInfo? container) => container switch
     {
         null => null,
-        { RlimitInfo.IsEmpty: false } => Refusal("rlimit_info", "call ulimit in the command"),
+        { RlimitInfo.IsEmpty: false } when Rlimit.Validate(container.RlimitInfo) is { } invalid => invalid,
         { LinuxInfo.CapabilityInfo: not null } => Refusal("linux_info.capability_info", UseCapOptions),
         { LinuxInfo.BoundingCapabilities: not null } => Refusal("linux_info.bounding_capabilities", UseCapOptions),
         { LinuxInfo.EffectiveCapabilities: not null } => Refusal("linux_info.effective_capabilities", UseCapOptions),
         { LinuxInfo.Seccomp.ProfileName.Length: > 0 } =>
             Refusal("linux_info.seccomp.profile_name", "use the Docker parameter security-opt"),
         { Mesos.Image.Appc: not null } => Refusal("mesos.image.appc", "use an image of type DOCKER"),
-        { Docker.VolumeDriver.Length: > 0 } => Refusal("docker.volume_driver", UsePath),
         { Docker.Network: DockerNetwork.User, NetworkInfos.Length: > 1 } => Refusal("network_infos with several networks", "name one"),
         { Docker: null } when container.NetworkInfos.Any(network => network is { Name.Length: > 0 } or { PortMappings.IsEmpty: false }) =>
             Refusal("network_infos", "use the host's network, or a DOCKER container with the network USER or BRIDGE"),
@@ -41,7 +40,8 @@ internal static class ContainerSupport
     private static string? ValidateVolume(Volume volume) => volume switch
     {
         { Image: not null } => Refusal("volumes.image", UsePath),
-        { Source.DockerVolume: not null } => Refusal("volumes.source.docker_volume", UsePath),
+        { Source.DockerVolume: not null } =>
+            volume.SourcePath is null ? null : Refusal("volumes.source.docker_volume beside a path", "give one of them"),
         { Source.HostPath.MountPropagation.Mode: MountPropagationMode.Bidirectional } =>
             Refusal("volumes.source.host_path.mount_propagation BIDIRECTIONAL", "make the mounts on the host"),
         { Source.SandboxPath.Type: SandboxPathType.Parent } => Refusal("volumes.source.sandbox_path.type PARENT", "use SELF"),

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using System.Text;
 using System.Text.Json;
 using MesosOrleans.ExternalContainerizer;
 using MesosOrleans.ExternalContainerizer.Docker;
+using MesosOrleans.ExternalContainerizer.Plans;
 using MesosOrleans.Tests.Containers.Plans;
 using Xunit;
 
@@ -100,13 +100,14 @@ public sealed class DockerRequestTests
     [InlineData("ubuntu", """{"https://index.docker.io/v1/": {"auth": "YWxpY2U6cGFzczp3b3Jk", "email": ""}}""", "https://index.docker.io/v1/")]
     public void Credentials_of_both_files_of_docker_become_a_header(string image, string file, string registry)
     {
-        var header = RegistryCredentialStore.Header(image, Encoding.UTF8.GetBytes(file))!;
+        var host = RemoteImage.Of(ImageName.Parse(image)!).Registry;
+        var header = RegistryCredentialStore.Read(host, file, false, TextWriter.Null)!.ToHeader();
         using var credentials = JsonDocument.Parse(Convert.FromBase64String(header.Replace('-', '+').Replace('_', '/')));
 
         Assert.Equal("alice", credentials.RootElement.GetProperty("username").GetString());
         Assert.Equal("pass:word", credentials.RootElement.GetProperty("password").GetString());
         Assert.Equal(registry, credentials.RootElement.GetProperty("serveraddress").GetString());
-        Assert.Null(RegistryCredentialStore.Header("elsewhere.org/app", Encoding.UTF8.GetBytes(file)));
+        Assert.Null(RegistryCredentialStore.Read("elsewhere.org", file, false, TextWriter.Null));
     }
 
     private static CreateRequest Request(Protocol.ContainerizerLaunch launch, string? self = "/program", ImageConfig? image = null) =>

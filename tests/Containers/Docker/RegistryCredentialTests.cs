@@ -1,6 +1,5 @@
 using MesosOrleans.ExternalContainerizer;
 using MesosOrleans.ExternalContainerizer.Docker;
-using MesosOrleans.ExternalContainerizer.Plans;
 using Xunit;
 
 namespace MesosOrleans.Tests.Containers.Docker;
@@ -14,13 +13,12 @@ public sealed class RegistryCredentialTests : IDisposable
     [Fact]
     public void A_link_to_credentials_is_followed_only_inside_the_sandbox()
     {
-        var image = ImageName.Parse("docker:///example.org/app")!;
         File.WriteAllText($"{_folder}/login", """{"example.org": {"auth": "YTpi"}}""");
         var inner = Directory.CreateDirectory($"{_folder}/inner").FullName;
         File.CreateSymbolicLink($"{_folder}/.dockercfg", "login");
         File.CreateSymbolicLink($"{inner}/.dockercfg", "../login");
 
-        Assert.NotNull(RegistryCredentialStore.Find(image, _folder, null));
-        Assert.Throws<ContainerizerException>(() => RegistryCredentialStore.Find(image, inner, null));
+        Assert.NotNull(RegistryCredentialStore.Find("example.org", _folder, null, TextWriter.Null));
+        Assert.Throws<ContainerizerException>(() => RegistryCredentialStore.Find("example.org", inner, null, TextWriter.Null));
     }
 }

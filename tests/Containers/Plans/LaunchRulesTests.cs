@@ -8,7 +8,7 @@ namespace MesosOrleans.Tests.Containers.Plans;
 public sealed class LaunchRulesTests
 {
     [Fact]
-    public void Volume_sources_named_networks_and_uncached_images_are_honoured_and_named_volumes_are_refused()
+    public void Volume_sources_named_networks_named_volumes_and_uncached_images_are_honoured()
     {
         static ContainerizerLaunch With(string json) => Launches.OfTask(
             new CommandInfo { Value = "true" },
@@ -27,7 +27,7 @@ public sealed class LaunchRulesTests
         Assert.Equal("backend", plan.Network);
         Assert.Equal([new VolumeMount("/srv", "/a", true), new VolumeMount(Launches.Sandbox + "/b", "/b")], plan.Volumes.Skip(1));
         Assert.True(Launches.Plan(uncached).ForcePull);
-        Assert.Contains("docker_volume", Launches.Refusal(named), StringComparison.Ordinal);
+        Assert.Equal("d", Assert.Single(Launches.Plan(named).Docker.Volumes).Name);
     }
 
     [Fact]

@@ -42,6 +42,9 @@ internal static class Launches
         SlavePid = "slave(1)@127.0.0.1:5051",
     };
 
+    public static ContainerInfo Container(string json) =>
+        ContainerInfoCodec.Instance.FromJson(System.Text.Encoding.UTF8.GetBytes(json), Wire.Dialect.V1);
+
     public static ContainerPlan Plan(ContainerizerLaunch launch, Settings? settings = null, params (string Name, string Value)[] environment) => LaunchRules.Plan(
         launch,
         name => environment.FirstOrDefault(variable => variable.Name == name).Value,

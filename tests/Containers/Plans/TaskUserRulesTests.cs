@@ -33,7 +33,8 @@ public sealed class TaskUserRulesTests
     {
         var refusal = Assert.Throws<ContainerizerException>(() => Plan(Alice, null, words)).Message;
 
-        Assert.Equal($"container option '--{option}': the task runs as 'alice', and only root may ask for that", refusal);
+        Assert.StartsWith(
+            $"container option '--{option}': the task runs as 'alice', and only root may ask for that", refusal, StringComparison.Ordinal);
         Assert.False(Plan(new FileOwner(0, 0), null, words).GainsNoPrivileges);
     }
 

@@ -190,7 +190,9 @@ public abstract partial class ContainerContract : IAsyncLifetime
     public async Task A_launch_that_fails_says_why_and_leaves_nothing()
     {
         var sandbox = Program.NewSandbox();
-        var launch = ContainerizerProgram.Launch(sandbox, Command("true") with { Container = new CommandContainerInfo { Image = "docker:///mesos-test/nothing:1" } });
+        using var registry = new ImageRegistry();
+        var image = new CommandContainerInfo { Image = $"docker://127.0.0.1:{registry.Port}/mesos-test/nothing:1" };
+        var launch = ContainerizerProgram.Launch(sandbox, Command("true") with { Container = image });
 
         var result = await Program.Launch(launch);
 

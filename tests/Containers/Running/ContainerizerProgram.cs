@@ -25,6 +25,9 @@ internal sealed class ContainerizerProgram(string workDirectory, params string[]
     /// <summary>The native program, where there is one.</summary>
     public string[] Words { get; init; } = File.Exists(Output + "/native/mesos-external-containerizer") ? [Output + "/native/mesos-external-containerizer"] : Managed;
 
+    /// <summary>More variables for each call.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     public string WorkDirectory => workDirectory;
 
     /// <summary>A stand-in for <c>mesos-fetcher</c>, in the libexec directory.</summary>
@@ -98,6 +101,8 @@ internal sealed class ContainerizerProgram(string workDirectory, params string[]
         start.Environment["MESOS_LIBEXEC_DIRECTORY"] = workDirectory + "/libexec";
         start.Environment["MESOS_DIRECTORY"] = sandbox;
         start.Environment["MESOS_EXECUTOR_SOCKET"] = "executor.sock";
+        start.Environment["DOCKER_CONFIG"] = workDirectory;
+        foreach (var (name, value) in Variables) start.Environment[name] = value;
         var process = Process.Start(start)!;
         if (codec is null) return process;
         process.StandardInput.BaseStream.Write(HostFrame.Of(codec, message!));

@@ -41,6 +41,8 @@ public sealed class MesosFlagTableTests
     [InlineData("agent", "MESOS_ENFORCE_CONTAINER_PORTS=1 --no-enforce_container_ports", "--enforce_container_ports has no effect")]
     [InlineData("agent", "--isolation=docker/runtime", "docker/runtime in --isolation")]
     [InlineData("agent", "--docker_stop_timeout=9secs", "--docker_stop_timeout has no effect")]
+    [InlineData("agent", "--docker_store_dir=/s", "--docker_store_dir has no effect")]
+    [InlineData("agent", "--containerizers=docker,mesos --image_providers=DOCKER", "--image_providers has no effect")]
     public void A_setting_without_effect_gets_one_line(string program, string settings, string line) =>
         Assert.StartsWith(line, Assert.Single(Parse(program, settings).Warnings), StringComparison.Ordinal);
 
@@ -53,6 +55,10 @@ public sealed class MesosFlagTableTests
     [InlineData("--executor_environment_variables={\"A\":1}", "the value of A must be a string")]
     [InlineData("--executor_environment_variables={\"A=\":\"\"}", "name must not")]
     [InlineData("--executor_environment_variables=[]", "expected a JSON object")]
+    [InlineData("--image_providers=appc", "'appc'")]
+    [InlineData("--docker_registry=/images", "'/images'")]
+    [InlineData("--max_task_limits=disk:1", "'disk:1'")]
+    [InlineData("--max_task_rlimits=files:1", "'files' is not an rlimit")]
     public void The_agent_names_all_that_it_refuses(string settings, string pattern) =>
         Assert.Matches(pattern, Assert.Throws<FlagException>(() => Parse("agent", settings)).Message);
 

@@ -65,9 +65,9 @@ public sealed class LaunchValidationTests
     {
         Assert.Null(Judge(ASlave.Task("t") with { MaxCompletionTime = TimeSpan.Zero }));
         Assert.Equal("Task's 'max_completion_time' must be non-negative", Judge(ASlave.Task("t") with { MaxCompletionTime = TimeSpan.FromTicks(-1) }));
-        Assert.Equal(
-            "Task has 'limits', which slave S-0 cannot hold it to: ask in 'resources' for as much as it may use",
-            Judge(ASlave.Task("t") with { Limits = [new TaskLimit("mem", new TaskLimitValue(double.PositiveInfinity))] }));
+        var limited = ASlave.Task("t") with { Limits = [new TaskLimit("disk", new TaskLimitValue(1))] };
+        Assert.Contains("only cpus and mem", Judge(limited), StringComparison.Ordinal);
+        Assert.Contains("upgrade the agent", LaunchValidation.RefuseLimits([ASlave.Task("u"), limited]), StringComparison.Ordinal);
     }
 
     [Theory]

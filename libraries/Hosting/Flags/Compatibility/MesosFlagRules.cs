@@ -51,11 +51,20 @@ internal static class MesosFlagRules
             }
         }
 
-        if (values.GetOrDefault(ContainerizerFlags.Containerizers) is null or ["mesos"] && !isolation.Contains("external"))
+        var containerizers = values.GetOrDefault(ContainerizerFlags.Containerizers) ?? [];
+        if (containerizers.Contains("external") || isolation.Contains("external")) return;
+        var pulls = values.GetOrDefault(ImageFlags.Providers) is not null;
+        if (containerizers.Contains("docker"))
         {
-            warnings.AddRange(DockerFlags.All.Where(flag => values.Set.Flags.Contains(flag) && values.IsGiven(flag))
-                .Select(flag => $"--{flag.Name} has no effect without docker in --containerizers"));
+            Warn([ImageFlags.Providers, .. ImageFlags.Store], "with docker in --containerizers: the engine pulls and runs all images");
+            return;
         }
+
+        Warn(pulls ? [DockerFlags.Socket, DockerFlags.RemoveDelay] : [.. DockerFlags.All], "without docker in --containerizers");
+        if (!pulls) Warn([.. ImageFlags.Store], "without --image_providers=docker");
+
+        void Warn(Flag[] flags, string when) => warnings.AddRange(
+            flags.Where(flag => values.Set.Flags.Contains(flag) && values.IsGiven(flag)).Select(f => $"--{f.Name} has no effect {when}"));
     }
 
     // This applies to every program that has the TLS flags: a command would send its secret in the clear.

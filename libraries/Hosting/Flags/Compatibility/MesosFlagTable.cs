@@ -32,6 +32,7 @@ internal static class MesosFlagTable
         .. Honoured(Agent,
             "agent_subsystems|slave_subsystems attributes authenticate_http_executors cgroups_enable_cfs cgroups_hierarchy "
             + "cgroups_limit_swap cgroups_root container_disk_watch_interval containerizers credential default_role disk_watch_interval "
+            + "docker_registry docker_store_dir image_providers "
             + "docker_config docker_remove_delay docker_socket docker_stop_timeout enforce_container_disk_quota "
             + "executor_environment_variables executor_registration_timeout executor_reregistration_timeout "
             + "executor_shutdown_grace_period fetcher_cache_dir fetcher_cache_size fetcher_stall_timeout frameworks_home gc_delay "
@@ -61,7 +62,8 @@ internal static class MesosFlagTable
         .. Accepted(Agent, "cgroups_destroy_timeout", "the agent retries until the cgroup is gone"),
         .. Accepted(Agent, "docker", "the containerizer calls the engine at --docker_socket, and needs no docker program"),
         .. Accepted(Agent, "docker_mesos_image", "Docker tasks need no executor container"),
-        .. Accepted(Agent, "docker_store_dir image_gc_config image_provisioner_backend", "the container engine stores the images"),
+        .. Accepted(Agent, "image_gc_config", "any unused image may be removed; see --image_disk_headroom"),
+        .. Accepted(Agent, "image_provisioner_backend", "root filesystems are always overlays"),
         .. Accepted(Agent, "docker_volume_checkpoint_dir docker_volume_chown?", "the agent does not mount volumes of plugins itself"),
         .. Accepted(Agent, "domain_socket_location http_executor_domain_sockets?",
             "executors find the agent's socket in MESOS_EXECUTOR_SOCKET"),
@@ -106,7 +108,7 @@ internal static class MesosFlagTable
         .. Refused(Agent, "bounding_capabilities effective_capabilities|allowed_capabilities",
             "the agent does not limit capabilities; run tasks as an unprivileged user or in containers"),
         .. Refused(Agent, "seccomp_config_dir seccomp_profile_name",
-            "the agent applies no seccomp profile; run tasks in Docker containers"),
+            "containers with an image get a built-in seccomp profile, and other tasks get none"),
         .. Refused(Agent, "disallow_sharing_agent_ipc_namespace?", "tasks outside containers share the agent's IPC namespace", "false"),
         .. Refused(Agent, "disallow_sharing_agent_pid_namespace?",
             "only --isolation=namespaces/pid gives each task a PID namespace", "false"),
@@ -118,9 +120,6 @@ internal static class MesosFlagTable
         .. Refused(Agent, "default_container_info", "only an image can be a default; use --default_container_image"),
         .. Refused(Agent, "docker_ignore_runtime?", "an image's entry point and variables always apply", "false"),
         .. Refused(Agent, "docker_kill_orphans?", "the agent always removes its own orphaned containers, and no others", "true"),
-        .. Refused(Agent, "docker_registry",
-            "the engine chooses the default registry; name the registry in the image", "https://registry-1.docker.io"),
-        .. Refused(Agent, "image_providers", "only Docker images run, and they need --containerizers=docker,mesos", "docker"),
         .. Refused(Agent, "host_path_volume_force_creation", "the agent does not create missing host paths"),
         .. Refused(Agent, "ip6 ip6_discovery_command", "the agent reports one address for its tasks; see --ip"),
         .. Refused(Agent, "network_cni_config_dir network_cni_plugins_dir", "CNI networks are not supported"),

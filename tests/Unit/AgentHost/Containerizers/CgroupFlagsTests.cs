@@ -15,7 +15,7 @@ public sealed class CgroupFlagsTests
 
         foreach (var megabytes in new[] { 64, 128, 48 })
         {
-            await container.Update(Resources.Parse($"mem:{megabytes}"), CancellationToken.None);
+            await container.Update(Resources.Parse($"mem:{megabytes}"), default, CancellationToken.None);
             var swap = memory.Version == CgroupVersion.V1 ? megabytes << 20 : 0;
             Assert.Equal($"{megabytes << 20} {swap}", scene.Controls(container, "memory", memory.HardLimitFile, memory.SwapLimitFile));
         }

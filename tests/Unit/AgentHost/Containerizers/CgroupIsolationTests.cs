@@ -49,12 +49,12 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
         Assert.Equal(IsV1 ? "512 50000 100000" : "50 50000 100000", Cpu(container));
         Assert.Equal((64L << 20, KernelCgroups.SoftLimit(64L << 20)), Memory(container));
 
-        await container.Update(Resources.Parse("cpus:2;mem:128"), TestContext.Current.CancellationToken);
+        await container.Update(Resources.Parse("cpus:2;mem:128"), default, TestContext.Current.CancellationToken);
         Assert.Equal(IsV1 ? "2048 200000 100000" : "200 200000 100000", Cpu(container));
         Assert.Equal((128L << 20, KernelCgroups.SoftLimit(128L << 20)), Memory(container));
 
         // The kernel's weights end at 10,000.
-        await container.Update(Resources.Parse("cpus:100.5;mem:48"), TestContext.Current.CancellationToken);
+        await container.Update(Resources.Parse("cpus:100.5;mem:48"), default, TestContext.Current.CancellationToken);
         Assert.Equal(IsV1 ? "102912 10050000 100000" : "10000 10050000 100000", Cpu(container));
         Assert.Equal((48L << 20, KernelCgroups.SoftLimit(48L << 20)), Memory(container));
         var usage = await container.Usage(TestContext.Current.CancellationToken);
@@ -70,7 +70,7 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
         var container = await _scene.Launch(
             $"x=$(head -c 80000000 /dev/zero | tr '\\0' x); echo > {ready.Path}; read y < {go.Path}; unset x; exec sleep 600", "cpus:1;mem:256");
         await ready.ReadLine();
-        await container.Update(Resources.Parse("cpus:1;mem:32"), TestContext.Current.CancellationToken);
+        await container.Update(Resources.Parse("cpus:1;mem:32"), default, TestContext.Current.CancellationToken);
         Assert.Equal((256L << 20, KernelCgroups.SoftLimit(32L << 20)), Memory(container));
 
         go.WriteLine("go");

@@ -49,7 +49,7 @@ public sealed class CgroupVersion2Tests : IDisposable
         Assert.Equal(("50", "50000 100000"), (Get("cpu.weight"), Get("cpu.max")));
         Put("cpu.weight", "");
         Put("cpu.max", "");
-        isolation.Update(Resources.Parse("cpus:2"));
+        isolation.Update(Resources.Parse("cpus:2"), default);
         Assert.Equal(("200", "200000 100000"), (Get("cpu.weight"), Get("cpu.max")));
         Put("cpu.stat", "user_usec 1500000\nsystem_usec 250000\nnr_periods 1\nnr_throttled 0\nthrottled_usec 0\n");
         var usage = isolation.Usage(new ResourceStatistics { Timestamp = 0 });
@@ -64,7 +64,7 @@ public sealed class CgroupVersion2Tests : IDisposable
         Assert.Equal(("67108864", "67108864"), (Get("memory.low"), Get("memory.max")));
 
         Put("memory.current", "50000000\n");
-        isolation.Update(Resources.Parse("mem:40"));
+        isolation.Update(Resources.Parse("mem:40"), default);
         Assert.Equal("41943040", Get("memory.low"));
         Assert.Equal("67108864", Get("memory.max"));
 

@@ -112,7 +112,7 @@ public sealed class ContainerMonitorTests
         {
         }
 
-        public Task Update(Resources resources, CancellationToken cancel) => Task.CompletedTask;
+        public Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel) => Task.CompletedTask;
 
         public virtual Task<ResourceStatistics> Usage(CancellationToken cancel) => throw new IOException("gone");
     }

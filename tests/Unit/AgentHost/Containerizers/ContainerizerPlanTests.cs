@@ -64,7 +64,7 @@ public sealed class ContainerizerPlanTests
     [InlineData("volumes", "", "the volume at '/data' cannot be given")]
     [InlineData("volumes", "--isolation=filesystem/shared", null)]
     [InlineData("volumes", "--isolation=filesystem/linux,docker/runtime", null)]
-    [InlineData("limits", "", "rlimit_info is not supported")]
+    [InlineData("limits", "", null)]
     [InlineData("network", "", "network_infos is not supported")]
     [InlineData("ports", "", "network_infos is not supported")]
     [InlineData("the host's network", "", null)]

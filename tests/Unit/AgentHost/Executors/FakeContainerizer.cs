@@ -65,7 +65,7 @@ internal sealed class FakeContainer(ContainerSpec spec) : IContainer
 
     public void Kill(TimeSpan? grace = null) => _killed.TrySetResult(grace);
 
-    public Task Update(Resources resources, CancellationToken cancel)
+    public Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel)
     {
         _sizes.Writer.TryWrite(resources);
         return Task.CompletedTask;

@@ -138,7 +138,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         var recovery = new RecoveryService(
             _checkpoints, _containers, _runs, _settings, _executors, new KeptSandboxes(), new RecoverySettings(Strict: true, Cleanup: false, "boot"),
             NullLogger<RecoveryService>.Instance,
-            Volumes.VolumeScene.AttachmentsIn(_directory));
+            Volumes.VolumeScene.AttachmentsIn(_directory), new AgentRules { WorkDirectory = _directory });
         Assert.IsType<RecoveryPlan.TakeOver>(await recovery.Recover(AnAgent.Slave with { Id = null }, _ => { }, TestContext.Current.CancellationToken));
     }
 

@@ -149,7 +149,8 @@ public sealed class ExternalFaultTests
         await scene.Called("wait");
         await scene.Called("wait");
 
-        var refusal = await Assert.ThrowsAsync<ContainerizerException>(() => container.Update(Resources.Parse("cpus:2"), CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<ContainerizerException>(
+            () => container.Update(Resources.Parse("cpus:2"), default, CancellationToken.None));
 
         Assert.Equal("the containerizer's 'update' exited with status 3: the engine is on fire", refusal.Message);
         Assert.False(container.Ended.IsCompleted);

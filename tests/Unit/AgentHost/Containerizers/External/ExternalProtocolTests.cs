@@ -33,7 +33,7 @@ public sealed class ExternalProtocolTests
         await using var scene = new ExternalScene();
         var spec = scene.Spec("sleep 1000");
         var container = await scene.Launch(spec);
-        await container.Update(Resources.Parse("cpus:2"), CancellationToken.None);
+        await container.Update(Resources.Parse("cpus:2"), default, CancellationToken.None);
         var usage = await container.Usage(CancellationToken.None);
         container.Kill();
         var end = await container.Ended;
@@ -95,7 +95,7 @@ public sealed class ExternalProtocolTests
 
         var container = await scene.Launch(spec);
         Assert.Equal(1.0, (await container.Usage(CancellationToken.None)).Timestamp);
-        await container.Update(Resources.Parse("cpus:2"), CancellationToken.None);
+        await container.Update(Resources.Parse("cpus:2"), default, CancellationToken.None);
         container.Kill();
 
         Assert.Equal(9, (await container.Ended).Exit.Signal);

@@ -1,0 +1,30 @@
+using System.Globalization;
+
+namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
+
+/// <summary>Sets the <c>oom_score_adj</c> of the processes in a cgroup. Their later children inherit it.</summary>
+internal static class OomScores
+{
+    // A later pass finds the children that were forked during an earlier one.
+    private const int Passes = 3;
+
+    public static void Set(string cgroup, int score)
+    {
+        HashSet<string> done = [];
+        for (var pass = 0; pass < Passes; pass++)
+        {
+            var processes = (CgroupStore.Read(cgroup, "cgroup.procs") ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            foreach (var pid in processes.Where(done.Add))
+            {
+                try
+                {
+                    File.WriteAllText($"/proc/{pid}/oom_score_adj", score.ToString(CultureInfo.InvariantCulture));
+                }
+                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+                {
+                    // The process has ended.
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Text.Json;
+using MesosOrleans.ExternalContainerizer.Docker;
+using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.ExternalContainerizer.Plans;
+
+namespace MesosOrleans.ExternalContainerizer.Oci;
+
+/// <summary>Finds an image in the store, or pulls it. Launches that need the same image wait for one download.</summary>
+internal sealed class ImagePuller(Settings settings, TextWriter log)
+{
+    // A directory of its own keeps the store apart from what Mesos has left in --docker_store_dir.
+    private readonly string _folder = Path.Combine(settings.StoreDirectory ?? new OciLayout(settings.WorkDirectory).Top, "pulled-v1");
+
+    public (string Root, OciImageConfig Config) Get(ContainerPlan plan, Bundle bundle, CancellationToken cancellation)
+    {
+        var image = RemoteImage.Of(plan.Image, settings.DefaultRegistry);
+        try
+        {
+            using var store = new PulledImageStore(_folder);
+            var name = Sha256(image.Reference);
+            if (!plan.ForcePull && store.Resolve(name) is { } known)
+            {
+                var found = store.Locked(known, () => store.Contains(known) ? store.Use(known, bundle) : default, cancellation);
+                if (found.Root is not null) return found;
+            }
+
+            var login = RegistryCredentialStore.Find(image.Registry, plan.Directory, settings.DockerConfig, log);
+            var registry = new SkopeoClient(image, login, cancellation);
+            var id = Sha256(registry.ReadManifest());
+            if (image.IsDigest && image.Tag != "sha256:" + id)
+                throw new ContainerizerException($"the registry sent a manifest with another digest, sha256:{id}");
+            return store.Locked(id, () =>
+            {
+                if (!store.Contains(id))
+                {
+                    log.WriteLine($"pulling {image.Reference}");
+                    Pull(store, registry, id);
+                }
+
+                store.SetName(name, id);
+                return store.Use(id, bundle);
+            }, cancellation);
+        }
+        catch (Exception e) when (e is ContainerizerException or IOException or UnauthorizedAccessException or JsonException)
+        {
+            throw new ContainerizerException($"image '{image.Reference}' cannot be pulled: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Removes unused images if the disk is too full. A failure is only logged.</summary>
+    public void Prune()
+    {
+        if (!Directory.Exists(_folder)) return;
+        try
+        {
+            using var store = new PulledImageStore(_folder);
+            store.Prune(settings.DiskHeadroom);
+        }
+        catch (Exception e) when (e is ContainerizerException or IOException or UnauthorizedAccessException)
+        {
+            log.WriteLine($"unused images cannot be removed: {e.Message}");
+        }
+    }
+
+    private void Pull(PulledImageStore store, SkopeoClient registry, string id)
+    {
+        store.Prune(settings.DiskHeadroom);
+        try
+        {
+            store.Add(id, Build);
+        }
+        catch (Exception e) when (e.Message.Contains("no space left on device", StringComparison.OrdinalIgnoreCase))
+        {
+            if (!store.Prune(headroom: 1)) throw;
+            log.WriteLine("the disk is full: removed all unused images, and pulling again");
+            store.Add(id, Build);
+        }
+
+        (string, OciImageConfig) Build(string scratch)
+        {
+            // skopeo would take what follows a colon for a tag, and write to the path before it.
+            if (scratch.Contains(':', StringComparison.Ordinal))
+                throw new ContainerizerException($"{_folder} has a colon: give --docker_store_dir a path without one");
+            var layout = scratch + "/layout";
+            registry.Download("sha256:" + id, layout);
+            var unpacked = new ImageStore(scratch, scratch, TextWriter.Null).Find(ImageName.Parse(layout)!);
+            Directory.Delete(layout, recursive: true);
+            return unpacked;
+        }
+    }
+
+    // The static program cannot load a cryptographic library.
+    private static string Sha256(string text) => ToolClient.Run(["sha256sum"], text, CancellationToken.None) switch
+    {
+        { ExitCode: 0 } result => result.Output.Split(' ')[0],
+        var failed => throw new ContainerizerException($"sha256sum failed: {failed.Errors.Trim()}"),
+    };
+}
