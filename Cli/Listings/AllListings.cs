@@ -15,7 +15,8 @@ internal static class AllListings
         "tasks", "Lists the tasks of a cluster.", State,
         static (state, withEnded) =>
             from framework in Frameworks(state, withEnded)
-            from task in Cells.Items(framework, "tasks").Concat(withEnded ? Cells.Items(framework, "completed_tasks") : [])
+            from task in Cells.Items(framework, "tasks").Concat(Cells.Items(framework, "unreachable_tasks"))
+                .Concat(withEnded ? Cells.Items(framework, "completed_tasks") : [])
             select task,
         [
             Cells.Text("ID", "id"), Cells.Text("NAME", "name"), Cells.Text("FRAMEWORK", "framework_id"), Cells.Text("STATE", "state"),

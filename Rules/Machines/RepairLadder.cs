@@ -145,8 +145,9 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
         {
             table.Put(table[name] with { RepairsTried = tried + 1 });
         }
-        else if (!agents.Any(agent => agent.IsConnected()))
+        else if (!agents.Any(agent => agent.IsConnected() || (agent.Presence == AgentPresence.Disconnected && !isDue)))
         {
+            // One missed ping must not lead to a harsher action, so a disconnected agent first has to time out.
             table.Put(table[name] with { RepairsTried = tried + 1 });
             Escalate(name, outage, $"skipped action '{action}', which needs a connected agent");
         }

@@ -63,8 +63,22 @@ internal sealed class TaskBudgets(MachineTable table)
                 : $"waiting for agent {agent.Id()}, which is not connected";
         }
 
-        var held = agent.Tasks.Where(task => !task.Labels.IsEmpty).Select(task => (Task: task, Obstacle: Take(new(agent, task), force)))
-            .Where(pair => pair.Obstacle is not null).ToList();
+        var members = agent.Tasks.Where(task => !task.Labels.IsEmpty).Select(task => new Member(agent, task)).ToList();
+        var held = new List<(InspectedTask Task, string Obstacle)>();
+        foreach (var executor in members.GroupBy(one => (one.Task.Framework, one.Task.Executor, one.Task.Executor is null ? one : null)))
+        {
+            // Killing one task can end the executor's others, so their groups must have room too.
+            var blocked = executor.Where(member => !force && Obstacle(member) is not null).ToList();
+            foreach (var member in executor)
+            {
+                var other = blocked.Find(one => one.Labels.Group != member.Labels.Group);
+                if ((other is null ? Take(member, force) : Obstacle(other)) is { } obstacle)
+                {
+                    held.Add((member.Task, obstacle));
+                }
+            }
+        }
+
         // Killing a sidecar would end its whole task group.
         var free = agent.Tasks.Where(task => !held.Any(other => other.Task == task || (task is { Labels.IsEmpty: true, Executor: not null }
             && (task.Framework, task.Executor) == (other.Task.Framework, other.Task.Executor)))).ToList();
@@ -73,35 +87,41 @@ internal sealed class TaskBudgets(MachineTable table)
             Evictions.Add(new(agent.Id(), [.. free.Select(task => (task.Framework, task.Id))], drain));
         }
 
-        return held is [var first, ..] ? $"waiting for task {first.Task.Id} of framework {first.Task.Framework}: {first.Obstacle}"
-            : free is [var ending, ..] ? $"waiting for task {ending.Id} of framework {ending.Framework} to end"
+        return held is [var first, ..] ? $"{TaskMentions.WaitingFor(first.Task)}: {first.Obstacle}"
+            : free is [var ending, ..] ? $"{TaskMentions.WaitingFor(ending)} to end"
             : agent.TaskCount > 0 ? "waiting for its tasks to end"
             : null;
     }
 
-    private string? Take(Member member, bool force)
+    private Tally TallyOf(Member member)
     {
-        var (name, key) = (member.Labels.Group, (member.Task.Framework, member.Labels.Group));
-        if (!_tallies.TryGetValue(key, out var tally))
-        {
-            _tallies[key] = tally = new(_groups[key], Disrupted.FirstOrDefault(group => (group.Framework, group.Name) == key));
-        }
+        var key = (member.Task.Framework, member.Labels.Group);
+        return _tallies.TryGetValue(key, out var tally)
+            ? tally
+            : _tallies[key] = new(_groups[key], Disrupted.FirstOrDefault(group => (group.Framework, group.Name) == key));
+    }
 
-        if (member.Task.IsEnding || tally.Evicted.Contains(member.Key))
-        {
-            return null;
-        }
+    private bool IsGoing(Member member) => member.Task.IsEnding || TallyOf(member).Evicted.Contains(member.Key);
 
-        var obstacle = member.Labels.Error
+    private string? Obstacle(Member member)
+    {
+        var (name, tally) = (member.Labels.Group, TallyOf(member));
+        return IsGoing(member) ? null : member.Labels.Error
             ?? (tally.IsSizeCounted && _awaited is not null ? $"the size of group '{name}' is unknown until agent {_awaited.Id()} is back"
                 : member.IsAvailable && tally.Available <= tally.Size - tally.Allowed
                     ? $"{tally.Available} of the {tally.Size} tasks of group '{name}' are healthy, and {tally.Allowed} may be down"
                 : null);
-        if (obstacle is not null && !force)
+    }
+
+    private string? Take(Member member, bool force)
+    {
+        var obstacle = force ? null : Obstacle(member);
+        if (obstacle is not null || IsGoing(member))
         {
             return obstacle;
         }
 
+        var (name, key, tally) = (member.Labels.Group, (member.Task.Framework, member.Labels.Group), TallyOf(member));
         tally.Evict(member);
         Disrupted = Disrupted.RemoveAll(group => (group.Framework, group.Name) == key).Add(
             new() { Framework = key.Framework, Name = name, Size = tally.SizeToKeep, Evicted = [.. tally.Evicted], EvictedAt = table.Now });

@@ -1,5 +1,6 @@
 using MesosOrleans.Flags;
 using MesosOrleans.Log;
+using MesosOrleans.Machines;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.ReplicatedLog;
@@ -77,7 +78,14 @@ internal static class RestoreCommand
         var holdings = codec.GetAll(saved.Records, RecordKinds.Retention)
             .Select(pair => (pair.Key, Value: pair.Value with { UnreachableSince = null })).Where(pair => !pair.Value.IsEmpty);
         draft.Write([.. codec.Replace(saved.Records, RecordKinds.Retention, holdings.ToDictionary())]);
+        Rewrite(RecordKinds.Machine, RestoredMachines.Stop);
+        Rewrite(RecordKinds.Roll, RestoredMachines.Stop);
+        // A DOWN machine may be up again, and its agents would be shut down with their tasks.
+        Rewrite(RecordKinds.ScheduledMachine, machine => machine with { IsDown = false });
         return draft.ToRegistry();
+
+        void Rewrite<T>(RecordKind<T> kind, Func<T, T> change) => draft.Write(
+            [.. codec.GetAll(saved.Records, kind).SelectMany(pair => codec.Put(saved.Records, kind, change(pair.Value), pair.Key))]);
     }
 
     private static async Task CheckEmpty(OpenLog log, CancellationToken cancellation)

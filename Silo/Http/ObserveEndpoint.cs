@@ -2,7 +2,6 @@ using System.Text;
 using MesosOrleans.Http;
 using MesosOrleans.Machines;
 using MesosOrleans.Silo.Http.Access;
-using MesosOrleans.Silo.Http.Machines;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -28,21 +27,22 @@ internal static class ObserveEndpoint
             return TypedResults.Text(problem, statusCode: StatusCodes.Status400BadRequest);
         }
 
-        // Monitors written for Mesos 0.19 send no credentials, and still get their echo until the operator relies on them.
-        if (settings.Repair != RepairMode.Act && http.Principal() is null && http.Request.Headers.Authorization.Count == 0)
+        // Monitors written for Mesos 0.19 lack the right to make changes, and still get their echo until the operator relies on them.
+        var mayEcho = settings.Repair != RepairMode.Act;
+        if (mayEcho && http.Principal() is null && http.Request.Headers.Authorization.Count == 0)
         {
-            http.Response.Headers.Warning = "299 - \"Not recorded: send a principal of --credentials\"";
-            return JsonResult.Of(document, Json.ObserveDocument, jsonp: null);
+            return Echo("send a principal of --credentials");
         }
 
-        if (!await door.Admits(http, HttpAccess.Known) || !await ActionAuthorization.AdmitsObservations(http))
+        if (!await door.Admits(http, HttpAccess.Known))
         {
             return TypedResults.Empty;
         }
 
-        if (!callers.May(http, HttpAccess.Change))
+        if (!ActionAuthorization.MayObserve(http) || !callers.May(http, HttpAccess.Change))
         {
-            return MachinesEndpoints.Forbidden(http);
+            const string Needs = "--acls must allow the principal change_endpoints and drain_agents";
+            return mayEcho ? Echo(Needs) : TypedResults.Text($"Not recorded: {Needs}.\n", statusCode: StatusCodes.Status403Forbidden);
         }
 
         if (ObserveForm.ReadObservation(body, out problem) is not var (observation, lifetime))
@@ -52,5 +52,11 @@ internal static class ObserveEndpoint
 
         var unknown = await grains.Machines().Observe([.. document.Hosts.Select(host => host.Trim())], observation, lifetime);
         return JsonResult.Of(document with { UnknownHosts = unknown.IsEmpty ? null : unknown }, Json.ObserveDocument, jsonp: null);
+
+        IResult Echo(string advice)
+        {
+            http.Response.Headers.Warning = $"299 - \"Not recorded: {advice}\"";
+            return JsonResult.Of(document, Json.ObserveDocument, jsonp: null);
+        }
     }
 }

@@ -5,7 +5,7 @@ using MudBlazor;
 
 namespace MesosOrleans.Silo.Web;
 
-/// <summary>Drains and undrains from a page. Each needs the right to act in the UI and the ACL of its operator call.</summary>
+/// <summary>Drains and undrains from a page. Each needs a login, the right to act in the UI and the ACL of its route.</summary>
 internal sealed partial class MachineButtons(
     IGrainFactory grains, IDialogService dialogs, ISnackbar messages, Viewer viewer, AuthorizationService authorization,
     ILogger<MachineButtons> log)
@@ -16,7 +16,7 @@ internal sealed partial class MachineButtons(
 
     public bool MayUndrain => May(AclAction.ReactivateAgents);
 
-    private string By => viewer.Principal ?? "web-ui";
+    private string By => viewer.Principal!;
 
     public Task Drain(string machine) => Ask(
         "Drain", machine, AclAction.DrainAgents, "Offers stop, and the machine's tasks are killed as the disruption budget allows.",
@@ -26,7 +26,8 @@ internal sealed partial class MachineButtons(
         "Undrain", machine, AclAction.ReactivateAgents, "The machine is offered again. A drain, roll or repair lets go of it.",
         reason => grains.Machines().Undrain(new() { Machines = [machine], Reason = reason }, By));
 
-    private bool May(AclAction action) => viewer.MayAct && authorization.WouldAllow(action, viewer.Principal, null);
+    private bool May(AclAction action) =>
+        viewer is { MayAct: true, Principal: { } principal } && authorization.WouldAllow(action, principal, null);
 
     private async Task Ask(string verb, string machine, AclAction action, string question, Func<string?, Task<MachineRefusal?>> send)
     {

@@ -39,6 +39,8 @@ public sealed class UnreachableAgentTests
         Assert.Equal(1, (int)state["unreachable_slaves"]!);
         var listed = Assert.Single(state["frameworks"]!.AsArray().SelectMany(framework => framework!["unreachable_tasks"]!.AsArray()));
         Assert.Equal("TASK_UNREACHABLE", (string?)listed!["state"]);
+        var frameworks = (await Get("/master/state.json"))["frameworks"]!.AsArray();
+        Assert.Single(frameworks, framework => (string?)framework!["unreachable_tasks"]?[0]!["state"] == "TASK_UNREACHABLE");
         Assert.Empty(slaves["slaves"]!.AsArray().Concat(slaves["recovered_slaves"]!.AsArray()));
         Assert.Equal(slave, (string?)slaves["unreachable_slaves"]![0]!["id"]);
         Assert.Equal(slave, (string?)(await Get("/registrar(1)/registry"))["unreachable"]!["slaves"]![0]!["id"]!["value"]);
@@ -50,7 +52,8 @@ public sealed class UnreachableAgentTests
         Assert.Contains(pid, kept.Pids);
         Assert.Empty(lost.Pids);
         Assert.Equal([TaskState.Lost], plain.EndsOf("t"));
-        Assert.Equal(slave, (string?)(await Get("/slaves"))["slaves"]![0]!["id"]);
+        await Eventually.Holds("the agent is listed under its ID", async () =>
+            (await Get("/slaves"))["slaves"] is JsonArray and [{ } back] && (string?)back["id"] == slave);
         await Gauges(0);
 
         TestProgram Start(TestMachine machine, string program, params string[] flags) => TestProgram.StartOn(machine, program,

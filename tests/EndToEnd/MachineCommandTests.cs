@@ -67,6 +67,26 @@ public sealed class MachineCommandTests : IAsyncLifetime
         Assert.Matches("cancelled by local", await Run("maintenance cancel"));
     }
 
+    [Fact]
+    public async Task Repair_is_paused_and_resumed()
+    {
+        Assert.Matches("repair: report; repair was paused by local", await Run("maintenance pause-repair"));
+        Assert.Matches("paused by local", await Run("maintenance status"));
+        Assert.Equal("report", (string?)JsonNode.Parse(await Run("maintenance resume-repair --json"))!["repair"]);
+        Assert.DoesNotMatch("paused", await Run("maintenance status"));
+    }
+
+    [Fact]
+    public async Task The_machines_page_has_no_button_without_a_login()
+    {
+        using var http = new HttpClient();
+        var page = "";
+        await Eventually.Holds("the page lists the machine", async () =>
+            (page = await http.GetStringAsync(new Uri($"http://{_master}/ui/machines"))).Contains("name=node", StringComparison.Ordinal));
+        Assert.Matches("The buttons need a login", page);
+        Assert.DoesNotMatch("Drain node", page);
+    }
+
     private async Task<string> Run(string command, int code = 0)
     {
         var answer = await Mesos.Run([.. command.Split(' '), $"--master={_master}"]);

@@ -41,17 +41,8 @@ internal static class ActionAuthorization
         return false;
     }
 
-    /// <summary>Whether the principal may call machines sick, which can drain them. If not, the request is answered.</summary>
-    public static async Task<bool> AdmitsObservations(HttpContext http)
-    {
-        if (Denied(http, [AclAction.DrainAgents]) is not { } action)
-        {
-            return true;
-        }
-
-        await Refuse(http, action);
-        return false;
-    }
+    /// <summary>Whether the principal may call machines sick, which can drain them.</summary>
+    public static bool MayObserve(HttpContext http) => Denied(http, [AclAction.DrainAgents]) is null;
 
     /// <summary>The facts without the flags, if <c>view_flags</c> hides them from the request's principal.</summary>
     public static SiloFacts VisibleTo(this SiloFacts silo, HttpContext http) =>

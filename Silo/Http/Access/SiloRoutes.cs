@@ -33,6 +33,8 @@ internal static class SiloRoutes
         // A POST also needs a principal that may make changes.
         ["/master/maintenance/schedule"] = HttpAccess.Read,
         ["/master/maintenance/status"] = HttpAccess.Read,
+        // It only echoes, unless the principal may make changes.
+        ["/master/observe"] = HttpAccess.Read,
         ["/master/flags"] = HttpAccess.Read,
         ["/master/stats.json"] = HttpAccess.Read,
         ["/registrar(1)/registry"] = HttpAccess.Read,
@@ -58,7 +60,6 @@ internal static class SiloRoutes
         ["/_framework/*"] = HttpAccess.Read,
         ["/_content/*"] = HttpAccess.Read,
 
-        ["/master/observe"] = HttpAccess.Change,
         ["/logging/toggle"] = HttpAccess.Change,
         ["/profiler/start"] = HttpAccess.Change,
         ["/profiler/stop"] = HttpAccess.Change,

@@ -62,7 +62,19 @@ public sealed class FrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
 
         Reach(Part.Tasks);
         json.WriteEndArray();
-        json.WriteNumber("unregistered_time", StateDocuments.Seconds(_head.Framework!.UnregisteredAt));
+        // Mesos 0.19 lacks this key, so it appears only when it has something to say.
+        if (!_head.Framework!.UnreachableTasks.IsEmpty)
+        {
+            json.WriteStartArray("unreachable_tasks");
+            foreach (var task in _head.Framework.UnreachableTasks)
+            {
+                JsonSerializer.Serialize(json, TaskDocument.Of(task), StateJson.Default.TaskDocument);
+            }
+
+            json.WriteEndArray();
+        }
+
+        json.WriteNumber("unregistered_time", StateDocuments.Seconds(_head.Framework.UnregisteredAt));
         json.WriteString("user", _head.Framework.Info.User);
         json.WriteEndObject();
         _head = null;

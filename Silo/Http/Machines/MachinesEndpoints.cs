@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.Http;
 using MesosOrleans.Machines;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http.Machines;
@@ -29,7 +30,13 @@ internal static class MachinesEndpoints
     private static async Task<IResult> List(HttpContext http, IGrainFactory grains, string? brief, string? jsonp) =>
         !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method) ? WrongMethod(http, HttpMethods.Get)
         : !bool.TryParse(brief ?? "false", out var isBrief) ? Refuse(new($"'brief' is '{brief}': expected true or false"))
-        : JsonResult.Of(await grains.Machines().Read(isBrief), MachinesJson.Wire.MachinesView, jsonp);
+        : JsonResult.Of(await Read(http, grains, isBrief), MachinesJson.Wire.MachinesView, jsonp);
+
+    private static async Task<MachinesView> Read(HttpContext http, IGrainFactory grains, bool brief)
+    {
+        var view = await grains.Machines().Read(brief);
+        return ActionAuthorization.ViewOf(http).HidesAny ? TaskMentions.Hide(view) : view;
+    }
 
     private static void MapRequest<T>(
         this WebApplication app, string name, string help, JsonTypeInfo<T> type,
@@ -63,10 +70,10 @@ internal static class MachinesEndpoints
             !HttpMethods.IsPost(http.Request.Method) ? WrongMethod(http, HttpMethods.Post)
             : !callers.May(http, HttpAccess.Change) ? Forbidden(http)
             : await change(http, grains.Machines()) is { } refusal ? Refuse(refusal)
-            : JsonResult.Of(await grains.Machines().Read(brief: true), MachinesJson.Wire.MachinesView, jsonp: null))
+            : JsonResult.Of(await Read(http, grains, brief: true), MachinesJson.Wire.MachinesView, jsonp: null))
             .WithHelp($"{Path}/{name}", $"{help}, by POST. Needs a principal of --credentials.");
 
-    public static IResult Forbidden(HttpContext http) =>
+    private static IResult Forbidden(HttpContext http) =>
         Results.Text($"Principal {http.Principal()} may not change {http.Request.Path}.\n", statusCode: StatusCodes.Status403Forbidden);
 
     private static IResult Refuse(MachineRefusal refusal) => Results.Text(

@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Machines;
+using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Backup;
+using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Values;
 using Xunit;
 
@@ -77,6 +80,25 @@ internal sealed class AFleet
     {
         Planner = new(Settings, _stored, Guid.NewGuid);
         return Pass(minutes);
+    }
+
+    public Registry Backup()
+    {
+        var (draft, codec) = (new RegistryDraft(Registry.Empty), OfflineRegistry.Records);
+        draft.Write([.. codec.Replace(draft.Records, RecordKinds.Machine, _stored.Machines)]);
+        draft.Write([.. codec.Replace(draft.Records, RecordKinds.Roll, _stored.Rolls.ToDictionary(roll => $"{roll.Id}"))]);
+        return draft.ToRegistry();
+    }
+
+    public AFleet Restore(Registry backup)
+    {
+        var (records, codec) = (RestoreCommand.Prepare(backup).Records, OfflineRegistry.Records);
+        _stored = _stored with
+        {
+            Machines = StoredMachines.Empty.Machines.AddRange(codec.GetAll(records, RecordKinds.Machine)),
+            Rolls = [.. codec.GetAll(records, RecordKinds.Roll).Values],
+        };
+        return FailOver();
     }
 
     public AFleet Drain(params ImmutableArray<string> names) => Accept(Planner.Drain(new() { Machines = names }, "ada"));

@@ -87,6 +87,35 @@ public sealed class DrainRulesTests
         Assert.Equal(["batch"], fleet.Drain("a").Killed);
     }
 
+    [Theory, InlineData("0", 0), InlineData("1", 2)]
+    public void A_sidecar_with_a_group_of_its_own_also_waits(string limit, int killed)
+    {
+        var pod = new ExecutorId("pod");
+        var sidecar = Plain("side") with { Executor = pod, Labels = [new(DisruptionLabels.GroupKey, "logs")] };
+
+        Assert.Equal(killed, new AFleet().Runs("a", sidecar, Copy("1", limit) with { Executor = pod }).Drain("a").Killed.Count);
+    }
+
+    [Fact]
+    public void A_hidden_task_is_named_by_neither_the_machine_nor_its_history_nor_the_roll()
+    {
+        var view = TaskMentions.Hide(Service("0").Start(new() { Action = "patch", Machines = ["a"] }).Pass(60).Planner.View(brief: true));
+
+        Assert.All(
+            [view.Machines[0].Detail, view.Machines[0].History[^1].Message, view.Rolls[0].Detail],
+            text => Assert.EndsWith("the drain timed out waiting for a task", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_restored_drain_spares_tasks_that_came_after_the_backup()
+    {
+        var fleet = new AFleet().Drain("a");
+        var backup = fleet.Backup();
+
+        Assert.Empty(fleet.Undrain("a").Runs("a", Plain("new")).Restore(backup).Killed);
+        Assert.Equal(["new"], fleet.Drain("a").Killed);
+    }
+
     [Fact]
     public void A_drain_fails_at_its_deadline_which_leaves_out_the_masters_downtime()
     {

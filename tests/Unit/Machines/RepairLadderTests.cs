@@ -115,6 +115,15 @@ public sealed class RepairLadderTests
     }
 
     [Fact]
+    public void A_short_disconnection_does_not_lead_to_a_harsher_action()
+    {
+        var fleet = new AFleet(Act with { RepairActions = ["restart", "power"] });
+
+        fleet.Change("a", agent => agent with { Presence = AgentPresence.Disconnected }).Observe(Error, "a");
+        Assert.Equal("a:restart", fleet.Change("a", agent => agent with { Presence = AgentPresence.Connected }).Actions);
+    }
+
+    [Fact]
     public void A_missing_action_does_not_lead_to_a_harsher_one()
     {
         var fleet = new AFleet(Act with { RepairActions = ["restrat", "reimage"] });

@@ -47,6 +47,16 @@ public sealed class RollRulesTests
     }
 
     [Fact]
+    public void A_restored_roll_repeats_no_action()
+    {
+        var fleet = new AFleet().Start(Patch);
+        var backup = fleet.Backup();
+
+        fleet.EndAction("a").Pass(1).EndAction("b").Pass(1).Restore(backup).Pass(1);
+        Assert.Equal(("a:patch b:patch", RollState.Failed), (fleet.Actions, fleet.Roll.State));
+    }
+
+    [Fact]
     public void A_new_boot_ID_proves_an_interrupted_action()
     {
         var fleet = new AFleet().Start(Patch).Report("a", report => report with { BootId = "second", Incarnation = Guid.NewGuid() });

@@ -83,5 +83,13 @@ public sealed class RetentionTests
         Assert.True(restored is { HasReservations: true, UnreachableSince: null });
     }
 
+    [Fact]
+    public void A_restore_keeps_a_DOWN_machine_scheduled_but_lets_its_agents_register()
+    {
+        var (draft, codec, kind) = (new RegistryDraft(Registry.Empty), OfflineRegistry.Records, RecordKinds.ScheduledMachine);
+        draft.Write([.. codec.Put(draft.Records, kind, new(new() { Hostname = "a" }, new(new(1)), 0, 0, IsDown: true), "a/")]);
+        Assert.False(codec.Get(RestoreCommand.Prepare(draft.ToRegistry()).Records, kind, "a/")!.IsDown);
+    }
+
     private static DateTimeOffset At(int seconds) => DateTimeOffset.UnixEpoch.AddSeconds(seconds);
 }

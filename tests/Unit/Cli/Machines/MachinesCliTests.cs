@@ -27,6 +27,13 @@ public sealed class MachinesCliTests
     private static readonly MachinesView View = new() { Machines = [Sick] };
 
     [Fact]
+    public void The_task_list_includes_unreachable_tasks()
+    {
+        var state = JsonElement.Parse("""{"frameworks": [{"tasks": [{"id": "a"}], "unreachable_tasks": [{"id": "b"}]}, {"tasks": []}]}""");
+        Assert.Equal(["a", "b"], AllListings.Tasks.Rows(state, false).Select(row => Cells.Of(row, "id")));
+    }
+
+    [Fact]
     public void The_agent_list_shows_drained_sick_and_unreachable_agents()
     {
         var agents = JsonElement.Parse("""
