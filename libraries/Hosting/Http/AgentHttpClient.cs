@@ -47,10 +47,16 @@ public sealed class AgentHttpClient(HttpClient http, string scheme, string missi
     {
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri($"{scheme}://{address}/{question}"));
-            request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
-            request.Headers.Authorization = pass is null ? null : AuthenticationHeaderValue.Parse(BearerHeader.Write(pass));
-            var answer = await http.SendAsync(request, until, cancelled).ConfigureAwait(false);
+            var answer = await Get(question, until).ConfigureAwait(false);
+            // Unlike our agents, those of Mesos name no server.
+            if (answer is { StatusCode: HttpStatusCode.NotFound, Headers.Server.Count: 0 })
+            {
+                answer.Dispose();
+                using var state = await GetOfMesos("slave(1)/state.json", HttpCompletionOption.ResponseContentRead).ConfigureAwait(false);
+                var text = await state.Content.ReadAsStringAsync(cancelled).ConfigureAwait(false);
+                answer = await GetOfMesos(MesosAgentPaths.Translate(question, text), until).ConfigureAwait(false);
+            }
+
             return answer.IsSuccessStatusCode ? answer : throw await Refusal(answer, address, cancelled).ConfigureAwait(false);
         }
         catch (HttpRequestException problem)
@@ -60,6 +66,27 @@ public sealed class AgentHttpClient(HttpClient http, string scheme, string missi
         catch (OperationCanceledException problem) when (!cancelled.IsCancellationRequested)
         {
             throw new IOException($"the agent at {address} does not answer within {http.Timeout.TotalSeconds} s", problem);
+        }
+
+        async Task<HttpResponseMessage> Get(string path, HttpCompletionOption completion)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri($"{scheme}://{address}/{path}"));
+            request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+            request.Headers.Authorization = pass is null ? null : AuthenticationHeaderValue.Parse(BearerHeader.Write(pass));
+            return await http.SendAsync(request, completion, cancelled).ConfigureAwait(false);
+        }
+
+        // Mesos 1.8 has dropped the suffix of its endpoints.
+        async Task<HttpResponseMessage> GetOfMesos(string path, HttpCompletionOption completion)
+        {
+            var first = await Get(path, completion).ConfigureAwait(false);
+            if (first.StatusCode != HttpStatusCode.NotFound)
+            {
+                return first;
+            }
+
+            first.Dispose();
+            return await Get(string.Concat(path.Split(".json", 2)), completion).ConfigureAwait(false);
         }
     }
 

@@ -9,7 +9,8 @@ namespace MesosOrleans.Tests.Cluster.Migration;
 
 public sealed class MesosAgentTests(MesosAgentTests.Fixture fixture) : IClassFixture<MesosAgentTests.Fixture>
 {
-    private static readonly HttpClient Http = new() { DefaultRequestHeaders = { { "Authorization", BasicHeader.Write(GuardedCluster.Ada) } } };
+    private static readonly HttpClient Http =
+        new() { DefaultRequestHeaders = { { "Authorization", BasicHeader.Write(GuardedCluster.Ada) } } };
 
     private TestCluster Cluster => fixture.Cluster;
 
@@ -45,7 +46,7 @@ public sealed class MesosAgentTests(MesosAgentTests.Fixture fixture) : IClassFix
         await using var driver = new TestDriver(Cluster.Master);
         await driver.Register(TestDriver.Plain with { Role = "db" });
 
-        await driver.Accept(await driver.Offer(it => it.SlaveId == slave.Id), OperationMessage.Of(OfferOperation.Destroy(volume)));
+        await driver.Accept(await slave.Offer(driver, volume), OperationMessage.Of(OfferOperation.Destroy(volume)));
         await Cluster.Silo.Says("does not support reservations and volumes");
         var task = TestFramework.Command("t", "true");
         var run = await slave.Run(driver, task with { Resources = task.Resources + volume });

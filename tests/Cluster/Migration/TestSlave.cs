@@ -34,10 +34,13 @@ internal sealed class TestSlave : IAsyncDisposable
         Held = Held with { Slave = Held.Slave with { Id = (await Peer.Receive(SlaveRegistered)).SlaveId } };
     }
 
+    public Task<OfferMessage> Offer(TestDriver driver, Resources needed) =>
+        driver.Offer(offer => offer.SlaveId == Id && Resources.Of([.. offer.Resources.Select(it => it.ToResource())]).Contains(needed));
+
     /// <summary>Launches a task here, and has the driver acknowledge that it runs.</summary>
     public async Task<RunTaskMessage> Run(TestDriver driver, TaskInfo task)
     {
-        await driver.Launch(await driver.Offer(offer => offer.SlaveId == Id), task);
+        await driver.Launch(await Offer(driver, task.Resources), task);
         var run = await Peer.Receive(TaskMessages.RunTask);
         var running = new ReportedTask(task.Name, task.TaskId, driver.Id, Id, ToldState.Running) { Resources = task.Resources };
         Held = Held with { Tasks = Held.Tasks.Add(running) };

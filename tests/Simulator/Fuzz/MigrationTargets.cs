@@ -1,3 +1,4 @@
+using MesosOrleans.Http;
 using MesosOrleans.MesosAgents;
 using MesosOrleans.Protocol;
 using MesosOrleans.Protocol.Libprocess;
@@ -19,10 +20,17 @@ internal static class MigrationTargets
          "schedules": [{"windows": [{"machine_ids": [{"hostname": "b"}], "unavailability": {"start": {"nanoseconds": 1000}}}]}]}
         """;
 
+    private const string Sandbox = "path=/slaves/s/frameworks/f/executors/e/runs/latest";
+
+    private const string AgentState = """
+        {"completed_frameworks": [], "frameworks": [{"id": "f", "completed_executors": [], "executors": [{"id": "e", "directory": "/d"}]}]}
+        """;
+
     public static IReadOnlyList<FuzzTarget> All { get; } =
     [
         new("libprocess-agent", [.. AgentSeeds()], Translate),
         FuzzTarget.Format("mesos-registry", text => MigrationPlan.Of(text, text, default), null, Master),
+        FuzzTarget.Text("mesos-agent-state", text => MesosAgentPaths.Translate(Sandbox, text) != Sandbox, AgentState),
     ];
 
     private static IEnumerable<byte[]> AgentSeeds()
