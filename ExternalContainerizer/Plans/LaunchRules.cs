@@ -92,6 +92,8 @@ internal static class LaunchRules
             if (variable(name) is { } value) variables[name] = Inside(value, launch.Directory!);
         }
 
+        // An executor shares the host's network. A task may not, and libmesos in it could not listen on the agent's address.
+        if (launch.TaskInfo is null && variable("LIBPROCESS_IP") is { } ip) variables["LIBPROCESS_IP"] = ip;
         variables["MESOS_DIRECTORY"] = variables["MESOS_SANDBOX"] = ContainerPlan.Sandbox;
         if (launch.TaskInfo is { } task) variables["MESOS_TASK_ID"] = task.TaskId.Value;
         foreach (var (name, value) in command.Environment.Select(given => (given.Name, given.Value))) variables[name] = value;

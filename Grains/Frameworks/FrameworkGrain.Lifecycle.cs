@@ -43,7 +43,7 @@ public sealed partial class FrameworkGrain
 
         if (_state.State.Driver is not null && !_downtime.IsDatabaseDown)
         {
-            await Driver.Tick();
+            await Driver.Tick(_effects);
             if (_state.State.Info is null)
             {
                 return;

@@ -26,6 +26,7 @@ internal sealed partial class DriverSession(
     private readonly IFrameworkGrain _self = grain.AsReference<IFrameworkGrain>();
     private readonly Inbox _inbox = new();
     private readonly Guid _stream = Guid.NewGuid();
+    private UnansweredOffers _unanswered = new(membership: null);
     private long _submitted;
     private DriverObserver? _current;
     private DriverState? _exited;
@@ -67,7 +68,7 @@ internal sealed partial class DriverSession(
         await (epoch is null ? grain.Persist(state => state.Driver = null) : grain.Disconnected(epoch.Value));
     }
 
-    public async Task Tick()
+    public async Task Tick(FrameworkEffects effects)
     {
         await Resume();
         await StoreOfferState(isUrgentOnly: false);
@@ -77,6 +78,7 @@ internal sealed partial class DriverSession(
         }
 
         _wasBehind = _current is { Link.IsBehind: true };
+        machine.RescindUnanswered(_unanswered, links.MembershipVersion, effects);
     }
 
     public async Task<Receipt> Submit(string pid, string source, Batch<DriverCall> calls)
@@ -175,6 +177,7 @@ internal sealed partial class DriverSession(
         if (registration is not null)
         {
             _registeredAt = time.GetUtcNow();
+            _unanswered = new(links.MembershipVersion);
             observer.Link.SendRegistered(registration);
         }
 

@@ -6,6 +6,9 @@ namespace MesosOrleans.Libprocess;
 /// <summary>Gives grains links from their own silo to libmesos programs.</summary>
 internal interface IPeerLinks
 {
+    /// <summary>Changes when a silo joins or leaves, which is when the messages of peers get lost.</summary>
+    long MembershipVersion { get; }
+
     /// <summary>Returns why this silo's flags and credentials do not admit the driver, or null.</summary>
     string? Validate(DriverState driver);
 

@@ -130,7 +130,20 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     /// <summary>It has these roles from now on: what it is offered as another one is gone.</summary>
     public void KeepRoles(ImmutableArray<string> roles, FrameworkEffects effects)
     {
-        foreach (var offer in _offers.Values.Where(offer => !roles.Contains(offer.Role)).ToArray())
+        Withdraw([.. _offers.Values.Where(offer => !roles.Contains(offer.Role))], effects);
+    }
+
+    internal void RescindUnanswered(UnansweredOffers unanswered, long membership, FrameworkEffects effects)
+    {
+        if (unanswered.Tick(membership, _offers.Values.Select(offer => offer.Id)) is [_, ..] due)
+        {
+            Withdraw([.. _offers.Values.IntersectBy(due, offer => offer.Id)], effects);
+        }
+    }
+
+    private void Withdraw(Offer[] offers, FrameworkEffects effects)
+    {
+        foreach (var offer in offers)
         {
             _offers.Remove(offer.Id, out _);
             Return(offer, effects);

@@ -10,11 +10,13 @@ using MesosOrleans.Protocol.Libprocess;
 namespace MesosOrleans.Silo.Libprocess;
 
 internal sealed class PeerLinks(
-    LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo, FlagValues flags)
-    : IPeerLinks
+    LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo, FlagValues flags,
+    IClusterMembershipService membership) : IPeerLinks
 {
     private readonly DriverEvents _events =
         new(silo.Scheme, masterMayMove: flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null);
+
+    public long MembershipVersion => membership.CurrentSnapshot.Version.Value;
 
     public string? Validate(DriverState driver) => driver.Principal switch
     {

@@ -16,18 +16,13 @@ internal sealed partial class LibprocessTransport(LibprocessOptions options, Tim
     /// <summary>Open connections of <see cref="Send"/> to one address. Further messages are dropped, and the peer asks again.</summary>
     private const int MaxRepliesPerAddress = 256;
 
-    private const int MaxWarningsPerInterval = 1000;
-
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
-
     private readonly Dictionary<(string Actor, string Name), Func<Sender, ReadOnlyMemory<byte>, ValueTask>> _handlers = [];
     private readonly ByteBudget _incoming = NewBudget(options), _outgoing = NewBudget(options);
     private readonly Connector _connector =
         new() { Handshake = options.Tls is { } tls ? tls.AsPeer : null, Downgrades = options.Downgrades };
     private readonly ReplyPolicy _policy = new(options.Networks, new(MachineAddresses));
     private readonly OpenLimit _replies = new(MaxRepliesPerAddress);
-    private readonly HashSet<(IPAddress, string)> _warned = [];
-    private DateTimeOffset _warnedSince;
+    private readonly DropWarnings _warnings = new();
 
     public LibprocessOptions Options => options;
 
@@ -59,21 +54,10 @@ internal sealed partial class LibprocessTransport(LibprocessOptions options, Tim
     public void Warn(IPAddress source, string reason)
     {
         reason = PeerText.OneLine(reason);
-        lock (_warned)
+        if (_warnings.TryAdd(source, reason, time.GetUtcNow()))
         {
-            if (time.GetUtcNow() - _warnedSince > WarningInterval)
-            {
-                _warnedSince = time.GetUtcNow();
-                _warned.Clear();
-            }
-
-            if (_warned.Count >= MaxWarningsPerInterval || !_warned.Add((source, reason)))
-            {
-                return;
-            }
+            LogDropped(source, reason);
         }
-
-        LogDropped(source, reason);
     }
 
     public MessageParser NewParser(IPAddress source) => new(options.MaxMessageBytes, _incoming, source);

@@ -51,6 +51,23 @@ public sealed class DriverDeploymentTests : IDisposable
     }
 
     [Fact]
+    public async Task An_offer_whose_answer_may_be_lost_with_a_silo_is_rescinded_and_made_again()
+    {
+        await using var silos = await TestSilos.Start(2, 1);
+        await using var driver = new TestDriver(silos.AddressOf(0));
+        await driver.Register();
+        await driver.Offer();
+
+        await silos.Silos[0].Kill9();
+
+        // The first rescind may come from the agent's new session. The offer after it has no such cause.
+        await driver.Peer.Receive(SchedulerMessages.RescindResourceOffer);
+        var next = await driver.Offer();
+        await driver.Peer.Receive(SchedulerMessages.RescindResourceOffer);
+        Assert.Equal(next.SlaveId, (await driver.Offer()).SlaveId);
+    }
+
+    [Fact]
     public async Task A_driver_must_authenticate_from_its_address_and_keep_its_credential()
     {
         var credentials = GuardedCluster.Write(_folder);

@@ -170,6 +170,15 @@ public sealed class LaunchRulesTests
         Assert.Contains(id, Launches.Refusal(Launches.OfTask(Launches.Command("true")) with { ContainerId = new(id) }), StringComparison.Ordinal);
 
     [Fact]
+    public void Only_an_executor_is_told_where_libmesos_listens()
+    {
+        var (command, ip) = (Launches.Command("true"), ("LIBPROCESS_IP", "10.0.0.7"));
+
+        Assert.Equal("10.0.0.7", Launches.Plan(Launches.OfExecutor(command), null, ip).Environment["LIBPROCESS_IP"]);
+        Assert.DoesNotContain("LIBPROCESS_IP", Launches.Plan(Launches.OfTask(command), null, ip).Environment.Keys);
+    }
+
+    [Fact]
     public void A_container_carries_what_finds_it_again()
     {
         var labels = Launches.Plan(Launches.OfTask(Launches.Command("true"))).Labels;
