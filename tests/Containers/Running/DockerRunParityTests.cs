@@ -85,10 +85,13 @@ public sealed class DockerRunParityTests(DockerEngine engine, TestRegistry regis
     [Fact]
     public async Task With_a_log_driver_both_the_engine_and_the_sandbox_get_the_output()
     {
-        var task = _scene.TaskOf(await Push(Shell), ["echo out; echo err >&2"], "log-driver=json-file log-opt=max-size=1m label=a=b");
+        const string Script = "until [ -e $MESOS_SANDBOX/go ]; do sleep 0.1; done; echo out; echo err >&2";
+        var task = _scene.TaskOf(await Push(Shell), [Script], "log-driver=json-file log-opt=max-size=1m label=a=b");
         var name = "mesos-" + task.ContainerId.Value;
 
-        await _scene.Run(OnDocker, task);
+        await _scene.Start(OnDocker, task);
+        await File.WriteAllTextAsync(task.Directory + "/go", "");
+        await OnDocker.Termination(task);
 
         await Eventually.Holds("it is copied", () => (ImageScene.Output(task), ImageScene.Output(task, "stderr")) == ("out\n", "err\n"));
         Assert.Equal("out\n", await Docker("logs", name));
