@@ -119,8 +119,13 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         }
     }
 
-    public Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation) =>
-        Asked(() => _engine.Update(DockerRequest.NameOf(containerId), DockerRequest.LimitsOf(limits), cancellation), $"the limits of container '{containerId}' cannot be changed");
+    public Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation)
+    {
+        // The engine keeps a quota that an update does not name.
+        var config = DockerRequest.LimitsOf(limits) with { CpuQuota = limits.CpuQuotaMicroseconds ?? -1 };
+        var name = DockerRequest.NameOf(containerId);
+        return Asked(() => _engine.Update(name, config, cancellation), $"the limits of container '{containerId}' cannot be changed");
+    }
 
     public async Task<ResourceStatistics> Usage(string containerId, CancellationToken cancellation)
     {

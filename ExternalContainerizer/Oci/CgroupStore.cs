@@ -51,6 +51,20 @@ internal sealed class CgroupStore(string containerId)
         };
     }
 
+    /// <summary>Writes the file itself, because crun 1.8 cannot write the value -1.</summary>
+    public void RemoveCpuQuota()
+    {
+        var (file, none) = CgroupCpu.Quota(Version, double.PositiveInfinity)[^1];
+        try
+        {
+            if (Text("cpu", file) is { } current && current.Trim() != none) File.WriteAllText(Path.Combine(FolderOf("cpu"), file), none);
+        }
+        catch (IOException e)
+        {
+            throw new ContainerizerException($"the CPU quota of container '{containerId}' cannot be removed: {e.Message}", e);
+        }
+    }
+
     private string FolderOf(string controller) => (Version == CgroupVersion.V1 ? $"{Top}/{controller}" : Top) + OciSpecRules.CgroupOf(containerId);
 
     private string? Text(string controller, string file)

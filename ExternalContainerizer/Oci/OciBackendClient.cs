@@ -74,6 +74,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     public Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation)
     {
         _runtime.Update(containerId, limits, CgroupStore.CountsSwap);
+        if (limits.CpuQuotaMicroseconds is null) new CgroupStore(containerId).RemoveCpuQuota();
         return Task.CompletedTask;
     }
 

@@ -19,20 +19,17 @@ internal sealed record ContainerLimits(long? CpuShares, long? CpuQuotaMicrosecon
     public ContainerLimits WithBurst(ResourceLimits limits)
     {
         var memory = limits.Mem is { } megabytes ? (long)CgroupMemory.BurstLimit(megabytes) : MemoryBytes;
+        var quota = limits.Cpus is { } cpus ? CgroupCpu.QuotaMicroseconds(cpus) : CpuQuotaMicroseconds;
         return this with
         {
-            CpuQuotaMicroseconds = limits.Cpus is { } cpus ? CgroupCpu.QuotaMicroseconds(cpus) : CpuQuotaMicroseconds,
+            CpuQuotaMicroseconds = quota == CgroupCpu.NoQuota ? null : quota,
             MemoryBytes = memory,
             MemoryReservation = memory > MemoryBytes ? MemoryBytes : null,
         };
     }
 
-    /// <summary>An update keeps what it does not name, so it must undo the burst of a task that has ended.</summary>
-    public ContainerLimits ForUpdate() => this with
-    {
-        CpuQuotaMicroseconds = CpuQuotaMicroseconds ?? CgroupCpu.NoQuota,
-        MemoryReservation = MemoryReservation ?? MemoryBytes,
-    };
+    /// <summary>An update keeps what it does not name, so it must replace the reservation of a burst that has ended.</summary>
+    public ContainerLimits ForUpdate() => this with { MemoryReservation = MemoryReservation ?? MemoryBytes };
 
     public static ContainerLimits Of(Resources resources, bool cpuQuota)
     {
