@@ -4,6 +4,7 @@ using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Detection;
+using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.HealthChecks;
@@ -105,6 +106,8 @@ internal static class AgentHosting
             .AddSingleton<ExecutorEndpoint>()
             .AddLibprocess(flags, master.Tls)
             .AddSingleton<OperatorReads>()
+            .AddSingleton<ExecLauncher>().AddSingleton<ExecSessions>().AddSingleton<ExecAuthorizer>()
+            .AddSingleton<SessionRunner>().AddSingleton<ExecEndpoint>()
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
             .AddSingleton<AgentService>()
@@ -122,7 +125,7 @@ internal static class AgentHosting
         _ = app.Services.GetRequiredService<AgentReaders>();
         TlsFlags.CheckKey(flags, app.Logger);
         DetectedResources.CheckNames(flags.Get(AgentFlags.Resources), app.Logger);
-        app.UseRequestLimits();
+        app.UseRequestLimits(isStreamed: ExecEndpoint.IsStreamed);
         app.MapLibprocess();
         app.UseMesosPipeline(MesosPath.Slave);
         app.UseRouting();

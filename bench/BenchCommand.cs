@@ -33,6 +33,8 @@ internal static class BenchCommand
             [Turn.BaselineCommand] = (BenchFlags.Baseline, Baseline),
             ["spawn"] = (BenchFlags.Spawn, Spawn),
             ["isolation"] = (BenchFlags.Isolation, IsolationBench.Run),
+            ["exec"] = (ExecBench.Set, ExecBench.Run),
+            ["rotation"] = (RotationBench.Set, RotationBench.Run),
             ["idle"] = (BenchFlags.Idle, IdleBench.Run),
             ["all"] = (BenchFlags.All, AllBenches.Run),
             ["launches"] = (BenchFlags.Launches, LaunchesBench.Run),

@@ -28,7 +28,7 @@ internal sealed class ContainerBackend : IAsyncDisposable
         _ => [$"--containerizer_path={_folder}/noop", "--default_container_image=docker:///none"],
     };
 
-    private string Socket => _folder + "/docker.sock";
+    public string Socket => _folder + "/docker.sock";
 
     public static async Task<ContainerBackend> Start(string name, CancellationToken cancel)
     {

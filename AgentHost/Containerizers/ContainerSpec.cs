@@ -56,6 +56,12 @@ internal sealed record ContainerSpec
     /// <summary>What an external program is told; null on an agent without one.</summary>
     public External.ExternalRequest? External { get; init; }
 
+    /// <summary>Null if its logs do not rotate.</summary>
+    public Sandboxes.LogPolicy? Logs { get; init; }
+
+    /// <summary>Whether it is the default executor, which rotates the logs of its tasks.</summary>
+    public bool RunsGroups { get; init; }
+
     /// <summary>Whether it outlives the agent. Needs a <see cref="RunDirectory"/>.</summary>
     public bool Checkpoint { get; init; }
 

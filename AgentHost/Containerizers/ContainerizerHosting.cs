@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.Flags;
 
@@ -51,6 +52,7 @@ internal static class ContainerizerHosting
                     Timeout = flags.Get(ContainerizerFlags.ContainerizerTimeout),
                 })
                 .AddSingleton<ExternalCalls>()
+                .AddSingleton<ExternalExec>()
                 .AddSingleton<ChildWatchService>()
                 .AddSingleton<ExternalProgramClient>()
                 .AddSingleton<ExternalContainerizerClient>();

@@ -44,6 +44,8 @@ internal sealed class MesosContainer : IContainer
 
     public Task<ContainerTermination> Ended { get; }
 
+    public ImmutableArray<CgroupMembership> Memberships => [.. _isolations.SelectMany(isolation => isolation.Launch.Cgroups).Distinct()];
+
     public void Kill(TimeSpan? grace = null) => _task.Kill(grace ?? Grace);
 
     public Task Update(Resources resources, ResourceLimits limits, CancellationToken cancel)

@@ -5,6 +5,7 @@ using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Containerizers;
@@ -32,6 +33,7 @@ internal sealed class MesosContainerizerClient(
             foreach (var isolator in isolators.All) isolations.Add(isolator.Prepare(spec));
             await Fetch(spec, account, cancel);
             var launch = LaunchOf(spec, account, isolations);
+            if (spec.Logs is { } logs) launch = WithRotation(launch, logs.For(spec.Environment), spec.RunsGroups);
             if (spec.Checkpoint && slice is not null) launch = launch with { Isolation = slice.AddTo(launch.Isolation) };
             task = launcher.Launch(launch);
             var pid = await task.Started.WaitAsync(cancel);
@@ -95,6 +97,14 @@ internal sealed class MesosContainerizerClient(
         Account = account,
         Rlimits = Rlimit.Of(spec.Container),
         Isolation = isolations.Aggregate(LaunchIsolation.None, (all, isolation) => all.With(isolation.Launch)),
+    };
+
+    private static LaunchSpec WithRotation(LaunchSpec launch, LogRotation rotation, bool runsGroups) => launch with
+    {
+        Rotation = rotation,
+        Environment = runsGroups
+            ? new Dictionary<string, string>(launch.Environment) { [LogRotation.Variable] = rotation.ToString() }
+            : launch.Environment,
     };
 
     /// <summary>Of what does not start, or is not wanted any more, the launcher ends what there is.</summary>

@@ -4,6 +4,7 @@ using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Detection;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Recovery;
+using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
@@ -21,6 +22,7 @@ internal static class AgentCoreHosting
             services.AddSingleton<ExecutorPeerCheck>();
         }
 
+        var logs = LogPolicy.Of(flags);
         var pid = $"slave(1)@{identity.LocalEndpoint}";
         return services
             .AddSingleton(new ExecutorSecrets(
@@ -28,6 +30,8 @@ internal static class AgentCoreHosting
             .AddSingleton(given => RulesOf(flags, workDirectory, identity.Info.Ip, given.GetRequiredService<ContainerizerPlan>()))
             .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
             {
+                Logs = logs,
+                HeartbeatInterval = flags.Get(ContainerLogFlags.Heartbeat),
                 Secrets = given.GetRequiredService<ExecutorSecrets>(),
             })
             .AddSingleton(new RecoverySettings(flags.Get(AgentFlags.Strict), flags.Get(AgentFlags.Recover) == "cleanup", bootId)

@@ -63,6 +63,10 @@ internal sealed partial class ContainerRunsService(
     /// <summary>A container that runs; null if there is none of this name. For whoever looks at what it uses.</summary>
     public IContainer? Find(ContainerId id) => _runs.TryGetValue(id, out var run) ? run.Container : null;
 
+    /// <summary>As <see cref="Find"/>, but waits for a launch: an executor can report before its launch has returned.</summary>
+    public Task<IContainer?> WhenRunning(ContainerId id) =>
+        _runs.TryGetValue(id, out var run) ? run.Running.Task : Task.FromResult<IContainer?>(null);
+
     /// <summary>The containerizer's operations that have not completed.</summary>
     public IEnumerable<(string Operation, ContainerId Container)> Pending() =>
         from run in _runs.Values

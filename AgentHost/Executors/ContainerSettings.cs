@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.HealthChecks;
+using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -47,6 +48,12 @@ internal sealed record ContainerSettings
     /// <summary>Whether an external containerizer may run what comes: it is told more.</summary>
     public bool HasExternal { get; init; }
 
+    /// <summary>Null if logs do not rotate.</summary>
+    public LogPolicy? Logs { get; init; }
+
+    /// <summary><c>--http_heartbeat_interval</c>.</summary>
+    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>How an executor's container is to be started.</summary>
     /// <param name="start">As the machine decided.</param>
     /// <param name="runDirectory">Where a run that outlives the agent is kept.</param>
@@ -73,6 +80,8 @@ internal sealed record ContainerSettings
             Container = executor.IsCommand ? start.Task.Container : executor.Info.Container,
             CommandContainer = command.Container,
             External = HasExternal ? ExternalOf(executor, start.Task) : null,
+            Logs = Logs,
+            RunsGroups = executor.Info.Type is ExecutorType.Default,
             Checkpoint = outlives,
             RunDirectory = outlives ? runDirectory() : null,
             RecoveryTimeout = RecoveryTimeout,
@@ -111,6 +120,9 @@ internal sealed record ContainerSettings
         return new HealthTarget
         {
             Check = isJudged ? HealthCheckKind.Of(task.Info)! : task.Info.Check!.AsHealthCheck(),
+            Container = executor.Container,
+            Logs = Logs,
+            ContainerInfo = executor.IsCommand ? task.Info.Container : executor.Info.Container,
             FirstAt = times.FirstAt,
             Interval = times.Interval,
             Limit = times.Limit,

@@ -1,18 +1,18 @@
 using System.Net;
 using System.Net.Sockets;
 using MesosOrleans.AgentHost.Containerizers;
-using MesosOrleans.AgentHost.Containerizers.Mesos;
-using MesosOrleans.AgentHost.Sandboxes;
-using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.AgentHost.Exec;
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.HealthChecks;
 
 /// <summary>
-/// Carries the checks out, over loopback, where tasks of this machine listen. An HTTP check does what <c>curl -L -k</c> does for
+/// Runs checks inside the task's container and network. An HTTP check does what <c>curl -L -k</c> does for
 /// Mesos 1.11: it follows redirects, accepts any certificate, and reads the whole answer.
 /// </summary>
-internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvider time) : IHealthChecker, IDisposable
+internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider time, ContainerRunsService? containers = null)
+    : IHealthChecker
 {
     private const int GoodFrom = 200;
     private const int GoodTo = 399;
@@ -20,10 +20,17 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
 
     // The default of curl.
     private const int RedirectsMax = 50;
-    private const string Nowhere = "/dev/null";
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler
+    /// <summary>From this exit code on, a command did not start or was killed.</summary>
+    private const int AbnormalFrom = 126;
+
+    /// <summary>How long the agent may take to learn that a container has ended.</summary>
+    private static readonly TimeSpan EndNoticeTime = TimeSpan.FromSeconds(2);
+
+    // Each check has its own client, because a shared one could hand it a connection into another task's network.
+    private static HttpClient ClientOf(TaskNetwork network) => new(new SocketsHttpHandler
     {
+        ConnectCallback = async (to, cancel) => new NetworkStream(await network.Connect(to.DnsEndPoint, cancel), ownsSocket: true),
         // The handler would not follow a redirect from HTTPS to HTTP, or stop at a status that the check names.
         AllowAutoRedirect = false,
         UseProxy = false,
@@ -42,19 +49,30 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
 
     public IAsyncDisposable Start(HealthTarget target, Action<CheckFinding> report) => new Checking(this, target, report, time);
 
-    public void Dispose() => _http.Dispose();
-
-    private async Task<CheckFinding> Probe(HealthTarget target, CancellationToken stop)
+    /// <summary>Returns null if the container has ended. Its end breaks a check, which must not fail a task that finished.</summary>
+    private async Task<CheckFinding?> ProbeWhileRunning(HealthTarget target, CancellationToken stop)
     {
-        using var timeout = target.Limit is { } most ? new CancellationTokenSource(most, time) : new CancellationTokenSource();
+        if (target.Container is not { } id) return await Probe(target, null, stop);
+        if (await containers!.WhenRunning(id).WaitAsync(stop) is not { } container) return null;
+        var finding = await Probe(target, container, stop);
+        if (target.Check.Command is not null && finding is { IsTimeout: false, Code: null or >= AbnormalFrom })
+            await Task.WhenAny(container.Ended, Task.Delay(EndNoticeTime, time, stop));
+        return container.Ended.IsCompleted ? null : finding;
+    }
+
+    private async Task<CheckFinding> Probe(HealthTarget target, IContainer? container, CancellationToken stop)
+    {
+        using var timeout = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
+            if (container is not null && !await launcher.CanEnter(container, stop)) container = null;
+            if (target.Limit is { } most) timeout.CancelAfter(most);
             return HealthCheckKind.TypeOf(target.Check) switch
             {
-                HealthCheckType.Http => await Ask(target.Check.Http!, both.Token),
-                HealthCheckType.Tcp => await Connect(target.Check.Tcp!, both.Token),
-                _ => await Execute(target, both.Token),
+                HealthCheckType.Http => await Ask(target.Check.Http!, await launcher.FindNetwork(container, both.Token), both.Token),
+                HealthCheckType.Tcp => await Connect(target.Check.Tcp!, await launcher.FindNetwork(container, both.Token), both.Token),
+                _ => await Execute(target, container, both.Token),
             };
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
@@ -68,12 +86,13 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
         }
     }
 
-    private async Task<CheckFinding> Ask(HttpCheck check, CancellationToken cancel)
+    private static async Task<CheckFinding> Ask(HttpCheck check, TaskNetwork network, CancellationToken cancel)
     {
-        var url = new Uri($"{check.Scheme ?? "http"}://{Loopback(check.Protocol, check.Port)}{check.Path}");
+        using var http = ClientOf(network);
+        var url = new Uri($"{check.Scheme ?? "http"}://{Loopback(network, check.Protocol, check.Port)}{check.Path}");
         for (var redirects = 0; redirects <= RedirectsMax; redirects++)
         {
-            using var answer = await _http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancel);
+            using var answer = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancel);
             var status = (uint)answer.StatusCode;
             if (status is >= RedirectFrom and <= GoodTo && !check.Statuses.Contains(status) && answer.Headers.Location is { } next)
             {
@@ -89,40 +108,30 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
         return new CheckFinding($"more than {RedirectsMax} redirects");
     }
 
-    private static async Task<CheckFinding> Connect(TcpCheck check, CancellationToken cancel)
+    private static async Task<CheckFinding> Connect(TcpCheck check, TaskNetwork network, CancellationToken cancel)
     {
-        var address = Loopback(check.Protocol, check.Port);
-        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(address, cancel);
+        using var socket = await network.Connect(Loopback(network, check.Protocol, check.Port), cancel);
         return default;
     }
 
-    private static IPEndPoint Loopback(NetworkProtocol? protocol, uint port) =>
-        new(protocol is NetworkProtocol.Version6 ? IPAddress.IPv6Loopback : IPAddress.Loopback, (int)port);
+    private static IPEndPoint Loopback(TaskNetwork network, NetworkProtocol? protocol, uint port) =>
+        new(protocol is NetworkProtocol.Version6 ? IPAddress.IPv6Loopback : IPAddress.Loopback, network.Translate((int)port));
 
-    private async Task<CheckFinding> Execute(HealthTarget target, CancellationToken cancel)
+    private async Task<CheckFinding> Execute(HealthTarget target, IContainer? container, CancellationToken cancel)
     {
-        var command = target.Check.Command!;
-        var environment = new Dictionary<string, string>(target.Environment, StringComparer.Ordinal);
-        foreach (var variable in command.Environment)
+        await using var process = await launcher.Start(container, new ExecSpec
         {
-            environment[variable.Name] = variable.Reveal();
-        }
-
-        var words = ProgramName.ExecWords(command, ContainerizerHosting.LibexecDirectory)
-            ?? (command.Shell ? ["/bin/sh", "-c", command.Value] : [command.Value, .. command.Arguments.Skip(1)]);
-        var account = target.User is { } user
-            ? UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more")
-            : null;
-        string[] become = account is null ? [] : As(account);
-        // The sandbox is the task's, who may have put links in the place of its output: so the user himself opens it, not the agent, and the directory too.
-        var exit = await new ProgramClient(launcher, LoginVariables.Add(environment, account)).End(
-            [.. become, "/bin/sh", "-c", $"cd \"$0\" && exec \"$@\" >>{SandboxPath.OutputName} 2>>{SandboxPath.ErrorsName}", target.Place, .. words],
-            target.Directory, Nowhere, Nowhere, cancel);
+            Command = target.Check.Command!,
+            Sandbox = target.Directory,
+            Place = target.Place,
+            Environment = target.Environment,
+            ContainerInfo = target.ContainerInfo,
+            User = target.User,
+        });
+        process.CloseInput();
+        var exit = await process.CopyOutput((stream, bytes) => CheckOutput.Append(target, stream, bytes), cancel);
         return new CheckFinding(exit.ExitCode == 0 ? null : exit.Message, exit.ExitCode);
     }
-
-    private static string[] As(UserAccount account) => ["setpriv", $"--reuid={account.UserId}", $"--regid={account.GroupId}", "--init-groups", "--"];
 
     private sealed class Checking : IAsyncDisposable
     {
@@ -151,9 +160,9 @@ internal sealed class HealthCheckService(TaskLauncherClient launcher, TimeProvid
                 await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, _stop.Token);
                 while (true)
                 {
-                    var finding = await service.Probe(target, _stop.Token);
+                    var finding = await service.ProbeWhileRunning(target, _stop.Token);
                     _stop.Token.ThrowIfCancellationRequested();
-                    report(finding);
+                    if (finding is { } found) report(found);
                     await Task.Delay(target.Interval, time, _stop.Token);
                 }
             }

@@ -32,6 +32,15 @@ internal sealed record HealthTarget
     /// <summary>How long one check may take; null for no limit.</summary>
     public TimeSpan? Limit { get; init; }
 
+    /// <summary>The container in which the check runs; null for the host.</summary>
+    public ContainerId? Container { get; init; }
+
+    /// <summary>What the task's container was launched with, for its rlimits.</summary>
+    public ContainerInfo? ContainerInfo { get; init; }
+
+    /// <summary>Null if the task's logs do not rotate.</summary>
+    public Sandboxes.LogPolicy? Logs { get; init; }
+
     /// <summary>Full path of the sandbox.</summary>
     public required string Directory { get; init; }
 

@@ -96,6 +96,10 @@ internal sealed class MasterHttp : IDisposable
             : null;
     }, cancel);
 
+    /// <summary>A ticket that names this principal to one agent, for one exec session.</summary>
+    public Task<string> ExecTicket(string slave, CancellationToken cancel) =>
+        Text($"master/exec_ticket?slave={Uri.EscapeDataString(slave)}", cancel);
+
     /// <summary>The state as it came.</summary>
     /// <exception cref="MasterUnreachableException">No silo answers.</exception>
     public Task<string> StateText(CancellationToken cancel) => Text("master/state.json", cancel);

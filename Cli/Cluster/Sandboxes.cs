@@ -80,7 +80,7 @@ internal sealed class Sandboxes : IDisposable
         _asking.Dispose();
     }
 
-    private async Task<string> AddressOf(SlaveId slave, CancellationToken cancel)
+    public async Task<string> AddressOf(SlaveId slave, CancellationToken cancel)
     {
         if (_addresses.TryGetValue(slave, out var known))
         {

@@ -38,6 +38,12 @@ internal sealed record StatisticsEntry
 /// <summary>One answer of <c>/files/read.json</c>: a character a byte.</summary>
 internal sealed record FilePageEntry
 {
+    [JsonPropertyName("file")]
+    public string? File { get; set; }
+
+    [JsonPropertyName("gap")]
+    public bool HasGap { get; set; }
+
     [JsonPropertyName("offset")]
     public long Offset { get; set; }
 

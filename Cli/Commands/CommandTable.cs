@@ -3,6 +3,7 @@ using MesosOrleans.Cli.Batch;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Completion;
 using MesosOrleans.Cli.Doctor;
+using MesosOrleans.Cli.Exec;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Live;
 using MesosOrleans.Cli.Local;
@@ -46,6 +47,8 @@ internal static class CommandTable
         new("cat", "Prints a file from a task's sandbox.", args => CatCommand.Run(args), () => CatCommand.Set, ArgumentKind.Tasks),
         new("tail", "Prints or follows the end of a file in a task's sandbox.",
             args => TailCommand.Run(args), () => TailCommand.Set, ArgumentKind.Tasks),
+        new("logs", "Prints or follows a task's output.", args => LogsCommand.Run(args), () => LogsCommand.Set, ArgumentKind.Tasks),
+        new("exec", "Runs a command inside a running task.", args => ExecCommand.Run(args), () => ExecCommand.Set, ArgumentKind.Tasks),
         new("kill", "Kills tasks.", args => KillCommand.Run(args), () => KillCommand.Set, ArgumentKind.Tasks),
         new("reserve", "Lists reservations, or reserves an agent's resources for a role.",
             args => ReserveCommands.Reserve(args), () => ReserveCommands.ReserveSet),

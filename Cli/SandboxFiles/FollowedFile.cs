@@ -14,27 +14,29 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
     // Whether the task lives the silo is asked seldom, since it answers with all that it knows.
     private const int QuietPagesMax = 6;
 
-    private long _at;
+    private readonly LogReader _reader = new(slaves, target.Slave, target.Address, target.Path);
 
     /// <summary>Prints the last lines, all if there are fewer.</summary>
     public async Task Last(int lines, CancellationToken cancel)
     {
-        var size = (await slaves.Read(target.Slave, target.Address, target.Path, -1, cancel)).Offset;
+        var last = await slaves.Read(target.Slave, target.Address, target.Path, -1, cancel, "last");
         var kept = new List<byte[]>();
         var newlines = 0;
-        for (_at = size; _at > 0 && newlines <= lines;)
+        for (var at = last.Offset; at > 0 && newlines <= lines;)
         {
-            var from = Math.Max(0, _at - PageSize);
-            var page = (await Page(from, cancel))[..(int)(_at - from)];
+            var from = Math.Max(0, at - PageSize);
+            var read = await slaves.Read(target.Slave, target.Address, target.Path, from, cancel, last.File);
+            if (read.File != last.File || read.Data.Length < at - from) break;
+            var page = Encoding.Latin1.GetBytes(read.Data, 0, (int)(at - from));
             kept.Insert(0, page);
             newlines += page.Count(one => one == '\n');
-            _at = from;
+            at = from;
         }
 
         byte[] end = [.. kept.SelectMany(page => page)];
         await output.WriteAsync(end.AsMemory(StartOfLast(end, lines)), cancel);
         await output.FlushAsync(cancel);
-        _at = size;
+        _reader.Position = (last.File, last.Offset);
     }
 
     /// <summary>Prints what is added, until the task has ended and all of it is printed.</summary>
@@ -44,12 +46,11 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
         var isLast = false;
         while (true)
         {
-            var page = await Page(_at, cancel);
+            var page = await Next(isLast, cancel);
             if (page.Length > 0)
             {
                 await output.WriteAsync(page, cancel);
                 await output.FlushAsync(cancel);
-                _at += page.Length;
                 quiet = 0;
                 continue;
             }
@@ -90,6 +91,16 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
         return at + 1;
     }
 
-    private async Task<byte[]> Page(long offset, CancellationToken cancel) =>
-        Encoding.Latin1.GetBytes((await slaves.Read(target.Slave, target.Address, target.Path, offset, cancel)).Data);
+    private async Task<byte[]> Next(bool isLast, CancellationToken cancel)
+    {
+        try
+        {
+            return await _reader.Next(cancel);
+        }
+        catch (FileNotFoundException) when (!isLast)
+        {
+            // The task is still starting, or its log is being replaced.
+            return [];
+        }
+    }
 }

@@ -13,7 +13,7 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
 {
     public const string Positional = "TASK [FILE]";
 
-    private static readonly Flag<string?> Framework =
+    public static readonly Flag<string?> Framework =
         Flag.Text("framework", "The task's framework: a name, or a full or partial ID.").FromCommandLineOnly();
 
     private static readonly Flag<string?> Task = Flag.Text("task", "The same as TASK.").FromCommandLineOnly();
@@ -38,7 +38,13 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
             throw new FlagException($"unexpected argument '{rest[^1]}': expected {Positional}");
         }
 
-        var found = TaskFinder.One(state, task, values.Get(Framework));
+        return Of(state, task, values.Get(Framework), file);
+    }
+
+    /// <exception cref="CliException">There is no such task, or its slave is gone.</exception>
+    public static SandboxTarget Of(StateDocument state, string task, string? framework, string file)
+    {
+        var found = TaskFinder.One(state, task, framework);
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
             $"slave {found.Task.SlaveId} is gone from the cluster, and what its tasks wrote with it");
         var path = Sandboxes.PathOf(new SlaveId(slave.Id), new FrameworkId(found.Framework.Id), new TaskId(found.ExecutorId), file.TrimStart('/'));

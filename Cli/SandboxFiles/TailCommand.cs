@@ -38,7 +38,7 @@ internal static class TailCommand
         return ExitCodes.Ok;
     }
 
-    private static async Task<bool> HasEnded(MasterHttp master, SandboxTarget target, CancellationToken cancel) =>
+    public static async Task<bool> HasEnded(MasterHttp master, SandboxTarget target, CancellationToken cancel) =>
         !TaskFinder.All(await master.State(cancel), null).Any(one =>
             one.IsLive && one.Framework.Id == target.Found.Framework.Id && one.Task.Id == target.Found.Task.Id);
 }

@@ -17,6 +17,7 @@ internal static class ExecuteCommand
             return code;
         }
 
+        var task = ExecuteTask.Of(values);
         using var interrupt = new Interrupt();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupt.Token);
         if (values.Get(TaskFlags.Timeout) is { } timeout)
@@ -29,9 +30,14 @@ internal static class ExecuteCommand
         try
         {
             // The framework must still live while its task is being killed, so it is not made with the limit's token.
-            var framework = new FrameworkInfo { Name = values.Get(TaskFlags.Name), Checkpoint = values.Get(ExecuteFlags.Checkpoint) };
+            var framework = new FrameworkInfo
+            {
+                Name = task.Name,
+                Role = values.Get(ExecuteFlags.Role),
+                Checkpoint = values.Get(ExecuteFlags.Checkpoint),
+            };
             await using var scheduler = await Subscription.Open(values, master, framework, limit.Token);
-            var run = new ExecuteRun(scheduler, master, sandboxes, values);
+            await using var run = new ExecuteRun(scheduler, master, sandboxes, values, task);
             try
             {
                 var end = await run.UntilEnd(limit.Token);

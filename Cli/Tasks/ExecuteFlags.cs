@@ -1,5 +1,6 @@
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Flags;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Cli.Tasks;
 
@@ -11,7 +12,22 @@ internal static class ExecuteFlags
     public static readonly Flag<bool> Checkpoint =
         Flag.Bool("checkpoint", false, "Keeps the task running while its agent restarts.").FromCommandLineOnly();
 
+    public static readonly Flag<TaskInfo?> Task = Flag.Optional("task",
+        new FlagKind<TaskInfo>("JSON", "a TaskInfo as JSON, for example file:///tmp/task.json", ExecuteTask.Parse),
+        "The whole task, as a TaskInfo of the v1 API. Replaces --name, --command, --resources, --env and --docker_image.")
+        .FromCommandLineOnly();
+
+    public static readonly Flag<string> Role =
+        Flag.Of("role", FlagKinds.Word, "*", "Role to subscribe with. The task uses the role's reservations first.").FromCommandLineOnly();
+
+    public static readonly Flag<TimeSpan?> KillAfter = Flag.OptionalValue("kill_after",
+        FlagKinds.Duration(TimeSpan.Zero, TimeSpan.FromDays(49), TimeSpan.FromMinutes(10)),
+        "Kills the task when it has run for this time.").FromCommandLineOnly();
+
     public static readonly FlagSet Set = new("mesos execute",
-        "Runs one command as a task. Prints state changes to standard error, then the task's output, and exits with the task's code.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment, TaskFlags.Image, TaskFlags.Timeout, Checkpoint, Json]);
+        "Runs one command as a task. Streams its output, prints state changes to standard error, and exits with the task's code.",
+        [
+            ClusterFlags.Master, .. ClusterFlags.Access, TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment,
+            TaskFlags.Image, TaskFlags.Timeout, Task, Role, KillAfter, Checkpoint, Json,
+        ]);
 }

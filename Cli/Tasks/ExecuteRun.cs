@@ -11,12 +11,18 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Cli.Tasks;
 
 /// <summary>The life of the one task of <c>mesos execute</c>.</summary>
-internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sandboxes sandboxes, FlagValues values)
+internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sandboxes sandboxes, FlagValues values, TaskInfo task)
+    : IAsyncDisposable
 {
-    private static readonly TaskId Id = new("1");
-
-    private readonly Resources _wanted = values.Get(TaskFlags.Resources);
+    private readonly Resources _wanted = task.Resources + (task.Executor?.Resources ?? Resources.Empty);
+    private readonly SlaveHttp _slaves = new(master, TimeSpan.FromSeconds(30));
+    private readonly Stream _output = values.Get(ExecuteFlags.Json) ? new MemoryStream() : Console.OpenStandardOutput();
+    private readonly Stream _errors = values.Get(ExecuteFlags.Json) ? new MemoryStream() : Console.OpenStandardError();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _closing = new();
     private readonly Paint _paint = Paint.ForErrors();
+    private Task _copying = Task.CompletedTask;
+    private Task? _killing;
     private bool _isLaunched;
 
     /// <summary>Launches the task with the first offer that fits, tells its changes, and answers the last one.</summary>
@@ -37,6 +43,8 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
                     break;
                 case SchedulerEvent.TaskUpdated { Update.Status: var status }:
                     Tell(status);
+                    if (status.State == TaskState.Running && values.Get(ExecuteFlags.KillAfter) is { } delay)
+                        _killing ??= KillAfter(delay);
                     if (status.State.IsTerminal())
                     {
                         // The acknowledgement is sent when the next event is asked for; here the framework ends first.
@@ -61,7 +69,7 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
             return null;
         }
 
-        scheduler.Kill(Id);
+        scheduler.Kill(task.TaskId);
         using var limit = new CancellationTokenSource(within);
         try
         {
@@ -74,18 +82,19 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
         }
     }
 
-    /// <summary>Copies what the task wrote, each stream to its own; with <c>--json</c> into one object.</summary>
+    /// <summary>Waits for the rest of the output. With <c>--json</c>, prints all of it as one object.</summary>
     public async Task PrintOutput(TaskStatus end, CancellationToken cancel)
     {
-        if (values.Get(ExecuteFlags.Json))
+        _ended.TrySetResult();
+
+        // The agent of a lost task may never answer.
+        await (end.State == TaskState.Lost ? StopCopying() : _copying.WaitAsync(cancel));
+        if ((_output, _errors) is (MemoryStream output, MemoryStream errors))
         {
-            using var output = new MemoryStream();
-            using var errors = new MemoryStream();
-            await CopyOutput(end, output, errors, cancel);
             await Console.Out.WriteLineAsync(new JsonObject
             {
                 ["framework_id"] = scheduler.FrameworkId.Value,
-                ["task_id"] = Id.Value,
+                ["task_id"] = task.TaskId.Value,
                 ["slave_id"] = end.SlaveId?.Value,
                 ["state"] = end.State.WireName(),
                 ["message"] = end.Message,
@@ -94,55 +103,48 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
                 ["stderr"] = TextOf(errors),
             }.ToJsonString());
         }
-        else
-        {
-            await CopyOutput(end, Console.OpenStandardOutput(), Console.OpenStandardError(), cancel);
-        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        // The copy is not awaited, because it may be blocked on a reader that has stopped.
+        await _closing.CancelAsync();
+        _closing.Dispose();
+        _slaves.Dispose();
     }
 
     private static string TextOf(MemoryStream written) => Encoding.UTF8.GetString(written.GetBuffer().AsSpan(0, (int)written.Length));
 
-    private async Task CopyOutput(TaskStatus end, Stream output, Stream errors, CancellationToken cancel)
+    private async Task StopCopying()
     {
-        // A task that never ran has no sandbox.
-        if (end.SlaveId is not { } slave || end.State == TaskState.Lost)
-        {
-            return;
-        }
+        await _closing.CancelAsync();
+        await _copying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
-        foreach (var (file, target) in new[] { ("stdout", output), ("stderr", errors) })
-        {
-            await sandboxes.Copy(slave, scheduler.FrameworkId, Id, file, target, cancel);
-            await target.FlushAsync(cancel);
-        }
+    private async Task KillAfter(TimeSpan delay)
+    {
+        await Task.Delay(delay, _closing.Token);
+        if (!_ended.Task.IsCompleted) scheduler.Kill(task.TaskId);
+    }
+
+    private Task Copy(SlaveId slave, string file, Stream target)
+    {
+        var path = Sandboxes.PathOf(slave, scheduler.FrameworkId, new TaskId(task.Executor?.ExecutorId.Value ?? task.TaskId.Value), file);
+        return new TaskOutput(sandboxes, _slaves, slave, path, target).Copy(_ended.Task, _closing.Token);
     }
 
     private void Answer(Offer offer)
     {
-        if (_isLaunched || offer.Resources.Find(_wanted, Resource.AnyRole) is not { } parts)
+        if (_isLaunched || ExecuteTask.Place(task, offer, values.Get(ExecuteFlags.Role)) is not { } placed)
         {
             scheduler.Decline(offer);
             return;
         }
 
         _isLaunched = true;
-        scheduler.Accept(offer,
-        [
-            new TaskInfo
-            {
-                Name = values.Get(TaskFlags.Name),
-                TaskId = Id,
-                SlaveId = offer.SlaveId,
-                Resources = parts,
-                Command = new CommandInfo
-                {
-                    Value = values.Get(TaskFlags.Command),
-                    Environment = values.Get(TaskFlags.Environment),
-                    Container = values.Get(TaskFlags.Image) is { } image ? new CommandContainerInfo { Image = image } : null,
-                },
-            },
-        ]);
+        scheduler.Accept(offer, [placed]);
         Say($"launched on slave {offer.SlaveId} ({offer.Hostname})");
+        _copying = Task.WhenAll(Copy(offer.SlaveId, "stdout", _output), Copy(offer.SlaveId, "stderr", _errors));
     }
 
     private void Tell(TaskStatus status) =>
@@ -151,5 +153,5 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
 
     private void Say(string text) => WriteLine(TerminalText.EscapeLines(text));
 
-    private void WriteLine(string text) => Console.Error.WriteLine($"{TerminalText.Escape(values.Get(TaskFlags.Name))}: {text}");
+    private void WriteLine(string text) => Console.Error.WriteLine($"{TerminalText.Escape(task.Name)}: {text}");
 }

@@ -10,9 +10,9 @@ namespace MesosOrleans.Cli.Tasks;
 /// </summary>
 internal static class TaskFlags
 {
-    public static readonly Flag<string> Name = Flag.Required("name", FlagKinds.Word, "Display name of the task.").FromCommandLineOnly();
+    public static readonly Flag<string?> Name = Flag.Optional("name", FlagKinds.Word, "Display name of the task.").FromCommandLineOnly();
 
-    public static readonly Flag<string> Command = Flag.Required("command", FlagKinds.Word, "Shell command that the task runs.")
+    public static readonly Flag<string?> Command = Flag.Optional("command", FlagKinds.Word, "Shell command that the task runs.")
         .FromCommandLineOnly().AsVerbatim();
 
     public static readonly Flag<Resources> Resources = Flag.Of("resources",
@@ -24,7 +24,7 @@ internal static class TaskFlags
         "Environment variables of the task.").FromCommandLineOnly();
 
     public static readonly Flag<string?> Image = Flag.Optional("docker_image", FlagKinds.Word,
-        "Image to run the command in, such as docker:///ubuntu:14.04. Needs an agent with an external containerizer.")
+        "Image to run the command in, such as alpine:3. Without --command, the image's own command runs.")
         .FromCommandLineOnly();
 
     public static readonly Flag<TimeSpan?> Timeout = Flag.OptionalValue("timeout",

@@ -45,6 +45,15 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public static readonly AclAction DestroyVolumes = new("destroy_volumes", Principals, "creator_principals");
     public static readonly AclAction ResizeVolumes = new("resize_volumes", Principals, "roles");
 
+    public static readonly AclAction LaunchSessionsAsUser = new("launch_nested_container_sessions_as_user", Principals, "users");
+    public static readonly AclAction LaunchSessionsUnderUser =
+        new("launch_nested_container_sessions_under_parent_with_user", Principals, "users");
+    public static readonly AclAction AttachInput = new("attach_containers_input", Principals, "users");
+    public static readonly AclAction AttachOutput = new("attach_containers_output", Principals, "users");
+    public static readonly AclAction WaitNested = new("wait_nested_containers", Principals, "users");
+    public static readonly AclAction KillNested = new("kill_nested_containers", Principals, "users");
+    public static readonly AclAction RemoveNested = new("remove_nested_containers", Principals, "users");
+
     public static readonly AclAction RegisterAgents = new("register_agents", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction MarkAgentsGone = new("mark_agents_gone", Principals, "agents") { IsOptIn = true };
     public static readonly AclAction DrainAgents = new("drain_agents", Principals, "agents") { IsOptIn = true };
@@ -73,6 +82,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         HttpPut, RegisterAgents, MarkAgentsGone, DrainAgents, DeactivateAgents, ReactivateAgents, UpdateWeights, SetLogLevel,
         RunMachineActions, AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles, UpdateQuotas, GetQuotas,
         GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
+        LaunchSessionsAsUser, LaunchSessionsUnderUser, AttachInput, AttachOutput, WaitNested, KillNested, RemoveNested,
         ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes,
     ];
 
@@ -86,9 +96,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         "set_quotas", "remove_quotas",
 
         // In Mesos too, only an agent's own --acls decide these.
-        "launch_nested_containers_as_user", "launch_nested_containers_under_parent_with_user", "launch_nested_container_sessions_as_user",
-        "launch_nested_container_sessions_under_parent_with_user", "kill_nested_containers", "wait_nested_containers",
-        "remove_nested_containers", "attach_containers_input", "attach_containers_output", "view_containers",
+        "launch_nested_containers_as_user", "launch_nested_containers_under_parent_with_user", "view_containers",
         "launch_standalone_containers", "kill_standalone_containers", "wait_standalone_containers", "remove_standalone_containers",
         "view_standalone_containers", "modify_resource_provider_configs", "mark_resource_providers_gone", "view_resource_providers",
         "prune_images",

@@ -19,7 +19,8 @@ internal static class RequestLimits
     /// <summary>Refuses large bodies.</summary>
     /// <param name="app">In the making.</param>
     /// <param name="advice">What else to do than to send less, as the end of a sentence.</param>
-    public static void UseRequestLimits(this WebApplication app, string advice = "")
+    /// <param name="isStreamed">Selects requests that must not be buffered. Kestrel's limit holds unless the endpoint lifts it.</param>
+    public static void UseRequestLimits(this WebApplication app, string advice = "", Func<HttpContext, bool>? isStreamed = null)
     {
         if (app.Services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.MaxRequestBodySize is not { } limit)
             return;
@@ -29,7 +30,8 @@ internal static class RequestLimits
         {
             try
             {
-                if (http.Request.ContentLength <= limit || (http.Request.ContentLength is null && await Fits(http, limit)))
+                if (http.Request.ContentLength <= limit || isStreamed?.Invoke(http) == true
+                    || (http.Request.ContentLength is null && await Fits(http, limit)))
                 {
                     await next(http);
                     return;

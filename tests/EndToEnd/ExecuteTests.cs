@@ -18,7 +18,7 @@ public sealed class ExecuteTests(LocalCluster cluster)
         Assert.Equal(new Answer(0, "out\nlight blue", answer.Errors), answer);
         Assert.Contains("task: TASK_RUNNING", answer.Errors, StringComparison.Ordinal);
         Assert.Contains("task: TASK_FINISHED", answer.Errors, StringComparison.Ordinal);
-        Assert.EndsWith("\nerr", answer.Errors, StringComparison.Ordinal);
+        Assert.Contains("err", answer.Errors.Split('\n'));
     }
 
     [Fact]
@@ -56,11 +56,29 @@ public sealed class ExecuteTests(LocalCluster cluster)
     }
 
     [Fact]
-    public async Task An_interrupt_kills_the_task()
+    public async Task A_task_from_json_runs_in_its_role_until_kill_after()
+    {
+        const string Task = """
+            {"name": "n", "task_id": {"value": "mine"}, "command": {"value": "sleep 600"},
+             "resources": [{"name": "cpus", "type": "SCALAR", "scalar": {"value": 0.1}}]}
+            """;
+
+        var answer = await Mesos.Run(
+            "execute", $"--master={cluster.Master}", $"--task={Task}", "--role=nightly", "--kill_after=10ms", "--json");
+
+        var json = JsonNode.Parse(answer.Printed)!;
+        Assert.Equal(("mine", "TASK_KILLED"), ((string)json["task_id"]!, (string)json["state"]!));
+        await Eventually.Holds("the framework had the role", async () =>
+            (await Mesos.Run("frameworks", $"--master={cluster.Master}", "--all")).Printed.Contains("nightly", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Output_streams_until_an_interrupt_kills_the_task()
     {
         var mark = TaskProcesses.Mark();
         await using var command = TestProgram.Start(
-            "Cli", "execute", $"--master={cluster.Master}", "--name=task", $"--command=sleep 600; echo {mark}");
+            "Cli", "execute", $"--master={cluster.Master}", "--name=task", $"--command=echo streamed; sleep 600; echo {mark}");
+        await command.Says("streamed");
         await Eventually.Holds("the task runs beside the command that started it", () => TaskProcesses.With(mark).Count >= 2);
 
         command.Signal("INT");
@@ -71,6 +89,7 @@ public sealed class ExecuteTests(LocalCluster cluster)
 
     [Theory]
     [InlineData("--env={colour:blue}", "--env")]
+    [InlineData("--task={}", "--task")]
     [InlineData("--env=[1]", "--env")]
     [InlineData("--resources=cpus", "cpus")]
     [InlineData("--resources=cpus:0", "asks for nothing")]

@@ -28,6 +28,7 @@ internal sealed class ExternalCalls(ExternalSettings settings)
         }
 
         if (!string.IsNullOrEmpty(settings.DefaultImage)) variables["MESOS_DEFAULT_CONTAINER_IMAGE"] = settings.DefaultImage;
+        if (spec.Logs is { } logs) variables[Launcher.LogRotation.Variable] = logs.For(spec.Environment).ToString();
         variables["MESOS_CONTAINERIZER_REPORT"] = $"{ExternalProcessClient.Report}";
         return new ExternalCall
         {

@@ -33,6 +33,8 @@ internal static class LaunchArguments
 
         if (spec.Isolation.PidNamespace) yield return "--pid-namespace";
         foreach (var mount in spec.Isolation.Mounts) yield return $"--mount={mount.Source}:{mount.Target}";
+        if (spec.Rotation is { } rotation) yield return $"--rotate={rotation}";
+        foreach (var option in spec.Exec?.Arguments() ?? []) yield return option;
         if (spec.GoesOn) yield return "--goes-on";
         if (spec.Argv0 is { } name) yield return $"--argv0={name}";
         yield return "--";

@@ -19,6 +19,12 @@ internal sealed record LaunchSpec
 
     public required string StderrPath { get; init; }
 
+    /// <summary>Null if the two files grow without limit.</summary>
+    public Launcher.LogRotation? Rotation { get; init; }
+
+    /// <summary>Set for a command that joins a running task. Its streams replace the two files.</summary>
+    public ExecOptions? Exec { get; init; }
+
     /// <summary>
     /// What the tree gets between SIGTERM and SIGKILL when nobody says it: after the recovery timeout, or when the launcher gets a SIGTERM.
     /// </summary>

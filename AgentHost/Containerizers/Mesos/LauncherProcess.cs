@@ -1,13 +1,15 @@
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
-/// <summary>Starts a launcher: own session, the control channel as descriptor 3, /dev/null for the rest.</summary>
+/// <summary>Starts a launcher: own session, the control channel as descriptor 3, the given streams or /dev/null.</summary>
 internal static unsafe class LauncherProcess
 {
     public const int ControlFd = 3;
 
     /// <summary>Nothing here forks: posix_spawn does, in C, with the agent's memory shared until the program is replaced.</summary>
     /// <exception cref="LaunchFailedException">The launcher or the working directory cannot be used.</exception>
-    public static int Start(IReadOnlyList<string> argv, IReadOnlyDictionary<string, string> environment, string workingDirectory, int control)
+    public static int Start(
+        IReadOnlyList<string> argv, IReadOnlyDictionary<string, string> environment, string workingDirectory, int control,
+        IReadOnlyList<int>? streams = null)
     {
         using var arguments = new NativeStrings(argv);
         using var variables = new NativeStrings([.. environment.Select(variable => LaunchArguments.Variable(variable.Key, variable.Value))]);
@@ -15,8 +17,9 @@ internal static unsafe class LauncherProcess
         var actions = stackalloc byte[LauncherNative.StructSize];
         LauncherNative.posix_spawn_file_actions_init(actions);
         LauncherNative.posix_spawn_file_actions_addchdir_np(actions, paths.Pointers[0]);
+        for (var fd = 0; fd < streams?.Count; fd++) LauncherNative.posix_spawn_file_actions_adddup2(actions, streams[fd], fd);
         LauncherNative.posix_spawn_file_actions_adddup2(actions, control, ControlFd);
-        for (var fd = 0; fd < ControlFd; fd++)
+        for (var fd = streams?.Count ?? 0; fd < ControlFd; fd++)
             LauncherNative.posix_spawn_file_actions_addopen(actions, fd, paths.Pointers[1], LauncherNative.ReadWrite, 0);
 
         var attributes = stackalloc byte[LauncherNative.StructSize];

@@ -47,7 +47,7 @@ internal sealed partial class TaskLauncherClient
         try
         {
             string[] argv = [.. Prlimit.BeforeLauncher(spec.Rlimits), .. _launcher, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)];
-            var pid = LauncherProcess.Start(argv, spec.Environment, spec.WorkingDirectory, theirs);
+            var pid = LauncherProcess.Start(argv, spec.Environment, spec.WorkingDirectory, theirs, spec.Exec?.Streams);
             return new LaunchedTask(pid, LauncherControlClient.Of(ours), spec.RunDirectory?.Status, idle);
         }
         catch

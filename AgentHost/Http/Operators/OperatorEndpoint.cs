@@ -1,7 +1,9 @@
 using System.Text;
+using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;
+using MesosOrleans.Protocol;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
@@ -20,8 +22,19 @@ internal static class OperatorEndpoint
     public static void MapOperators(this IEndpointRouteBuilder app, ProcessCalls process) =>
         app.Map(Path, async (HttpContext http, HttpDoorService door, IHttpCallers callers, OperatorReads reads, ContainerRunsService containers) =>
         {
-            if (await ApiCall.Read(http, AgentCallCodec.Instance, AgentCallRules.Objection) is { } call
-                && await ApiCall.Accepted(http) is { } format
+            var exec = http.RequestServices.GetRequiredService<ExecEndpoint>();
+            if (ExecEndpoint.IsStreamed(http))
+            {
+                await exec.ServeInput(http);
+                return;
+            }
+
+            if (await ApiCall.Read(http, AgentCallCodec.Instance, AgentCallRules.Objection) is not { } call) return;
+            if (exec.TryServe(http, call) is { } serving)
+            {
+                await serving;
+            }
+            else if (await ApiCall.Accepted(http) is { } format
                 && await door.Admits(http, AgentCallRules.AccessTo(call.Type!.Value)))
             {
                 await (call switch
@@ -51,12 +64,13 @@ internal static class OperatorEndpoint
             return ApiCall.Refuse(http, StatusCodes.Status400BadRequest, $"Signal {call.Signal} cannot be sent to a container: expected {Terminate} (SIGTERM, and SIGKILL after some seconds) or {Kill} (SIGKILL)");
         }
 
-        if (containers.Find(call.ContainerId) is null)
+        var id = new ContainerId(call.ContainerId.Value);
+        if (containers.Find(id) is null)
         {
             return ApiCall.Refuse(http, StatusCodes.Status404NotFound, $"Container '{call.ContainerId}' cannot be found (or is already killed)");
         }
 
-        containers.Kill(call.ContainerId, call.Signal == Terminate ? null : TimeSpan.Zero);
+        containers.Kill(id, call.Signal == Terminate ? null : TimeSpan.Zero);
         return Task.CompletedTask;
     }
 }

@@ -17,6 +17,7 @@ internal static class SessionEndpoints
             return JsonResult.Of(new SessionDocument(session.Text, session.Lifetime.TotalSeconds), AuthenticationJson.Default.SessionDocument, jsonp: null);
         }).WithHelp("/master/session", "Gives a principal of --credentials a session, to show as Bearer instead of the secret; for a session a new one, until the secret is wanted again.");
 
+        app.MapExecTickets();
         app.Map("/master/passes", Passes).WithHelp(
             "/master/passes",
             "Passes with which a principal who may read is answered by agents that authenticate over HTTP, by slave ID, as Bearer.",

@@ -77,6 +77,7 @@ internal static class SiloRoutes
         ["/master/machine/down"] = HttpAccess.Known,
         ["/master/machine/up"] = HttpAccess.Known,
         ["/master/machines/*"] = HttpAccess.Known,
+        ["/master/exec_ticket"] = HttpAccess.Known,
         ["/master/session"] = HttpAccess.Known,
         ["/registrar(1)/replicas"] = HttpAccess.Known,
     });

@@ -23,7 +23,11 @@ internal enum FileKind
 /// <param name="Size">In bytes.</param>
 /// <param name="Modified">When it was changed, to the second.</param>
 internal sealed record FileStatus(
-    FileKind Kind, UnixFileMode Mode, uint Links, uint UserId, uint GroupId, long Size, DateTimeOffset Modified);
+    FileKind Kind, UnixFileMode Mode, uint Links, uint UserId, uint GroupId, long Size, DateTimeOffset Modified)
+{
+    /// <summary>Survives a rename. The time of birth, in nanoseconds, tells apart files that reuse an inode.</summary>
+    public (long Inode, long Born) Identity { get; init; }
+}
 
 /// <summary>Asks the system what a file is; .NET cannot tell a pipe from a file.</summary>
 internal static unsafe partial class FileStatusStore
@@ -31,7 +35,7 @@ internal static unsafe partial class FileStatusStore
     private const int CurrentDirectory = -100;
     private const int EmptyPath = 0x1000;
     private const int NoFollow = 0x100;
-    private const uint BasicFields = 0x7FF;
+    private const uint BasicFields = 0x7FF, BirthTime = 0x800;
     private const int BufferBytes = 256;
 
     /// <summary>Of the path itself: a link is a link. Null if there is nothing that the agent can see.</summary>
@@ -46,17 +50,21 @@ internal static unsafe partial class FileStatusStore
     private static FileStatus? Read(int directory, string path, int flags)
     {
         var buffer = stackalloc byte[BufferBytes];
-        if (Statx(directory, path, flags, BasicFields, buffer) != 0)
+        if (Statx(directory, path, flags, BasicFields | BirthTime, buffer) != 0)
         {
             return null;
         }
 
         var fields = new ReadOnlySpan<byte>(buffer, BufferBytes);
         var mode = MemoryMarshal.Read<ushort>(fields[28..]);
+        var born = (MemoryMarshal.Read<long>(fields[80..]) * 1_000_000_000) + MemoryMarshal.Read<uint>(fields[88..]);
         return new FileStatus(
             KindOf(mode), (UnixFileMode)(mode & 0xFFF), MemoryMarshal.Read<uint>(fields[16..]), MemoryMarshal.Read<uint>(fields[20..]),
             MemoryMarshal.Read<uint>(fields[24..]), MemoryMarshal.Read<long>(fields[40..]),
-            DateTimeOffset.FromUnixTimeSeconds(MemoryMarshal.Read<long>(fields[112..])));
+            DateTimeOffset.FromUnixTimeSeconds(MemoryMarshal.Read<long>(fields[112..])))
+        {
+            Identity = (MemoryMarshal.Read<long>(fields[32..]), born),
+        };
     }
 
     private static FileKind KindOf(int mode) => (mode & 0xF000) switch

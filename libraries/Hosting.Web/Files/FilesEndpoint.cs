@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Http;
@@ -16,7 +17,7 @@ namespace MesosOrleans.AgentHost.Http;
 /// </summary>
 internal static class FilesEndpoint
 {
-    private const int PageMax = 64 << 10;
+    private const int PageMax = 64 << 10, RawPageMax = 1 << 20;
 
     private static readonly FileExtensionContentTypeProvider Types = new();
 
@@ -27,7 +28,8 @@ internal static class FilesEndpoint
             app.Map(route, (HttpContext http, string? path, string? offset, string? length, string? jsonp) =>
                 Read(http, files, path, offset, length, jsonp)).WithHelp(
                 route, "A page of a file, of at most 64 KiB; its size in bytes as offset where no offset is asked for.",
-                "path=PATH: its virtual path. offset=BYTES. length=BYTES. jsonp=NAME: the answer as the script NAME(document);");
+                "path=PATH: its virtual path. offset=BYTES. length=BYTES. file=first|last|ID: reads across rotations. "
+                + "jsonp=NAME: the answer as the script NAME(document);");
         }
 
         foreach (var route in FileRoutes.Of("download"))
@@ -49,6 +51,15 @@ internal static class FilesEndpoint
             return problem;
         }
 
+        if (http.Request.Query["file"] is [{ } wanted] && path is not null && files.Find(path) is { } log)
+        {
+            if (SandboxReader.Refuse(http, log) is { } forbidden) return forbidden;
+            var isRaw = http.Request.Query.ContainsKey("raw");
+            var most = isRaw ? RawPageMax : PageMax;
+            if (RotatedFiles.Read(log, wanted, offset, length < 0 ? most : Math.Min(length, most)) is { } next)
+                return isRaw ? AnswerRaw(http, next) : Answer(next, jsonp);
+        }
+
         if (Open(http, files, path, "read", out var opened) is { } refusal)
         {
             return refusal;
@@ -59,8 +70,20 @@ internal static class FilesEndpoint
         var page = offset < 0 || offset >= opened.Length
             ? new FilePage(opened.Length, "")
             : new FilePage(offset, Text(Page(file, offset, length < 0 ? PageMax : length)));
+        return Answer(page, jsonp);
+    }
+
+    private static FileContentHttpResult Answer(FilePage page, string? jsonp)
+    {
         var answer = JsonAnswer.Of(page, FilesJson.Readable.FilePage, jsonp);
         return TypedResults.Bytes(answer.Body, answer.ContentType);
+    }
+
+    // Escaping bytes for JSON is too slow for a task that writes much.
+    private static FileContentHttpResult AnswerRaw(HttpContext http, FilePage page)
+    {
+        http.Response.Headers["Mesos-Page"] = JsonSerializer.Serialize(page with { Data = "" }, FilesJson.Readable.FilePage);
+        return TypedResults.Bytes(Encoding.Latin1.GetBytes(page.Data), "application/octet-stream");
     }
 
     private static IResult Download(HttpContext http, AttachedFiles files, string? path) =>
@@ -133,7 +156,16 @@ internal static class FilesEndpoint
 /// <summary>The answer of <c>/files/read.json</c>.</summary>
 /// <param name="Offset">Of the data; the size of the file if none was asked for.</param>
 /// <param name="Data">A character a byte.</param>
-internal sealed record FilePage([property: JsonPropertyName("offset")] long Offset, [property: JsonPropertyName("data")] string Data);
+internal sealed record FilePage([property: JsonPropertyName("offset")] long Offset, [property: JsonPropertyName("data")] string Data)
+{
+    /// <summary>The identity of the file that the page is from, if the request names one; see <see cref="RotatedFiles"/>.</summary>
+    [JsonPropertyName("file"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? File { get; init; }
+
+    /// <summary>True if the requested file was deleted, so that output may be missing before this page.</summary>
+    [JsonPropertyName("gap"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasGap { get; init; }
+}
 
 /// <summary>The reflection-free JSON of it.</summary>
 [JsonSerializable(typeof(FilePage))]

@@ -43,7 +43,8 @@ public sealed class AgentHttpClient(HttpClient http, string scheme, string missi
         }
     }
 
-    private async Task<HttpResponseMessage> Ask(string address, string question, string? pass, HttpCompletionOption until, CancellationToken cancelled)
+    internal async Task<HttpResponseMessage> Ask(
+        string address, string question, string? pass, HttpCompletionOption until, CancellationToken cancelled)
     {
         try
         {

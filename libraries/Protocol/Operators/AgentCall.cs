@@ -1,4 +1,3 @@
-using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Operators;
@@ -26,34 +25,34 @@ internal sealed record AgentCall : IProcessCall
     public BarePart? LaunchNestedContainer { get; init; }
 
     [Id(7)]
-    public ContainerCall? WaitNestedContainer { get; init; }
+    public NamedContainerCall? WaitNestedContainer { get; init; }
 
     [Id(8)]
     public ContainerCall? KillNestedContainer { get; init; }
 
     [Id(12)]
-    public BarePart? RemoveNestedContainer { get; init; }
+    public NamedContainerCall? RemoveNestedContainer { get; init; }
 
     [Id(9)]
-    public BarePart? LaunchNestedContainerSession { get; init; }
+    public LaunchSessionCall? LaunchNestedContainerSession { get; init; }
 
     [Id(10)]
-    public BarePart? AttachContainerInput { get; init; }
+    public AttachInputCall? AttachContainerInput { get; init; }
 
     [Id(11)]
-    public BarePart? AttachContainerOutput { get; init; }
+    public NamedContainerCall? AttachContainerOutput { get; init; }
 
     [Id(13)]
     public BarePart? LaunchContainer { get; init; }
 
     [Id(14)]
-    public ContainerCall? WaitContainer { get; init; }
+    public NamedContainerCall? WaitContainer { get; init; }
 
     [Id(15)]
     public ContainerCall? KillContainer { get; init; }
 
     [Id(16)]
-    public BarePart? RemoveContainer { get; init; }
+    public NamedContainerCall? RemoveContainer { get; init; }
 
     [Id(17)]
     public BarePart? AddResourceProviderConfig { get; init; }
@@ -109,9 +108,9 @@ internal enum AgentCallType
     MarkResourceProviderGone = 32,
 }
 
-/// <summary>What is to be done with a container, or waited for of it.</summary>
+/// <summary>Kills a container.</summary>
 [Message]
-internal sealed record ContainerCall([property: Id(1)] ContainerId ContainerId)
+internal sealed record ContainerCall([property: Id(1)] NestedContainerId ContainerId)
 {
     /// <summary>Null: SIGKILL.</summary>
     [Id(2)]

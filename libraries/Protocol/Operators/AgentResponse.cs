@@ -32,6 +32,12 @@ internal sealed record AgentResponse
     [Id(15)]
     public AgentInfoPart? GetAgent { get; init; }
 
+    [Id(14)]
+    public ContainerEndPart? WaitNestedContainer { get; init; }
+
+    [Id(16)]
+    public ContainerEndPart? WaitContainer { get; init; }
+
     [Id(17)]
     public BarePart? GetResourceProviders { get; init; }
 }
@@ -46,7 +52,9 @@ internal enum AgentResponseType
     GetFrameworks = 10,
     GetExecutors = 11,
     GetTasks = 12,
+    WaitNestedContainer = 13,
     GetAgent = 14,
+    WaitContainer = 15,
     GetResourceProviders = 16,
     GetOperations = 17,
 }

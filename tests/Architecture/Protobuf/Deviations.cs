@@ -16,7 +16,6 @@ internal static class Deviations
     public static readonly HashSet<string> Extensions =
     [
         "CheckInfo.Http.Scheme", "CheckInfo.Http.Statuses", "CheckInfo.Http.Protocol", "CheckInfo.Tcp.Protocol",
-        "agent.Call.WaitContainer.Signal", "agent.Call.WaitNestedContainer.Signal",
     ];
 
     /// <summary>Whether a record stands for an unsupported call or field. It keeps no field, not even a required one.</summary>

@@ -33,7 +33,7 @@ public sealed class ConfigDirectoryTests : IDisposable
     [Theory]
     [InlineData("/prot: unknown flag --prot; did you mean --port?", "prot=1")]
     [InlineData("/port): 'x' is not a port", "port=x")]
-    [InlineData("/modules is not supported", "modules=m")]
+    [InlineData("/hooks is not supported", "hooks=m")]
     [InlineData("/quiet both set --quiet", "quiet=true", "?no-quiet=")]
     [InlineData("/config_dir: this flag cannot be set by a file", "config_dir=x")]
     [InlineData("cannot read --config_dir=", "attributes/a/b=c")]

@@ -29,6 +29,7 @@ internal static class MesosFlagTable
             + "max_completed_tasks_per_framework offer_timeout quorum recovery_agent_removal_limit|recovery_slave_removal_limit "
             + "publish_per_framework_metrics "
             + "registry registry_fetch_timeout registry_store_timeout registry_strict roles root_submissions weights whitelist"),
+        .. Honoured(Agent, "container_logger http_heartbeat_interval modules"),
         .. Honoured(Agent,
             "agent_subsystems|slave_subsystems attributes authenticate_http_executors cgroups_enable_cfs cgroups_hierarchy "
             + "cgroups_limit_swap cgroups_root container_disk_watch_interval containerizers credential default_role disk_watch_interval "
@@ -70,7 +71,6 @@ internal static class MesosFlagTable
         .. Accepted(Agent, "executor_reregistration_retry_interval http_command_executor?",
             "all executors use HTTP, and reconnect by themselves"),
         .. Accepted(Agent, "gc_non_executor_container_sandboxes?", "the sandboxes of a task group are deleted with that of its executor"),
-        .. Accepted(Agent, "http_heartbeat_interval", "there are no attached output streams"),
         .. Accepted(Agent, "jwt_secret_key|executor_secret_key", "the agent makes its own key for executor tokens"),
         .. Accepted(Agent, "network_cni_metrics? network_cni_root_dir_persist?", "CNI networks are not supported"),
         .. Accepted(Agent, "oversubscribed_resources_interval qos_correction_interval_min revocable_cpu_low_priority?",
@@ -84,12 +84,12 @@ internal static class MesosFlagTable
             + "xfs_project_range default_container_shm_size nvidia_gpu_devices",
             "it only configures an isolator that --isolation refuses"),
 
-        .. Refused(Both, "modules modules_dir hooks master_detector", NoModules),
+        .. Refused(Both, "modules_dir hooks master_detector", NoModules),
         .. Refused(Both, "http_authenticators", NoAccessModules, "basic"),
         .. Refused(Both, "firewall_rules",
             "endpoints cannot be disabled; use --authenticate_http, and get_endpoints in the silos' --acls", "{}"),
         .. Refused(Both, "domain", NoDomains),
-        .. Refused(Master, "master_contender", NoModules),
+        .. Refused(Master, "modules master_contender", NoModules),
         .. Refused(Master, "allocator", NoModules, "hierarchical", "HierarchicalDRF"),
         .. Refused(Master, "authenticators", NoAccessModules, "crammd5"),
         .. Refused(Master, "authorizers", NoAccessModules, "local"),
@@ -101,7 +101,6 @@ internal static class MesosFlagTable
         .. Refused(Master, "framework_sorter role_sorter|user_sorter", "the allocator always uses DRF", "drf"),
         .. Refused(Master, "min_allocatable_resources", "an offer always needs 0.1 CPUs and more than 32 MB", "cpus:0.01|mem:32"),
         .. Refused(Agent, "disk_profile_adaptor qos_controller resource_estimator secret_resolver", NoModules),
-        .. Refused(Agent, "container_logger", "C++ modules are not loaded; tasks write to stdout and stderr in their sandbox"),
         .. Refused(Agent, "authenticatee", NoAccessModules, "crammd5"),
         .. Refused(Agent, "authorizer", NoAccessModules, "local"),
         .. Refused(Agent, "acls", "an agent has no ACLs of its own; give --acls to the silos and --authenticate_http to the agent", "{}"),

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Unit.AgentHost.Fetcher;
@@ -17,15 +18,11 @@ public sealed class HealthCheckServiceTests : IDisposable
 
     private readonly string _sandbox = Directory.CreateTempSubdirectory("mesos-health-").FullName;
     private readonly HealthCheckService _service = new(
-        new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance), TimeProvider.System);
+        new ExecLauncher(new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance)), TimeProvider.System);
 
     private readonly Channel<string> _found = Channel.CreateUnbounded<string>();
 
-    public void Dispose()
-    {
-        _service.Dispose();
-        Directory.Delete(_sandbox, recursive: true);
-    }
+    public void Dispose() => Directory.Delete(_sandbox, recursive: true);
 
     [Fact]
     public async Task A_web_server_that_answers_well_is_well_and_one_that_does_not_is_not()
@@ -141,7 +138,7 @@ public sealed class HealthCheckServiceTests : IDisposable
             File.CreateSymbolicLink($"{_sandbox}/stdout", $"{roots}/file");
             await using var check = Start(new HealthCheck { Command = new CommandInfo { Value = "echo intruder" } }, user: "nobody");
 
-            Assert.NotEqual(Well, await Next());
+            Assert.Equal(Well, await Next());
             Assert.Equal("untouched", await File.ReadAllTextAsync($"{roots}/file", TestContext.Current.CancellationToken));
         }
         finally

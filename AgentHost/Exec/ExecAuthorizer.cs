@@ -1,0 +1,83 @@
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Http.Access;
+using MesosOrleans.Authentication;
+using MesosOrleans.Exec;
+using MesosOrleans.Operators;
+using MesosOrleans.Web;
+
+namespace MesosOrleans.AgentHost.Exec;
+
+/// <summary>Identifies the caller of an exec call, and asks the masters what the caller may do.</summary>
+internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders readers, IHttpCallers callers, ILogger<ExecAuthorizer> log)
+{
+    public const string Anonymous = "(anonymous)";
+
+    /// <summary>The user is the one that <c>run_tasks</c> was asked about at the launch.</summary>
+    public static ExecQuestion About(AgentExecutor executor) => new()
+    {
+        User = new[] { executor.Info.Command.User, executor.Framework.Info.User, "root" }.First(user => !string.IsNullOrEmpty(user))!,
+        Roles = executor.Framework.Info.AllRoles(),
+    };
+
+    /// <summary>Returns null after refusing the request.</summary>
+    public async Task<(ExecQuestion Caller, ExecRights Rights)?> Authorize(
+        HttpContext http, ExecActions action, NestedContainerId id, ExecQuestion about, ExecSession? session = null)
+    {
+        var headers = http.Request.Headers;
+        var hasSecret = readers.People is not null && BasicHeader.Read(headers.Authorization) is not null;
+        var principal = hasSecret ? http.Principal() ?? await callers.Find(http) : null;
+        if (hasSecret && principal is null)
+        {
+            await callers.Challenge(http);
+            return null;
+        }
+
+        var caller = about with { Principal = principal, Ticket = headers[ExecWire.TicketHeader] };
+        var rights = ValidateCaller(http, caller) is { } refusal ? new ExecRights(http.Principal(), ExecActions.None, refusal)
+            : caller == session?.Owner ? session.Rights
+            : await AskMasters(caller);
+        if (rights is null)
+        {
+            await ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable,
+                "The masters must authorize this call, but they do not answer, or run version 0.1.0; try again");
+            return null;
+        }
+
+        if (rights.Allowed.HasFlag(action))
+        {
+            if (session is not null && caller != session.Owner) LogJoined(log, rights.Principal ?? Anonymous, action, id);
+            return (caller, rights);
+        }
+
+        LogRefused(log, rights.Principal ?? Anonymous, action, id, rights.Refusal);
+        await ApiCall.Refuse(
+            http, StatusCodes.Status403Forbidden, $"Principal {rights.Principal ?? Anonymous} is refused: {rights.Refusal}");
+        return null;
+    }
+
+    private string? ValidateCaller(HttpContext http, ExecQuestion caller) =>
+        http.Request.Headers.Origin.Count > 0 ? "a web page may not exec"
+        : readers.IsOn && caller is { Principal: null, Ticket: null } ? $"a pass only reads; add a ticket from {ExecWire.TicketRoute}"
+        : null;
+
+    private async Task<ExecRights?> AskMasters(ExecQuestion question)
+    {
+        try
+        {
+            // Masters that take machine reports also know this call.
+            return agent.Session?.MachineLine is var (grain, _)
+                ? await grain.AsReference<IExecAccessGrain>().AuthorizeExec(question)
+                : null;
+        }
+        catch (Exception e) when (e is OrleansException or TimeoutException or IOException or NotAuthenticatedException)
+        {
+            return null;
+        }
+    }
+
+    [LoggerMessage(6350, LogLevel.Warning, "Exec refused: principal {Principal}, call {Action}, container {Container}: {Reason}")]
+    private static partial void LogRefused(ILogger log, string principal, ExecActions action, NestedContainerId container, string reason);
+
+    [LoggerMessage(6351, LogLevel.Information, "Exec {Session}: principal {Principal} calls {Action}")]
+    private static partial void LogJoined(ILogger log, string principal, ExecActions action, NestedContainerId session);
+}

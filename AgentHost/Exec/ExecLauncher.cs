@@ -1,0 +1,53 @@
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.External;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Exec;
+
+/// <summary>Reaches into running containers, for exec sessions and health checks.</summary>
+internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? external = null)
+{
+    public async Task<bool> CanEnter(IContainer container, CancellationToken cancel) =>
+        container is not ExternalContainer || await external!.IsSupported(cancel);
+
+    /// <summary>Without a container, the command runs on the host as the task's user.</summary>
+    public Task<ExecProcess> Start(IContainer? container, ExecSpec spec) => ExecProcess.Start(
+        launcher, container is ExternalContainer ? external!.LaunchOf(container.Id, spec) : LaunchOf(container as MesosContainer, spec),
+        spec.Terminal);
+
+    public async Task<TaskNetwork> FindNetwork(IContainer? container, CancellationToken cancel) =>
+        container is ExternalContainer ? await external!.FindNetwork(container, cancel) : TaskNetwork.Host;
+
+    private static LaunchSpec LaunchOf(MesosContainer? container, ExecSpec spec)
+    {
+        var account = spec.User is { } user
+            ? UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more")
+            : null;
+        var variables = new Dictionary<string, string>(spec.Environment, StringComparer.Ordinal);
+        foreach (var variable in spec.Command.Environment) variables[variable.Name] = variable.Reveal();
+        return new LaunchSpec
+        {
+            Argv = spec.Words,
+            Argv0 = spec.Command.Shell ? null : spec.Command.Arguments.FirstOrDefault(),
+            Environment = LoginVariables.Add(variables, account),
+            WorkingDirectory = spec.Sandbox,
+            StdoutPath = "-",
+            StderrPath = "-",
+            Account = account,
+            Rlimits = container is null ? [] : Rlimit.Of(spec.ContainerInfo),
+            Isolation = LaunchIsolation.None with { Cgroups = container?.Memberships ?? [] },
+            Exec = new ExecOptions { Directory = spec.Place, Enter = container?.Pid is { } pid && HasNamespaces(pid) ? pid : null },
+        };
+    }
+
+    // The process tells, because a restarted agent may have other isolators than the one that launched the task.
+    private static bool HasNamespaces(int pid)
+    {
+        var words = File.ReadAllText($"/proc/{pid}/cmdline");
+        return words.Length > 0
+            ? words.Contains("\0--inside\0--control-fd=", StringComparison.Ordinal)
+            : new FileInfo($"/proc/{pid}/exe").LinkTarget?.Contains("/mesos-launcher", StringComparison.Ordinal) == true;
+    }
+}

@@ -1,0 +1,92 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.External;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Operators;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Exec;
+
+/// <summary>Makes the optional calls of an external containerizer: <c>features</c>, <c>exec</c> and <c>network</c>.</summary>
+internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient launcher, TimeProvider time)
+{
+    private const int AnswerLengthMax = 64 << 10;
+
+    private readonly ConditionalWeakTable<IContainer, TaskNetwork> _networks = [];
+    private readonly Lock _gate = new();
+    private Task<bool>? _isSupported;
+
+    public Task<bool> IsSupported(CancellationToken cancel)
+    {
+        lock (_gate)
+        {
+            if (_isSupported is null or { IsFaulted: true }) _isSupported = Task.Run(AskFeatures, CancellationToken.None);
+            return _isSupported.WaitAsync(cancel);
+        }
+    }
+
+    /// <summary>The command travels in variables with fixed names, so it can influence neither a shell nor the program.</summary>
+    public LaunchSpec LaunchOf(ContainerId container, ExecSpec spec)
+    {
+        var launch = LaunchOf($"exec {container}");
+        var variables = new Dictionary<string, string>(launch.Environment, StringComparer.Ordinal);
+        foreach (var (index, word) in spec.Words.Index()) variables[$"MESOS_EXEC_ARGUMENT_{index}"] = word;
+        foreach (var (index, variable) in spec.Command.Environment.Index())
+            variables[$"MESOS_EXEC_VARIABLE_{index}"] = $"{variable.Name}={variable.Reveal()}";
+        return launch with { Environment = variables, Exec = new ExecOptions { IsRelay = true } };
+    }
+
+    public async Task<TaskNetwork> FindNetwork(IContainer container, CancellationToken cancel)
+    {
+        if (_networks.TryGetValue(container, out var known)) return known;
+        var (exit, output, errors) = await Call($"network {container.Id}", cancel);
+        return exit.ExitCode == 0
+            ? _networks.GetValue(container, _ => TaskNetwork.Parse(output))
+            : throw new ContainerizerException($"cannot find the container's network: {exit.Message}: {errors.Trim()}");
+    }
+
+    // A program for Mesos 0.19 may answer an unknown call with an error, with nothing, or never.
+    private async Task<bool> AskFeatures()
+    {
+        using var limit = new CancellationTokenSource(settings.Timeout, time);
+        try
+        {
+            var (exit, output, _) = await Call("features", limit.Token);
+            return exit.ExitCode == 0 && output.Split('\n').Contains("exec");
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<(TaskExit Exit, string Output, string Errors)> Call(string call, CancellationToken cancel)
+    {
+        var (output, errors) = (new StringBuilder(), new StringBuilder());
+        await using var process = await ExecProcess.Start(launcher, LaunchOf(call));
+        process.CloseInput();
+        return (await process.CopyOutput(Take, cancel), output.ToString(), errors.ToString());
+
+        Task Take(ProcessDataType stream, ReadOnlyMemory<byte> bytes)
+        {
+            var text = stream == ProcessDataType.Stdout ? output : errors;
+            if (text.Length < AnswerLengthMax) text.Append(Encoding.UTF8.GetString(bytes.Span));
+            return Task.CompletedTask;
+        }
+    }
+
+    private LaunchSpec LaunchOf(string call) => new()
+    {
+        // The shell must not stay, because only the first process gets SIGTERM.
+        Argv = ["/bin/sh", "-c", $"exec {(settings.Path.StartsWith('/') ? "" : "env ")}{settings.Path} {call}"],
+
+        // With TERM, a .NET program writes control sequences to its terminal.
+        Environment = settings.Environment.SetItems(settings.Options).Remove("TERM")
+            .SetItem("MESOS_WORK_DIRECTORY", settings.WorkDirectory).SetItem("MESOS_LIBEXEC_DIRECTORY", settings.LibexecDirectory),
+        WorkingDirectory = settings.WorkDirectory,
+        StdoutPath = "-",
+        StderrPath = "-",
+        Exec = new ExecOptions(),
+    };
+}

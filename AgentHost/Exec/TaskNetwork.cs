@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using MesosOrleans.Launcher;
+
+namespace MesosOrleans.AgentHost.Exec;
+
+/// <summary>The network in which a task listens.</summary>
+/// <param name="Pid">A process in it; 0 for the host's network.</param>
+/// <param name="Ports">The published TCP ports.</param>
+internal sealed record TaskNetwork(int Pid, ImmutableArray<(int Host, int Container)> Ports)
+{
+    private const int NetworkNamespace = 0x40000000;
+
+    public static TaskNetwork Host { get; } = new(0, []);
+
+    /// <summary>Reads <c>PID HOST:CONTAINER...</c>. Only root can enter a namespace, so another agent uses the published ports.</summary>
+    public static TaskNetwork Parse(string text)
+    {
+        var numbers = text.Split([' ', ':', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(word => int.Parse(word, CultureInfo.InvariantCulture)).ToArray();
+        if (numbers.Length % 2 == 0) throw new FormatException($"expected 'PID HOST:CONTAINER...' from the containerizer, got '{text}'");
+        var pid = Environment.IsPrivilegedProcess ? numbers[0] : 0;
+        var isHost = pid == 0 || new FileInfo($"/proc/{pid}/ns/net").LinkTarget == new FileInfo("/proc/self/ns/net").LinkTarget;
+        return new(isHost ? 0 : pid, [.. numbers[1..].Chunk(2).Select(pair => (pair[0], pair[1]))]);
+    }
+
+    /// <summary>A check may name either side of a published port. Checks written for 0.1.0 name the host's side.</summary>
+    public int Translate(int port)
+    {
+        var pairs = Ports.Select(pair => Pid == 0 ? (Far: pair.Container, Near: pair.Host) : (Far: pair.Host, Near: pair.Container))
+            .ToList();
+        return pairs.Exists(pair => pair.Near == port) ? port : pairs.FirstOrDefault(pair => pair.Far == port, (Far: 0, Near: port)).Near;
+    }
+
+    public async Task<Socket> Connect(EndPoint address, CancellationToken cancel)
+    {
+        var socket = Pid == 0 ? NewSocket() : await NewSocketInside();
+        try
+        {
+            await socket.ConnectAsync(address, cancel);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static Socket NewSocket() => new(SocketType.Stream, ProtocolType.Tcp);
+
+    // A socket stays in the namespace in which it was made. The thread returns before it wakes anyone, since new threads would inherit.
+    private Task<Socket> NewSocketInside() => Task.Factory.StartNew(
+        () =>
+        {
+            using var own = File.OpenHandle("/proc/self/ns/net");
+            using var theirs = File.OpenHandle($"/proc/{Pid}/ns/net");
+            Descriptors.Checked(Native.setns((int)theirs.DangerousGetHandle(), NetworkNamespace), "cannot enter the task's network");
+            try
+            {
+                return NewSocket();
+            }
+            finally
+            {
+                _ = Native.setns((int)own.DangerousGetHandle(), NetworkNamespace);
+            }
+        },
+        CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+        TaskScheduler.Default);
+}

@@ -1,0 +1,44 @@
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.SandboxFiles;
+using MesosOrleans.Connection;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Cli.Tasks;
+
+/// <summary>Copies one log of a task while the task runs.</summary>
+internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId slave, string path, Stream target)
+{
+    private const int AttemptsAfterEnd = 10;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Returns when the task has ended and its log is copied.</summary>
+    public async Task Copy(Task ended, CancellationToken cancel)
+    {
+        LogReader? reader = null;
+        for (var attempts = 0; ;)
+        {
+            var isLast = ended.IsCompleted;
+            try
+            {
+                reader ??= new LogReader(slaves, slave.Value, await sandboxes.AddressOf(slave, cancel), path);
+                await reader.CopyTo(target, cancel);
+                if (isLast) return;
+            }
+            catch (FileNotFoundException) when (isLast)
+            {
+                // The task failed before it had a log.
+                return;
+            }
+            catch (Exception e) when (e is IOException or MasterUnreachableException)
+            {
+                // The log may not exist yet, or the agent may be restarting.
+                if (isLast && ++attempts == AttemptsAfterEnd) throw;
+            }
+
+            var pause = Task.Delay(PollInterval, cancel);
+            await (isLast ? pause : Task.WhenAny(pause, ended));
+            cancel.ThrowIfCancellationRequested();
+        }
+    }
+}

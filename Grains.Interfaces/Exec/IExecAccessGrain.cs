@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using MesosOrleans.Authentication;
+
+namespace MesosOrleans.Exec;
+
+/// <summary>The part of a slave grain that decides who may exec, because only the masters have the ACLs.</summary>
+[Alias("mesos.IExecAccessGrain")]
+internal interface IExecAccessGrain : IGrainWithStringKey
+{
+    /// <summary>Returns a ticket that stands for the principal at this agent, or null if the agent has not registered.</summary>
+    [Alias("IssueTicket")]
+    Task<string?> IssueTicket(string principal);
+
+    [Alias("AuthorizeExec"), CallableBy(Callers.Slaves)]
+    Task<ExecRights> AuthorizeExec(ExecQuestion question);
+}
+
+[Flags]
+internal enum ExecActions
+{
+    None = 0,
+    Launch = 1,
+    AttachInput = 2,
+    AttachOutput = 4,
+    Wait = 8,
+    Kill = 16,
+    Remove = 32,
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.ExecQuestion")]
+internal sealed record ExecQuestion
+{
+    [Id(0)]
+    public string? Ticket { get; init; }
+
+    /// <summary>A principal of the agent's own <c>--http_credentials</c>.</summary>
+    [Id(1)]
+    public string? Principal { get; init; }
+
+    /// <summary>The task's user.</summary>
+    [Id(2)]
+    public required string User { get; init; }
+
+    /// <summary>The roles of the task's framework.</summary>
+    [Id(3)]
+    public ImmutableArray<string> Roles { get; init; } = [];
+}
+
+/// <summary>What a caller may do in one task.</summary>
+/// <param name="Principal">Null for an anonymous caller.</param>
+/// <param name="Allowed">The allowed calls.</param>
+/// <param name="Refusal">Why the other calls are refused.</param>
+[GenerateSerializer, Immutable, Alias("mesos.ExecRights")]
+internal sealed record ExecRights(
+    [property: Id(0)] string? Principal, [property: Id(1)] ExecActions Allowed, [property: Id(2)] string Refusal);

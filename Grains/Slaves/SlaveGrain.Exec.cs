@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using MesosOrleans.Authentication;
+using MesosOrleans.Authorization;
+using MesosOrleans.Exec;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace MesosOrleans.Slaves;
+
+public sealed partial class SlaveGrain : IExecAccessGrain
+{
+    private ExecTickets Tickets => field ??= new();
+
+    Task<string?> IExecAccessGrain.IssueTicket(string principal)
+    {
+        var ticket = _agent is null ? null : RandomNumberGenerator.GetHexString(64);
+        if (ticket is not null) Tickets.Add(ticket, principal, _time.GetUtcNow());
+        return Task.FromResult(ticket);
+    }
+
+    Task<ExecRights> IExecAccessGrain.AuthorizeExec(ExecQuestion question)
+    {
+        var principal = question.Ticket is { } ticket ? Tickets.Redeem(ticket, _time.GetUtcNow()) : question.Principal;
+        if (principal is null && question.Ticket is not null)
+            return Task.FromResult(new ExecRights(null, ExecActions.None, "the ticket is unknown, used or expired; get a new one"));
+
+        var authenticates = ServiceProvider.GetRequiredService<AuthenticationSettings>();
+        var acls = ServiceProvider.GetRequiredService<AuthorizationService>();
+        var access = new ExecAccess(authenticates.Frameworks || authenticates.Http, _settings.RootSubmissions, acls.WouldAllow);
+        return Task.FromResult(access.Decide(principal, question.User, question.Roles));
+    }
+}

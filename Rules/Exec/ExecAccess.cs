@@ -1,0 +1,38 @@
+using MesosOrleans.Authorization;
+using MesosOrleans.Frameworks;
+
+namespace MesosOrleans.Exec;
+
+/// <summary>Decides who may exec. A caller must have the right to launch the task, so exec adds no right.</summary>
+/// <param name="RequiresPrincipal">Whether the masters authenticate frameworks or HTTP.</param>
+/// <param name="RootSubmissions"><c>--root_submissions</c>.</param>
+/// <param name="Allows">Asks the ACLs about an action, a principal and an object.</param>
+internal sealed record ExecAccess(bool RequiresPrincipal, bool RootSubmissions, Func<AclAction, string?, string?, bool> Allows)
+{
+    private static readonly (ExecActions Call, AclAction Action)[] Guards =
+    [
+        (ExecActions.Launch, AclAction.LaunchSessionsAsUser), (ExecActions.Launch, AclAction.LaunchSessionsUnderUser),
+        (ExecActions.AttachInput, AclAction.AttachInput), (ExecActions.AttachOutput, AclAction.AttachOutput),
+        (ExecActions.Wait, AclAction.WaitNested), (ExecActions.Kill, AclAction.KillNested), (ExecActions.Remove, AclAction.RemoveNested),
+    ];
+
+    public ExecRights Decide(string? principal, string user, IEnumerable<string> roles)
+    {
+        if (ValidateLaunch(principal, user, roles) is { } refusal) return new(principal, ExecActions.None, refusal);
+        var denied = Array.FindAll(Guards, guard => !Allows(guard.Action, principal, user));
+        var allowed = Guards.Select(guard => guard.Call).Except(denied.Select(guard => guard.Call))
+            .Aggregate(ExecActions.None, (all, call) => all | call);
+        var actions = string.Join(", ", denied.Select(guard => guard.Action));
+        return new(principal, allowed, denied.Length == 0 ? "" : $"--acls denies {actions} for user '{user}'");
+    }
+
+    private string? ValidateLaunch(string? principal, string user, IEnumerable<string> roles)
+    {
+        if (principal is null && RequiresPrincipal) return "this cluster requires authentication; give a credential";
+        if (!RootSubmissions && user == FrameworkValidation.Root) return "the task runs as root, and --root_submissions is off";
+        if (!Allows(AclAction.RunTasks, principal, user)) return $"--acls denies run_tasks for user '{user}'";
+        return roles.FirstOrDefault(role => !Allows(AclAction.RegisterFrameworks, principal, role)) is { } denied
+            ? $"--acls denies register_frameworks for role '{denied}'"
+            : null;
+    }
+}

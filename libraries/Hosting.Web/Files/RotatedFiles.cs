@@ -1,0 +1,54 @@
+using System.Text;
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Flags;
+
+namespace MesosOrleans.AgentHost.Http;
+
+/// <summary>Reads a log and its rotated files as one stream. A reader's position is a file's identity and an offset in that file.</summary>
+internal static class RotatedFiles
+{
+    /// <summary>Returns null if the log has no file.</summary>
+    /// <param name="log">The newest file.</param>
+    /// <param name="wanted">An identity from an earlier page, <c>first</c> or <c>last</c>.</param>
+    /// <param name="offset">A negative offset asks for the end of that file.</param>
+    /// <param name="length">The most bytes to read.</param>
+    public static FilePage? Read(SandboxAddress log, string wanted, long offset, long length)
+    {
+        OpenedFile? newer = null;
+        try
+        {
+            // Files only move to higher numbers, and one number is vacant while they do.
+            for (int age = 0, vacant = 0; vacant < 2 && age <= ContainerLogFlags.FilesMax; age++)
+            {
+                var opened = SandboxFileStore.Open(age == 0 ? log : log with { File = $"{log.File}.{age}" });
+                vacant = opened.File is null ? vacant + 1 : 0;
+                if (opened.File is null) continue;
+                if (wanted == "last" || wanted == IdentityOf(opened))
+                {
+                    using var file = opened.File;
+                    return offset >= opened.Length && newer is { } next ? PageOf(next, 0, length) : PageOf(opened, offset, length);
+                }
+
+                newer?.File!.Dispose();
+                newer = opened;
+            }
+
+            return newer is { } oldest ? PageOf(oldest, 0, length) with { HasGap = wanted != "first" } : null;
+        }
+        finally
+        {
+            newer?.File!.Dispose();
+        }
+    }
+
+    private static string? IdentityOf(OpenedFile file) => FileStatusStore.Of(file.File!)?.Identity is var (inode, born)
+        ? $"{inode:x}-{born:x}"
+        : null;
+
+    private static FilePage PageOf(OpenedFile file, long offset, long length)
+    {
+        var start = offset < 0 ? file.Length : Math.Min(offset, file.Length);
+        var bytes = new byte[Math.Min(length, file.Length - start)];
+        return new(start, Encoding.Latin1.GetString(bytes, 0, RandomAccess.Read(file.File!, bytes, start))) { File = IdentityOf(file) };
+    }
+}
