@@ -10,6 +10,7 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 internal static partial class BundleStore
 {
     private const int DetachMount = 2, NoFollow = 8, NotMounted = 22, Missing = 2;
+    private const int TextBytesMax = 4 << 20;
 
     private static readonly ImmutableArray<string> Inits = ["docker-init", "tini-static", "catatonit"];
 
@@ -138,8 +139,12 @@ internal static partial class BundleStore
         return volumes;
     }
 
-    private static string TextOf(string root, string name) =>
-        RootPath.Of(root, name, path => new FileInfo(path).LinkTarget) is { } path && new FileInfo(path) is { Exists: true, LinkTarget: null } ? File.ReadAllText(path) : "";
+    /// <summary>A small file of an image, or nothing. A device or a pipe has no length, and must not be opened on the host.</summary>
+    public static string TextOf(string root, string name) =>
+        RootPath.Of(root, name, path => new FileInfo(path).LinkTarget) is { } path
+        && new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and <= TextBytesMax }
+            ? File.ReadAllText(path)
+            : "";
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int mount(string source, string target, string type, nuint flags, string data);

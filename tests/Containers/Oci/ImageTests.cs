@@ -87,6 +87,16 @@ public sealed class ImageTests : IDisposable
         Assert.Contains(Path.Combine(_folder.Path, "nothing:1"), refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_account_file_is_not_read_if_it_is_huge_or_a_pipe()
+    {
+        await Running.ImageScene.Tool("sh", "-c", "cd $0; echo a > small; truncate -s 5M huge; mkfifo pipe", _folder.Path);
+
+        Assert.Equal("a\n", BundleStore.TextOf(_folder.Path, "small"));
+        Assert.Empty(BundleStore.TextOf(_folder.Path, "huge"));
+        Assert.Empty(BundleStore.TextOf(_folder.Path, "pipe"));
+    }
+
     private static Gen<string> OneOf(params string[] texts) => Gen.Int[0, texts.Length - 1].Select(i => texts[i]);
 
     private string Unpacked => Path.Combine(_folder.Path, "unpacked");
