@@ -37,6 +37,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         FetcherClient.Fetch(launch.TaskInfo?.Command ?? launch.ExecutorInfo!.Command, launch, settings);
         // Check the volumes again, because an archive may have replaced the source of one with a link.
         plan = ForUser();
+        if (!isRoot) plan = plan with { Image = CheckedImage(plan) };
         using var logs = SandboxStore.StartLogs(plan.Directory);
         if (logs is not null) plan = plan with { Stdout = LogFifos.Stdout, Stderr = LogFifos.Stderr };
         // It may have been fetched just now.
@@ -118,6 +119,12 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         await backend.Recover(CancellationToken.None);
         return 0;
     }
+
+    // A directory is an image only for a user who could enter it, unless the operator provides it.
+    private ImageName CheckedImage(ContainerPlan plan) =>
+        plan.Image.Path is not { } path || plan.Image.Text == settings.DefaultImage || settings.ChosenBackend == BackendKind.Docker
+            ? plan.Image
+            : plan.Image with { Path = FileOwner.Of(plan.Directory).ReachImage(path, plan.Directory) };
 
     private async Task End(string id, TimeSpan grace)
     {

@@ -18,17 +18,23 @@ internal sealed unsafe partial record FileOwner(uint Uid, uint Gid)
     /// </summary>
     /// <param name="path">A full path.</param>
     /// <param name="home">What this user has already, such as a sandbox: above it nothing is looked at.</param>
+    /// <param name="kind">What the path is, for messages.</param>
     /// <exception cref="ContainerizerException">He could not, or it is not there.</exception>
-    public string Reach(string path, string home)
+    public string Reach(string path, string home, string kind = "volume")
     {
         var (real, own) = (Real(path), Real(home));
         for (var above = Path.GetDirectoryName(real); above is not null && real != own && !(above + "/").StartsWith(own + "/", StringComparison.Ordinal); above = Path.GetDirectoryName(above))
         {
-            if (!MayPass(above)) throw new ContainerizerException($"volume {path}: the task's user (uid {Uid}) may not enter {above}");
+            if (!MayPass(above)) throw new ContainerizerException($"{kind} {path}: the task's user (uid {Uid}) may not enter {above}");
         }
 
         return real;
     }
+
+    /// <summary>As <see cref="Reach"/>, but the directory's own mode counts too, because an overlay hides it.</summary>
+    public string ReachImage(string path, string home) => Reach(path, home, "image") is var real && MayPass(real)
+        ? real
+        : throw new ContainerizerException($"image {path}: the task's user (uid {Uid}) may not enter it");
 
     /// <summary>True if the existing path is below the directory after all links are resolved.</summary>
     public static bool IsBelow(string path, string directory) => Real(path).StartsWith(Real(directory) + "/", StringComparison.Ordinal);

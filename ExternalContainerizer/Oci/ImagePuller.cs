@@ -16,7 +16,7 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
         var image = RemoteImage.Of(plan.Image, settings.DefaultRegistry);
         try
         {
-            using var store = new PulledImageStore(_folder);
+            using var store = Open();
             var name = Sha256(image.Reference);
             if (!plan.ForcePull && store.Resolve(name) is { } known)
             {
@@ -53,13 +53,25 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
         if (!Directory.Exists(_folder)) return;
         try
         {
-            using var store = new PulledImageStore(_folder);
+            using var store = Open();
             store.Prune(settings.DiskHeadroom);
         }
         catch (Exception e) when (e is ContainerizerException or IOException or UnauthorizedAccessException)
         {
             log.WriteLine($"unused images cannot be removed: {e.Message}");
         }
+    }
+
+    private PulledImageStore Open()
+    {
+        // Whoever owns a directory above the store could replace the store.
+        for (var above = settings.StoreDirectory; above is not null; above = Path.GetDirectoryName(above))
+        {
+            if (Directory.Exists(above) && !FileOwner.Of(above).IsRoot)
+                throw new ContainerizerException($"{above} does not belong to root: change its owner, or --docker_store_dir");
+        }
+
+        return new PulledImageStore(_folder);
     }
 
     private void Pull(PulledImageStore store, SkopeoClient registry, string id)

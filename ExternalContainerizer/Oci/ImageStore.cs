@@ -44,6 +44,9 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         var manifest = Read(Blob(layout, descriptor), OciJson.Default.OciManifest);
         var config = Read(Blob(layout, manifest.Config), OciJson.Default.OciImageDocument).Config ?? new OciImageConfig();
         var root = Path.Combine(unpacked, descriptor.Digest[Sha256.Length..]);
+
+        // An image may hold setuid programs and devices, which the machine's users must not reach.
+        Directory.CreateDirectory(unpacked).UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         if (!Directory.Exists(root)) Unpack(layout, manifest, root);
         return (root, config);
     }
@@ -67,7 +70,6 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
     private void Unpack(string layout, OciManifest manifest, string root)
     {
         log.WriteLine($"unpacking {manifest.Layers.Length} layers to {root}");
-        Directory.CreateDirectory(unpacked);
         // Others may be at the same: each has its own, and the first one counts.
         var partial = Path.Combine(unpacked, "unpacking-" + Path.GetRandomFileName());
         Directory.CreateDirectory(partial);

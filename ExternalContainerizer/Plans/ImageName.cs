@@ -17,7 +17,7 @@ internal sealed record ImageName
     public string? Name { get; }
 
     /// <summary>A folder of this machine; null for a name.</summary>
-    public string? Path { get; }
+    public string? Path { get; init; }
 
     /// <summary>A tag, or a digest such as <c>sha256:…</c>; null for a path that says none.</summary>
     public string? Tag { get; }
@@ -46,6 +46,8 @@ internal sealed record ImageName
         if (name.Length == 0) return null;
         if (name.Any(c => c is <= ' ' or '?' or '#' or '\\' or '"'))
             throw new ContainerizerException($"image '{text}': a name has letters, digits and /._-:@ only");
+        if (name.Split('/', ':', '@') is var parts && (parts.Contains("..") || parts[0] is "" or "."))
+            throw new ContainerizerException($"image '{text}': a name cannot be a relative path; write file:///FOLDER");
         var at = name.IndexOf('@', StringComparison.Ordinal);
         if (at > 0) return new ImageName(text, name[..at], null, name[(at + 1)..]);
         // A colon before a slash is that of a registry's port.

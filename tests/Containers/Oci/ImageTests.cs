@@ -97,6 +97,15 @@ public sealed class ImageTests : IDisposable
         Assert.Empty(BundleStore.TextOf(_folder.Path, "pipe"));
     }
 
+    [Fact]
+    public void Unpacked_images_are_private_and_a_name_stays_in_the_images_directory()
+    {
+        Find($"oci://{Layout(Layer(("a", "1")))}");
+
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(Unpacked));
+        Assert.Throws<ContainerizerException>(() => ImageName.Parse("docker:///..:1"));
+    }
+
     private static Gen<string> OneOf(params string[] texts) => Gen.Int[0, texts.Length - 1].Select(i => texts[i]);
 
     private string Unpacked => Path.Combine(_folder.Path, "unpacked");

@@ -152,6 +152,23 @@ public sealed class RegistryPullTests(TestRegistry registry) : IClassFixture<Tes
         }
     }
 
+    [Fact]
+    public async Task Directories_of_other_users_serve_neither_as_an_image_nor_as_the_store()
+    {
+        RootFilesystem.Make(_scene.Folder + "/root");
+        var task = _scene.TaskOf(_scene.Folder + "/root", ["id", "-u"]) with { User = "alice" };
+        await ImageScene.Tool("chown", "1234:1234", task.Directory!);
+        await ImageScene.Tool("chmod", "711", _scene.Folder);
+        await ImageScene.Tool("chmod", "700", _scene.Folder + "/root");
+        Assert.Matches("may not enter it", (await _scene.Launch(_scene.Oci(), task)).Errors);
+        await ImageScene.Tool("chmod", "755", _scene.Folder + "/root");
+        Assert.Equal("1234\n", await _scene.Run(_scene.Oci(), task));
+
+        var pull = await _scene.Launch(_scene.Oci($"--docker_store_dir={task.Directory}/store"), _scene.TaskOf(registry.Host + "/app:1"));
+
+        Assert.Matches("does not belong to root", pull.Errors);
+    }
+
     private static string Says(string word) => $""" "Cmd":["echo","{word}"] """;
 
     private string[] Stored(params string[] parts) =>
