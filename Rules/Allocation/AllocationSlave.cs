@@ -65,7 +65,7 @@ internal sealed class AllocationSlave(SlaveId id)
     /// <summary>Where it stands in the allocator's list of slaves.</summary>
     public int Index { get; set; }
 
-    /// <summary>Something of it could be offered to somebody. Asked of all slaves when a framework wants offers again: a full one answers without a look at anything else.</summary>
+    /// <summary>The slave has something to offer. A revive asks every slave, so a full one must answer cheaply.</summary>
     public bool IsOpen => HasFree && IsOfferable && Proposed.Count == 0;
 
     public bool IsOfferable => Active && Allowed && !Removed;

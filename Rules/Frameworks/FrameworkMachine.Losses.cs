@@ -88,7 +88,7 @@ public sealed partial class FrameworkMachine
         AnswerAsked(slave, ("Reconciliation: Slave is unknown/removed", TaskStatusReason.TaskUnknown), now, effects);
     }
 
-    /// <summary>The slave has not told this machine what it has, and was removed: its grain's last words are perhaps all that there is of these tasks.</summary>
+    /// <summary>The slave was removed before it listed its tasks, so its grain's last report may be the only record of them.</summary>
     private void Inherit(SlaveFact.TasksListed last, FrameworkEffects effects)
     {
         foreach (var task in last.Tasks.Where(task => !_tasks.ContainsKey(task.TaskId) && !_ends.ContainsKey(task.TaskId)))

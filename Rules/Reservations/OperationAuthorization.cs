@@ -29,17 +29,17 @@ public static class OperationAuthorization
         select $"{entry}: Not authorized, because --acls restricts {request.Action} for principal {principal ?? "(nobody)"}")
         .FirstOrDefault();
 
-    private static IEnumerable<(AclAction Action, string? Target)> Requests(
-        OfferOperation operation, Resource entry) => operation.Type switch
-    {
-        OperationType.Reserve when OperationValidation.Change(operation, entry) is var (removed, made) =>
-        [
-            .. removed.Select(reservation => (AclAction.UnreserveResources, reservation.Principal)),
+    private static IEnumerable<(AclAction Action, string? Target)> Requests(OfferOperation operation, Resource entry) =>
+        operation.Type switch
+        {
+            OperationType.Reserve when OperationValidation.Change(operation, entry) is var (removed, made) =>
+            [
+                .. removed.Select(reservation => (AclAction.UnreserveResources, reservation.Principal)),
             .. made.Select(reservation => (AclAction.ReserveResources, (string?)reservation.Role)),
         ],
-        OperationType.Unreserve => [(AclAction.UnreserveResources, entry.Reservations[^1].Principal)],
-        OperationType.Create => [(AclAction.CreateVolumes, entry.Role)],
-        OperationType.Destroy => [(AclAction.DestroyVolumes, entry.Disk!.Persistence!.Principal)],
-        _ => [(AclAction.ResizeVolumes, entry.Role)],
-    };
+            OperationType.Unreserve => [(AclAction.UnreserveResources, entry.Reservations[^1].Principal)],
+            OperationType.Create => [(AclAction.CreateVolumes, entry.Role)],
+            OperationType.Destroy => [(AclAction.DestroyVolumes, entry.Disk!.Persistence!.Principal)],
+            _ => [(AclAction.ResizeVolumes, entry.Role)],
+        };
 }
