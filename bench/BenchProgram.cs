@@ -99,6 +99,13 @@ internal sealed class BenchProgram : IAsyncDisposable
     public static Task AtRest(BenchProgram[] programs, int seconds, CancellationToken cancel) =>
         Calm(() => programs.Sum(program => program.CpuSeconds) + Environment.CpuUsage.TotalTime.TotalSeconds, 0.33, TimeSpan.FromSeconds(1), seconds, TimeSpan.FromMinutes(1), cancel);
 
+    /// <summary>Lets the program finish its cleanup and exit.</summary>
+    public Task Stop()
+    {
+        _ = Launcher.Native.kill(Pid, Launcher.Native.SigTerm);
+        return _process.WaitForExitAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)

@@ -30,6 +30,7 @@ internal sealed class IdleTasks(BenchProgram agent) : IAsyncDisposable
         {
             var tasks = Enumerable.Range(0, count).Select(i => new RunningTask($"t{i}", Command, Resources.Parse("cpus:1;mem:64")));
             idle._tasks = await RunningTasks.Start(connection, [.. tasks], cancel);
+            idle._tasks.SuppressOffers();
             foreach (var executor in await idle.Executors())
             {
                 idle.Container = (string)executor!["container"]!;
@@ -47,14 +48,16 @@ internal sealed class IdleTasks(BenchProgram agent) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_tasks is not null)
+        await using (agent)
+        using (Http)
         {
+            if (_tasks is null) return;
+
+            // A killed agent would leave its containers behind.
             await _tasks.DisposeAsync();
             while ((await Executors()).Any()) await Task.Delay(PollInterval);
+            await agent.Stop();
         }
-
-        Http.Dispose();
-        await agent.DisposeAsync();
     }
 
     private async Task<IEnumerable<JsonNode?>> Executors() =>

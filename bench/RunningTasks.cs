@@ -42,6 +42,9 @@ internal sealed class RunningTasks : IAsyncDisposable
         return new RunningTasks(scheduler);
     }
 
+    /// <summary>Leaves the offers of later agents to other frameworks.</summary>
+    public void SuppressOffers() => _scheduler.Suppress();
+
     public ValueTask DisposeAsync() => _scheduler.DisposeAsync();
 
     private static List<TaskInfo> Fill(Offer offer, Queue<RunningTask> waiting)
