@@ -46,6 +46,18 @@ internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient
             : throw new ContainerizerException($"cannot find the container's network: {exit.Message}: {errors.Trim()}");
     }
 
+    public async Task<bool> IsUnreachable(ContainerId container, CancellationToken cancel)
+    {
+        try
+        {
+            return await IsSupported(cancel) && (await Call($"network {container}", cancel)).Exit.ExitCode != 0;
+        }
+        catch (Exception e) when (e is LaunchFailedException or IOException or InvalidOperationException)
+        {
+            return true;
+        }
+    }
+
     // A program for Mesos 0.19 may answer an unknown call with an error, with nothing, or never.
     private async Task<bool> AskFeatures()
     {

@@ -121,7 +121,6 @@ internal sealed record ContainerSettings
         {
             Check = isJudged ? HealthCheckKind.Of(task.Info)! : task.Info.Check!.AsHealthCheck(),
             Container = executor.Container,
-            Logs = Logs,
             ContainerInfo = executor.IsCommand ? task.Info.Container : executor.Info.Container,
             FirstAt = times.FirstAt,
             Interval = times.Interval,

@@ -4,15 +4,12 @@ using MesosOrleans.Operators;
 
 namespace MesosOrleans.AgentHost.HealthChecks;
 
-/// <summary>Appends the output of a command check to its task's logs.</summary>
+/// <summary>Appends the output of a command check to its task's logs. It never rotates, because the task may hold the file.</summary>
 internal static class CheckOutput
 {
     public static Task Append(HealthTarget target, ProcessDataType stream, ReadOnlyMemory<byte> bytes)
     {
-        var rotation = RotationOf(target);
-        var (name, limit) = stream == ProcessDataType.Stdout
-            ? (SandboxPath.OutputName, rotation?.Stdout)
-            : (SandboxPath.ErrorsName, rotation?.Stderr);
+        var name = stream == ProcessDataType.Stdout ? SandboxPath.OutputName : SandboxPath.ErrorsName;
 
         // The task may have replaced any directory below its sandbox with a link.
         var directory = FileNative.Open(target.Directory, FileNative.Directory | FileNative.CloseOnExec, 0);
@@ -23,20 +20,7 @@ internal static class CheckOutput
                 $"{FileNative.PathOf(parent)}/{part}", FileNative.Directory | FileNative.NoFollow | FileNative.CloseOnExec, 0);
         }
 
-        using (directory) new RotatingLog((int)directory.DangerousGetHandle(), name, limit ?? LogLimit.None).Write(bytes.Span);
+        using (directory) new RotatingLog((int)directory.DangerousGetHandle(), name, LogLimit.None).Write(bytes.Span);
         return Task.CompletedTask;
-    }
-
-    private static LogRotation? RotationOf(HealthTarget target)
-    {
-        try
-        {
-            return target.Logs?.For(target.Environment);
-        }
-        catch (FormatException)
-        {
-            // The task was launched before rotation was switched on, so its settings were never validated.
-            return null;
-        }
     }
 }

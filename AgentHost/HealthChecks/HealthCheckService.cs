@@ -49,12 +49,13 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
 
     public IAsyncDisposable Start(HealthTarget target, Action<CheckFinding> report) => new Checking(this, target, report, time);
 
-    /// <summary>Returns null if the container has ended. Its end breaks a check, which must not fail a task that finished.</summary>
+    /// <summary>Returns null if the container has ended or its engine is away. Both break a check, and must not fail the task.</summary>
     private async Task<CheckFinding?> ProbeWhileRunning(HealthTarget target, CancellationToken stop)
     {
         if (target.Container is not { } id) return await Probe(target, null, stop);
         if (await containers!.WhenRunning(id).WaitAsync(stop) is not { } container) return null;
         var finding = await Probe(target, container, stop);
+        if (finding is { Problem: not null, Code: null or AbnormalFrom } && await launcher.IsUnreachable(container, stop)) return null;
         if (target.Check.Command is not null && finding is { IsTimeout: false, Code: null or >= AbnormalFrom })
             await Task.WhenAny(container.Ended, Task.Delay(EndNoticeTime, time, stop));
         return container.Ended.IsCompleted ? null : finding;
@@ -66,7 +67,7 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            if (container is not null && !await launcher.CanEnter(container, stop)) container = null;
+            if (container is not null && !await launcher.ChecksInside(container, stop)) container = null;
             if (target.Limit is { } most) timeout.CancelAfter(most);
             return HealthCheckKind.TypeOf(target.Check) switch
             {

@@ -38,9 +38,6 @@ internal sealed record HealthTarget
     /// <summary>What the task's container was launched with, for its rlimits.</summary>
     public ContainerInfo? ContainerInfo { get; init; }
 
-    /// <summary>Null if the task's logs do not rotate.</summary>
-    public Sandboxes.LogPolicy? Logs { get; init; }
-
     /// <summary>Full path of the sandbox.</summary>
     public required string Directory { get; init; }
 

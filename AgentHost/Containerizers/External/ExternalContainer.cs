@@ -33,6 +33,9 @@ internal sealed class ExternalContainer : IContainer
     /// <summary>The grace period of a task that has no kill policy.</summary>
     public required TimeSpan DefaultGrace { get; init; }
 
+    /// <summary>Whether its checks run on the host, as in 0.1.0. Its image may lack their programs.</summary>
+    public bool IsCheckedOnHost { get; init; }
+
     public ContainerId Id => _calls.Container;
 
     /// <summary>The program alone knows it; it runs as far as the agent knows.</summary>

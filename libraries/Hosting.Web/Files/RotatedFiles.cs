@@ -7,12 +7,28 @@ namespace MesosOrleans.AgentHost.Http;
 /// <summary>Reads a log and its rotated files as one stream. A reader's position is a file's identity and an offset in that file.</summary>
 internal static class RotatedFiles
 {
+    private const int RetriesMax = 4;
+
     /// <summary>Returns null if the log has no file.</summary>
     /// <param name="log">The newest file.</param>
     /// <param name="wanted">An identity from an earlier page, <c>first</c> or <c>last</c>.</param>
     /// <param name="offset">A negative offset asks for the end of that file.</param>
     /// <param name="length">The most bytes to read.</param>
     public static FilePage? Read(SandboxAddress log, string wanted, long offset, long length)
+    {
+        // A burst of rotations can hide the older files from one search, so a second search must confirm the oldest file.
+        var page = Search(log, wanted, offset, length);
+        for (var i = 0; i < RetriesMax && (page is null or { HasGap: true } || wanted == "first"); i++)
+        {
+            var before = page;
+            page = Search(log, wanted, offset, length);
+            if (page?.File == before?.File) break;
+        }
+
+        return page;
+    }
+
+    private static FilePage? Search(SandboxAddress log, string wanted, long offset, long length)
     {
         OpenedFile? newer = null;
         try

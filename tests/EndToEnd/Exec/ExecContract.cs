@@ -138,6 +138,23 @@ public abstract class ImageExecContract(ExecCluster cluster) : ExecContract(clus
         await AwaitHealth("by-http", server, new() { Http = new HttpCheck { Port = port, Path = "/passwd" } });
         await AwaitHealth("by-tcp", server, new() { Tcp = new TcpCheck { Port = port } });
     }
+
+    [Fact]
+    public async Task A_container_of_the_released_agent_is_still_checked_on_the_host()
+    {
+        var onHost = new CommandInfo { Value = $"test -e {Cluster.Folder}/all.secret" };
+        var container = await Cluster.Launch(Cluster.TaskOf("former", "exec sleep 600") with
+        {
+            HealthCheck = new() { DelaySeconds = 0, IntervalSeconds = 0.5, GracePeriodSeconds = 600, Command = onHost },
+        });
+
+        await Cluster.Agent.Kill9();
+        File.Delete(Directory.GetFiles(Cluster.Folder + "/agent/meta", "checks-inside", SearchOption.AllDirectories)
+            .First(path => path.Contains(container, StringComparison.Ordinal)));
+        await Cluster.StartAgent();
+
+        await Cluster.Framework.Until("the task is healthy", () => Cluster.Framework.StatusesOf("former").Any(one => one.Healthy == true));
+    }
 }
 
 [Trait("Category", "Long")]
