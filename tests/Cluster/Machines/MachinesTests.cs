@@ -51,6 +51,7 @@ public sealed class MachinesTests(RepairCluster shared) : IClassFixture<RepairCl
         var plain = TestFramework.Command("plain", "exec sleep 1000") with { SlaveId = offer.SlaveId };
         framework.Scheduler.Accept(offer, [plain, plain with { TaskId = new("db"), Labels = [new("disruption_max_unavailable", "0")] }]);
         await framework.Reaches("db", TaskState.Running);
+        await framework.Reaches("plain", TaskState.Running);
 
         await Api.Post("/api/v1", OperatorApi.Call("DRAIN_AGENT", OperatorApi.Id("agent_id", offer.SlaveId.Value)));
         Assert.Equal(TaskState.Killed, (await framework.Reaches("plain", TaskState.Killed)).State);

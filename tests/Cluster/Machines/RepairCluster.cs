@@ -28,6 +28,7 @@ public sealed class RepairCluster : IAsyncLifetime
             ShellScript.Write(actions, "try", "echo try >>../log; echo no luck; exit 1");
             ShellScript.Write(probes, "fan", "[ ! -e ../sick ] || { echo stuck; exit 1; }");
             await Cluster.StartAgent($"--hostname={name}", $"--actions_dir={actions}", $"--probes_dir={probes}", "--probe_interval=1secs");
+            await Api.Shows(name, "state", "up");
         }
     }
 

@@ -23,7 +23,8 @@ public sealed class MaintenanceTests(MaintenanceTests.Machines machines) : IClas
     {
         await using var framework = await TestFramework.Subscribe(Cluster.Master);
         var agent = await LaunchOn(framework, "a");
-        var (ofA, ofB) = (await framework.Offer(offer => offer.Hostname == "a"), await framework.Offer(offer => offer.Hostname == "b"));
+        var ofA = await framework.Offer(offer => offer.Hostname == "a");
+        var ofB = await framework.Offer(offer => offer is { Hostname: "b", Unavailability: null });
 
         await Change(SchedulePath, Schedule("A"));
         Assert.Equal(Schedule("A"), (await Cluster.Get(SchedulePath)).ToJsonString());
@@ -66,7 +67,7 @@ public sealed class MaintenanceTests(MaintenanceTests.Machines machines) : IClas
         using var subscription = await http.SendAsync(subscribe, HttpCompletionOption.ResponseHeadersRead);
         await using var events = await subscription.Content.ReadAsStreamAsync();
 
-        var offer = (await Next("offers", part => part["offers"]![0]!["unavailability"] is not null))["offers"]![0]!;
+        var offer = Scheduled(await Next("offers", part => Scheduled(part) is not null))!;
         var inverse = (await Next("inverse_offers"))["inverse_offers"]![0]!;
         Assert.All(["url", "agent_id", "framework_id", "unavailability"], field => Assert.Equal($"{offer[field]}", $"{inverse[field]}"));
         Assert.Contains("inverse_offers", (await OperatorApi.Post(Cluster.Master, "GET_FRAMEWORKS", Ops)).Text, StringComparison.Ordinal);
@@ -81,6 +82,8 @@ public sealed class MaintenanceTests(MaintenanceTests.Machines machines) : IClas
 
         await Change(SchedulePath, "{}");
         Assert.Equal($"{again["id"]}", $"{(await Next("rescind_inverse_offer"))["inverse_offer_id"]}");
+
+        static JsonNode? Scheduled(JsonNode part) => part["offers"]!.AsArray().FirstOrDefault(one => one!["unavailability"] is not null);
 
         async Task<JsonNode> Next(string name, Predicate<JsonNode>? fits = null) =>
             (await RecordIoReader.Next(events))[name] is { } part && fits?.Invoke(part) != false ? part : await Next(name, fits);

@@ -27,7 +27,8 @@ public sealed class QuotaTests(QuotaTests.Site site) : IClassFixture<QuotaTests.
         var task = TestFramework.Command("all", "sleep 600", "cpus:1.5;mem:1024");
         framework.Scheduler.Accept(offer, [task with { SlaveId = offer.SlaveId }]);
         await Eventually.Holds("the used-up offer is consumed", async () => await site.Consumed("eng") == 1.5);
-        Assert.Equal("""{"cpus":1.5,"mem":1024}""", (await site.Role("eng/web"))["allocated"]!.ToJsonString());
+        await Eventually.Holds("it is allocated to the role between", async () =>
+            (await site.Role("eng/web"))["allocated"]!.ToJsonString() == """{"cpus":1.5,"mem":1024}""");
         Assert.Equal(BadRequest, await site.Update(Ada, Limit("eng", 1)));
         await Eventually.Holds("the metrics show it", async () => (await Metrics()).Count(value => value == 1.5) == 3);
 

@@ -122,7 +122,8 @@ public sealed class TenantViewsTests(TenantViewsTests.Site site) : IClassFixture
     {
         var named = new CommandInfo { Value = "sh", Shell = false, Arguments = ["a name", "-c", "test \"$0\" = 'a name'"] };
         var executor = new ExecutorInfo { ExecutorId = new("group"), Type = ExecutorType.Default, Command = CommandInfo.None };
-        await site.Open.Launch(
+        TaskInfo[] tasks =
+        [
             TestFramework.Command("alone", "") with { Command = named },
             TestFramework.Command("grouped", "") with
             {
@@ -130,7 +131,11 @@ public sealed class TenantViewsTests(TenantViewsTests.Site site) : IClassFixture
                 Group = new TaskId("grouped"),
                 Executor = executor with { Resources = Resources.Parse("cpus:0.1;mem:32") },
             },
-            Site.Sleeper("checked", "root") with { HealthCheck = new() { Command = named, DelaySeconds = 0, GracePeriodSeconds = 0 } });
+            Site.Sleeper("checked", "root") with { HealthCheck = new() { Command = named, DelaySeconds = 0, GracePeriodSeconds = 0 } },
+        ];
+        // What earlier tasks have freed comes in offers that hold a task but not its executor.
+        var offer = await site.Open.Offer(offer => offer.Resources is { Cpus: >= 1, Mem: >= 256 });
+        site.Open.Scheduler.Accept(offer, tasks.Select(task => task with { SlaveId = offer.SlaveId }), Filters.None);
 
         await site.Open.End(["alone", "grouped"]);
         Assert.Equal([TaskState.Finished, TaskState.Finished], site.Open.EndsOf("alone").Concat(site.Open.EndsOf("grouped")));
