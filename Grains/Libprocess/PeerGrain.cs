@@ -84,7 +84,9 @@ public sealed class PeerGrain(TimeProvider time) : Grain, IPeerGrain
     public async Task<string?> Register(DriverRegistration registration)
     {
         var actor = await Reach(registration.Driver.Pid);
-        registration = registration with { Driver = registration.Driver with { Principal = actor.Principal } };
+        // If a lost activation saw the exchange, only the silo that has the driver's connection knows its result.
+        var principal = actor.Client is null ? registration.Driver.Principal : actor.Principal;
+        registration = registration with { Driver = registration.Driver with { Principal = principal } };
         if (Links.Validate(registration.Driver) is { } refusal)
         {
             return refusal;
@@ -103,7 +105,7 @@ public sealed class PeerGrain(TimeProvider time) : Grain, IPeerGrain
 
         try
         {
-            actor.Framework = await GrainFactory.Registrar().AddFramework(actor.Principal);
+            actor.Framework = await GrainFactory.Registrar().AddFramework(principal);
         }
         catch (NotAuthorizedException e)
         {

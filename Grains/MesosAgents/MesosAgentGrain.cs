@@ -23,6 +23,7 @@ public sealed class MesosAgentGrain(
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Inbox _commands = new();
+    private readonly AgentRecall _recall = new();
     private GrainState<MesosAgentState> _row = null!;
     private MesosAgentPeer? _peer;
     private MesosAgentMirror? _mirror;
@@ -40,9 +41,14 @@ public sealed class MesosAgentGrain(
 
     private MesosAgentAdmission Admission => ServiceProvider.GetRequiredService<MesosAgentAdmission>();
 
+    private IPeerLinks Links => ServiceProvider.GetRequiredService<IPeerLinks>();
+
     private ISlaveGrain Slave => GrainFactory.Slave(_mirror!.Id);
 
     private bool HasSession => _facts is not null && _link is { Closed.IsCompleted: false };
+
+    /// <summary>The session stays open during a recall, so launches that cross the agent's list are kept.</summary>
+    private bool IsRecalled => _recall.IsDue(Links.MembershipVersion, _mirror!.HasExecutors, time.GetUtcNow());
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -162,6 +168,7 @@ public sealed class MesosAgentGrain(
 
         (_peer, _admittedLink) = (sender, shown.Again ? null : link);
         _mirror!.Reconcile(shown with { Info = info }, hadSession, roles, time.GetUtcNow());
+        _recall.RecordRegistration(Links.MembershipVersion, time.GetUtcNow());
         return await OpenSession(isNew: !shown.Again);
     }
 
@@ -292,7 +299,7 @@ public sealed class MesosAgentGrain(
 
     private void SendPing()
     {
-        if (_mirror is { Version.CanBeRecalled: true }) Send(SlaveMessages.PingSlave, new(HasSession));
+        if (_mirror is { Version.CanBeRecalled: true }) Send(SlaveMessages.PingSlave, new(HasSession && !IsRecalled));
         else if (_mirror is not null) Send(SlaveMessages.LegacyPing, []);
     }
 
@@ -311,7 +318,7 @@ public sealed class MesosAgentGrain(
         if (_link is not { Closed.IsCompleted: false })
         {
             EndSession();
-            _link = ServiceProvider.GetRequiredService<IPeerLinks>().Open(peer.Pid);
+            _link = Links.Open(peer.Pid);
         }
 
         return _link;

@@ -41,6 +41,8 @@ internal sealed class MesosAgentMirror
 
     public MesosAgentVersion Version => MesosAgentVersion.Parse(Info.MesosVersion);
 
+    public bool HasExecutors => _executors.Count > 0;
+
     /// <summary>For the agent. The caller sends and clears them.</summary>
     public List<(string Name, byte[] Body)> Messages { get; } = [];
 

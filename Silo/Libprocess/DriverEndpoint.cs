@@ -26,6 +26,12 @@ internal sealed class DriverEndpoint(
         switch (DriverRequests.Read(name, body, _maxCallBytes))
         {
             case DriverRequest.Submit submit:
+                if (MarathonHeartbeat.Answer(submit, time) is { } answer)
+                {
+                    transport.Send(master.Pid, sender.Pid, TaskMessages.StatusUpdate, answer);
+                }
+
+                // A heartbeat is forwarded too, so that a driver that is no longer registered gets its error.
                 await forwarder.Forward(sender, submit, body.Length);
                 break;
             case DriverRequest.Register register when await peers.PeerOf(sender).Register(RegistrationOf(sender, register)) is { } reason:
@@ -47,6 +53,7 @@ internal sealed class DriverEndpoint(
     {
         var driver = new DriverState(sender.Pid.ToString(), sender.Source.ToString(), master.Info.Pid)
         {
+            Principal = peers.Connections.Find(sender),
             IsLegacy = register.IsLegacy,
             SuppressedRoles = register.SuppressedRoles,
         };

@@ -21,6 +21,9 @@ internal sealed class DriverForwarder(LibprocessTransport transport, IGrainFacto
     /// <summary>Calls are dropped when the grain has failed for this long, as it does for ever if storage cannot hold its ID.</summary>
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>The first call of a queue holds up its connection at most this long, because heartbeats may be behind it.</summary>
+    private static readonly TimeSpan FirstCallTimeout = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<(FrameworkId, Pid, IPAddress), Queue> _queues = [];
@@ -32,7 +35,8 @@ internal sealed class DriverForwarder(LibprocessTransport transport, IGrainFacto
         {
             Sweep();
             var key = (request.Framework, sender.Pid, sender.Source);
-            if (!_queues.TryGetValue(key, out var queue))
+            var isFirst = !_queues.TryGetValue(key, out var queue);
+            if (queue is null)
             {
                 _queues[key] = queue = NewQueue(sender, request.Framework);
             }
@@ -51,6 +55,11 @@ internal sealed class DriverForwarder(LibprocessTransport transport, IGrainFacto
             if (queue.Credit < 0)
             {
                 (queue.Credit, queue.Flushed) = (WindowBytes, queue.Calls.Flush());
+            }
+            else if (isFirst)
+            {
+                // One connection must not try many made-up framework IDs at once.
+                queue.Flushed = Task.WhenAny(queue.Calls.Flush(), Task.Delay(FirstCallTimeout, time));
             }
 
             return queue.Flushed;
@@ -108,8 +117,7 @@ internal sealed class DriverForwarder(LibprocessTransport transport, IGrainFacto
 
     private sealed record Queue(Outbox<DriverCall> Calls)
     {
-        /// <summary>Starts at zero, so that one connection can try made-up framework IDs only one at a time.</summary>
-        public long Credit { get; set; }
+        public long Credit { get; set; } = WindowBytes;
 
         public Task Flushed { get; set; } = Task.CompletedTask;
     }

@@ -64,7 +64,7 @@ internal sealed partial class MesosAgentEndpoint(
     private async ValueTask Forward(Sender sender, string name, ReadOnlyMemory<byte> body)
     {
         var registers = name == SlaveMessages.RegisterSlave.Name || name == SlaveMessages.ReregisterSlave.Name;
-        var principal = registers ? await peers.PeerOf(sender).PrincipalOf(sender.Pid.ToString()) : null;
+        var principal = registers ? await peers.PeerOf(sender).PrincipalOf(sender.Pid.ToString()) ?? peers.Connections.Find(sender) : null;
         var peer = new MesosAgentPeer(sender.Pid.ToString(), sender.Source.ToString(), master.Info.Pid, principal);
         if (registers && !Admits(peer))
         {

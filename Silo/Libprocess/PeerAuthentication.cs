@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using MesosOrleans.Authentication;
 using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
@@ -13,6 +14,8 @@ internal sealed class PeerAuthentication(LibprocessTransport transport, Libproce
 {
     /// <summary>A client starts again at once after an error.</summary>
     private static readonly TimeSpan ErrorDelay = TimeSpan.FromSeconds(1);
+
+    public ConnectionPrincipals Connections { get; } = new();
 
     public void Map()
     {
@@ -30,6 +33,7 @@ internal sealed class PeerAuthentication(LibprocessTransport transport, Libproce
             throw new MessageException("'pid' must name an actor of the sending process");
         }
 
+        Connections.Begin(sender, pid);
         await PeerOf(sender).Authenticate(sender.Pid.ToString(), pid.ToString());
         transport.Send(master.Pid, sender.Pid, AuthenticationMechanisms, new() { Mechanisms = [CramMd5.Name] });
     }
@@ -42,6 +46,7 @@ internal sealed class PeerAuthentication(LibprocessTransport transport, Libproce
                 transport.Send(master.Pid, sender.Pid, AuthenticationStep, new(step.Data));
                 break;
             case AuthenticationReply.Completed:
+                Connections.Complete(sender, CramMd5.PrincipalOf(Encoding.UTF8.GetString(data.AsSpan())));
                 transport.Send(master.Pid, sender.Pid, AuthenticationCompleted, new UnreadMessage());
                 break;
             case AuthenticationReply.Error error:

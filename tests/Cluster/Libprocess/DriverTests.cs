@@ -68,10 +68,11 @@ public sealed class DriverTests(DriverTests.Fixture fixture) : IClassFixture<Dri
         Assert.True(Version.Parse((await driver.Register(info, suppressed: "idle")).Version!) >= new Version(1, 5, 0));
 
         var fake = new AskedTaskMessage(new("fake-marathon-pacemaker-task-1")) { SlaveId = new("fake-marathon-pacemaker-agent-1") };
-        for (var beat = 0; beat < 2; beat++)
+        // The receiving silo answers each heartbeat with TASK_LOST, and the grain with TASK_UNKNOWN.
+        foreach (var state in new[] { ToldState.Unknown, ToldState.Unknown, ToldState.Lost })
         {
             await driver.Call(new() { Type = SchedulerCallType.Reconcile, Reconcile = new() { Tasks = [fake] } });
-            var status = (await driver.Reaches(fake.TaskId.Value, ToldState.Unknown)).Update.Status;
+            var status = (await driver.Reaches(fake.TaskId.Value, state)).Update.Status;
             Assert.Equal(
                 (TaskStatusSource.Master, TaskStatusReason.Reconciliation, fake.SlaveId), (status.Source, status.Reason, status.SlaveId));
         }

@@ -32,7 +32,8 @@ public sealed class MesosAgentTests(MesosAgentTests.Fixture fixture) : IClassFix
         Assert.Equal($"master@{Cluster.Master}", run.Pid);
 
         await Call("drain_agent", slave.Id, """ "mark_gone": true """);
-        Assert.Equal(TaskStatusReason.SlaveDraining, (await slave.ObeyKill(driver, "t")).Reason);
+        // The removal may overtake the last acknowledgement.
+        Assert.Equal(TaskStatusReason.SlaveDraining, (await slave.ObeyKill(driver, "t", awaitsAcknowledgement: false)).Reason);
         Assert.Contains("removed", (await slave.Peer.Receive(SlaveMessages.Shutdown)).Message);
     }
 
@@ -83,6 +84,20 @@ public sealed class MesosAgentTests(MesosAgentTests.Fixture fixture) : IClassFix
         await Cluster.Silo.Says($"agent {slave.Id} belongs to another principal");
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task An_agent_that_the_ACLs_refuse_is_neither_admitted_nor_shut_down(bool hasId)
+    {
+        await using var slave = new TestSlave(Cluster.Master, isLegacy: false);
+        Assert.True(await slave.Peer.LogIn(GuardedCluster.Ada));
+        var returning = slave.Held with { Slave = slave.Held.Slave with { Id = new("refused") } };
+
+        await (hasId ? slave.Peer.Send(SlaveMessages.ReregisterSlave, returning) : slave.AskForId());
+
+        await Cluster.Silo.Says($"{slave.Peer.Pid}: --acls does not allow register_agents to ada");
+        Assert.DoesNotContain(slave.Held.Slave.Hostname, (await Cluster.Get("/registrar(1)/registry")).ToJsonString());
+        Assert.All(slave.Peer.Counts.Keys, name => Assert.Contains("Authentication", name));
+    }
+
     private async Task<TestSlave> LogIn(bool isLegacy)
     {
         var slave = new TestSlave(Cluster.Master, isLegacy);
@@ -105,7 +120,8 @@ public sealed class MesosAgentTests(MesosAgentTests.Fixture fixture) : IClassFix
         public TestCluster Cluster { get; private set; } = null!;
 
         public async ValueTask InitializeAsync() => Cluster = await TestCluster.Start(
-            0, "--authenticate_slaves", $"--credentials={GuardedCluster.Write(_folder.Path)}", "--allocation_interval=50ms");
+            0, "--authenticate_slaves", $"--credentials={GuardedCluster.Write(_folder.Path)}", "--allocation_interval=50ms",
+            """--acls={"register_agents": [{"principals": {"values": ["ada"]}, "agents": {"type": "NONE"}}]}""");
 
         public async ValueTask DisposeAsync()
         {

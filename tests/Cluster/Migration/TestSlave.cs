@@ -48,22 +48,26 @@ internal sealed class TestSlave : IAsyncDisposable
         return run;
     }
 
-    public async Task<TaskStatusMessage> ObeyKill(TestDriver driver, string task)
+    public async Task<TaskStatusMessage> ObeyKill(TestDriver driver, string task, bool awaitsAcknowledgement = true)
     {
         await Peer.Receive(TaskMessages.KillTask, kill => kill.TaskId.Value == task);
         Held = Held with { Tasks = Held.Tasks.RemoveAll(it => it.TaskId.Value == task) };
-        return await Report(driver, task, ToldState.Killed);
+        return await Report(driver, task, ToldState.Killed, awaitsAcknowledgement);
     }
 
     public ValueTask DisposeAsync() => Peer.DisposeAsync();
 
-    private async Task<TaskStatusMessage> Report(TestDriver driver, string task, ToldState state)
+    private async Task<TaskStatusMessage> Report(TestDriver driver, string task, ToldState state, bool awaitsAcknowledgement = true)
     {
         var status = new TaskStatusMessage { TaskId = new(task), State = state };
         var update = new LibprocessUpdate(driver.Id, status, 1) { SlaveId = Id, Uuid = Guid.NewGuid() };
         await Peer.Send(TaskMessages.StatusUpdate, new(update, Peer.Pid.ToString()), Peer.IsLegacy ? "(8)" : null);
         var heard = await driver.Reaches(task, state);
-        await Peer.Receive(TaskMessages.StatusUpdateAcknowledgement, it => it.Uuid == update.Uuid);
+        if (awaitsAcknowledgement)
+        {
+            await Peer.Receive(TaskMessages.StatusUpdateAcknowledgement, it => it.Uuid == update.Uuid);
+        }
+
         return heard.Update.Status;
     }
 
