@@ -45,7 +45,8 @@ internal static class BatchCommand
         var outputs = new BatchOutputs(sandboxes, scheduler.FrameworkId, directory, lines[^1].Number, cancel);
         try
         {
-            await using var waiting = new WaitWatch(master, wanted, () => plan.Live == 0 && plan.Waiting > 0, progress.Say);
+            var query = WaitQuery.ForResources(wanted, scheduler.FrameworkId);
+            await using var waiting = new WaitWatch(master, query, () => plan.Live == 0 && plan.Waiting > 0, progress.Say);
             waiting.Start();
             await progress.Follow(() => new BatchRun(scheduler, plan, outputs, progress).UntilDone(cancel));
         }

@@ -37,6 +37,7 @@ internal static class CommandTable
         new("state", "Shows a cluster's agents, frameworks and totals.", args => StateCommand.Run(args), () => StateCommand.Set),
         List(AllListings.Tasks),
         List(AllListings.Slaves),
+        List(AllListings.Agents),
         List(AllListings.OfFrameworks),
         List(AllListings.Offers),
         List(AllListings.Roles),

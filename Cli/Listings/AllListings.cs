@@ -33,6 +33,8 @@ internal static class AllListings
         ],
         null, []);
 
+    public static readonly Listing Agents = Slaves with { Name = "agents", Summary = "Is another name for 'mesos slaves'." };
+
     public static readonly Listing Offers = new(
         "offers", "Lists outstanding offers.", State,
         static (state, _) => Frameworks(state, false).SelectMany(framework => Cells.Items(framework, "offers")),

@@ -32,9 +32,10 @@ internal sealed class ListCommand
 
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
-        var document = await master.Json(_listing.Document, interrupt.Token);
+        var isTaskTable = _listing == AllListings.Tasks && !Console.IsOutputRedirected && !values.Get(ClusterFlags.Json);
+        var document = await master.Json(isTaskTable ? TaskTable.Document : _listing.Document, interrupt.Token);
         var rows = _listing.Rows(document, _all is not null && values.Get(_all));
-        if (_listing == AllListings.Slaves)
+        if (_listing == AllListings.Slaves || _listing == AllListings.Agents)
         {
             rows = await SlaveStates.Read(master, rows, interrupt.Token);
         }
@@ -47,7 +48,9 @@ internal sealed class ListCommand
             }
         }
 
-        await Console.Out.WriteAsync(values.Get(ClusterFlags.Json) ? ListingText.Json(rows) : ListingText.Table(_listing, rows, Paint.ForOutput()));
+        await Console.Out.WriteAsync(values.Get(ClusterFlags.Json) ? ListingText.Json(rows)
+            : isTaskTable ? TaskTable.Render(document, rows, TimeProvider.System.GetUtcNow(), FittedTable.OutputWidth, Paint.ForOutput())
+            : ListingText.Table(_listing, rows, Paint.ForOutput()));
         return ExitCodes.Ok;
     }
 }

@@ -28,7 +28,9 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
     /// <summary>Launches the task with the first offer that fits, tells its changes, and answers the last one.</summary>
     public async Task<TaskStatus> UntilEnd(CancellationToken cancel)
     {
-        await using var watch = new WaitWatch(master, _wanted, () => !_isLaunched, Say);
+        var query = WaitQuery.ForResources(
+            _wanted, scheduler.FrameworkId, values.Get(ExecuteFlags.Role), values.Get(ExecuteFlags.Checkpoint));
+        await using var watch = new WaitWatch(master, query, () => !_isLaunched, Say);
         watch.Start();
         await foreach (var happening in scheduler.Events(cancel))
         {

@@ -1,11 +1,12 @@
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Listings;
 using MesosOrleans.Connection;
-using MesosOrleans.Values;
+using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Tasks;
 
 /// <summary>Says why a command waits for offers, once it has waited some seconds, and again when the reason is another.</summary>
-internal sealed class WaitWatch(MasterHttp master, Resources wanted, Func<bool> waits, Action<string> say) : IAsyncDisposable
+internal sealed class WaitWatch(MasterHttp master, WaitQuery query, Func<bool> waits, Action<string> say) : IAsyncDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
@@ -33,19 +34,25 @@ internal sealed class WaitWatch(MasterHttp master, Resources wanted, Func<bool> 
             }
 
             var reason = await Reason();
-            if (waits() && reason != last)
+            if (waits() && reason is not null && reason != last)
             {
-                say($"waiting: {reason}");
+                say($"waiting: {TerminalText.Escape(reason)}");
                 last = reason;
             }
         }
     }
 
-    private async Task<string> Reason()
+    private async Task<string?> Reason()
     {
         try
         {
-            return WaitReason.Of(await master.State(_ending.Token), wanted);
+            return await query.Ask(master, _ending.Token) is not { } answer ? "no offer fits yet, and this master cannot say why"
+                : Cells.Of(answer, "waiting") == "yes" ? Cells.Of(answer, "summary")
+                : null;
+        }
+        catch (CliException refused)
+        {
+            return $"the reason is unknown, because {refused.Message}";
         }
         catch (MasterUnreachableException)
         {

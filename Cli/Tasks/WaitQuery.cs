@@ -1,0 +1,39 @@
+using System.Net;
+using System.Text.Json;
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Connection;
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Cli.Tasks;
+
+/// <summary>A question for <c>/master/explain</c>.</summary>
+internal sealed record WaitQuery(string Text)
+{
+    public static WaitQuery ForService(string id) => new($"service={Uri.EscapeDataString(id)}");
+
+    public static WaitQuery ForJob(string name) => new($"job={Uri.EscapeDataString(name)}");
+
+    public static WaitQuery ForAgent(string id) => new($"agent={Uri.EscapeDataString(id)}");
+
+    /// <summary>Sends only amounts and roles, because volumes and dynamic reservations have no text form.</summary>
+    public static WaitQuery ForResources(Resources wanted, FrameworkId framework, string role = Resource.AnyRole, bool checkpoint = false)
+    {
+        var amounts = string.Join(';', wanted.List.Select(entry => $"{entry.Name}({entry.Role}):{entry.ValueText}"));
+        return new($"resources={Uri.EscapeDataString(amounts)}&role={Uri.EscapeDataString(role)}"
+            + $"&framework={Uri.EscapeDataString(framework.Value)}{(checkpoint ? "&checkpoint=true" : "")}");
+    }
+
+    /// <summary>Returns null if the silo does not know the subject, or is of version 0.1.0.</summary>
+    public async Task<JsonElement?> Ask(MasterHttp master, CancellationToken cancel)
+    {
+        try
+        {
+            return await master.Json($"master/explain?{Text}", cancel);
+        }
+        catch (MasterUnreachableException e) when (e.InnerException is HttpRequestException { StatusCode: HttpStatusCode.NotFound })
+        {
+            return null;
+        }
+    }
+}
