@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+
+namespace MesosOrleans.Services;
+
+/// <summary>The carrying out of one change.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.Deployment")]
+internal sealed record Deployment
+{
+    [Id(0)]
+    public required string Id { get; init; }
+
+    /// <summary>The time of the change.</summary>
+    [Id(1)]
+    public DateTimeOffset Version { get; init; }
+
+    /// <summary>One for each service, sorted by step.</summary>
+    [Id(2)]
+    public ImmutableArray<DeploymentAction> Actions { get => field.IsDefault ? [] : field; init; }
+
+    [Id(3)]
+    public int CurrentStep { get; init; } = 1;
+
+    [Id(4)]
+    public DeploymentState State { get; init; }
+
+    [Id(5)]
+    public bool Promoted { get; init; }
+
+    /// <summary>The canaries are healthy, and the deadline is suspended.</summary>
+    [Id(6)]
+    public bool AwaitsPromotion { get; init; }
+
+    /// <summary>When it fails unless it makes progress.</summary>
+    [Id(7)]
+    public DateTimeOffset? Deadline { get; init; }
+
+    [Id(8)]
+    public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>Why it failed or was cancelled.</summary>
+    [Id(9)]
+    public string? Message { get; init; }
+
+    /// <summary>The deployment that undoes this one.</summary>
+    [Id(10)]
+    public string? RevertedBy { get; init; }
+
+    /// <summary>The deployment that this one undoes.</summary>
+    [Id(11)]
+    public string? Reverts { get; init; }
+
+    [Id(12)]
+    public string? Principal { get; init; }
+
+    public int TotalSteps => Actions.IsEmpty ? 0 : Actions[^1].Step;
+}
+
+internal enum DeploymentState
+{
+    Running,
+    Succeeded,
+    Failed,
+    Cancelled,
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.DeploymentAction")]
+internal sealed record DeploymentAction
+{
+    [Id(0)]
+    public required string ServiceId { get; init; }
+
+    [Id(1)]
+    public DeploymentActionType Type { get; init; }
+
+    /// <summary>Counts from 1. Dependencies decide the order.</summary>
+    [Id(2)]
+    public int Step { get; init; } = 1;
+
+    /// <summary>The service's version before the change.</summary>
+    [Id(3)]
+    public DateTimeOffset? From { get; init; }
+}
+
+internal enum DeploymentActionType
+{
+    Start,
+    Scale,
+    Restart,
+    Stop,
+}

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// The service scheduler. Only silos may call it, because it believes the principal that it is given. Events and reads show only what is
+/// stored, so no read is older than an event before it.
+/// </summary>
+[Alias("mesos.IServicesGrain")]
+internal interface IServicesGrain : IGrainWithIntegerKey
+{
+    /// <summary>Reads all services, or only the one with this ID and its deployment.</summary>
+    [Alias("Read")]
+    Task<ServicesView> Read(string? serviceId = null);
+
+    /// <summary>The last 50 versions, newest first. An unknown service has none.</summary>
+    [Alias("Versions")]
+    Task<ImmutableArray<ServiceDefinition>> Versions(string serviceId);
+
+    /// <summary>Running and recently ended deployments, newest first.</summary>
+    [Alias("Deployments")]
+    Task<ImmutableArray<Deployment>> Deployments(string? serviceId = null);
+
+    [Alias("FindDeployment")]
+    Task<Deployment?> FindDeployment(string id);
+
+    /// <summary>Waits a few seconds for events after the cursor. Without a cursor it returns the current one at once.</summary>
+    [Alias("Events")]
+    Task<ServiceEvents> Events(long? after);
+
+    [Alias("Change")]
+    Task<ServiceResult> Change(ServiceChange change);
+
+    [Alias("Kill")]
+    Task<ServiceResult> Kill(ServiceKill kill);
+
+    [Alias("Promote")]
+    Task<ServiceResult> Promote(string deploymentId, string? principal);
+
+    /// <summary>With <paramref name="revert"/>, the result has the deployment that undoes this one.</summary>
+    [Alias("Cancel")]
+    Task<ServiceResult> Cancel(string deploymentId, bool revert, string? principal);
+
+    [Alias("ResetDelay")]
+    Task<ServiceResult> ResetDelay(string serviceId, string? principal);
+}
+
+internal static class ServicesGrainKey
+{
+    public static IServicesGrain Services(this IGrainFactory grains) => grains.GetGrain<IServicesGrain>(0);
+}
+
+/// <summary>The scheduler cannot answer now, and the caller should try again. A change may or may not have been stored.</summary>
+[GenerateSerializer, Alias("mesos.ServicesUnavailableException")]
+internal sealed class ServicesUnavailableException(string message) : Exception(message);

@@ -1,0 +1,234 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>One version of a service, which Marathon calls an app.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.ServiceDefinition")]
+internal sealed record ServiceDefinition
+{
+    /// <summary>An absolute path, such as <c>/shop/web</c>.</summary>
+    [Id(0)]
+    public required string Id { get; init; }
+
+    [Id(1)]
+    public required TaskTemplate Task { get; init; }
+
+    [Id(2)]
+    public int Instances { get; init; } = 1;
+
+    /// <summary>Runs one copy on every agent that meets the constraints, unless <see cref="Instances"/> is 0.</summary>
+    [Id(3)]
+    public bool EveryAgent { get; init; }
+
+    /// <summary>At most one may be a command or have <see cref="ServiceHealthCheck.OnAgent"/>.</summary>
+    [Id(4)]
+    public ImmutableArray<ServiceHealthCheck> HealthChecks { get => field.IsDefault ? [] : field; init; }
+
+    [Id(5)]
+    public ReadinessCheck? ReadinessCheck { get; init; }
+
+    [Id(6)]
+    public ImmutableArray<PersistentVolume> Volumes { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Absolute IDs of services or groups.</summary>
+    [Id(7)]
+    public ImmutableArray<string> Dependencies { get => field.IsDefault ? [] : field; init; }
+
+    [Id(8)]
+    public UpdatePolicy Update { get; init; } = new();
+
+    [Id(9)]
+    public double BackoffSeconds { get; init; } = 1;
+
+    [Id(10)]
+    public double BackoffFactor { get; init; } = 1.15;
+
+    [Id(11)]
+    public double MaxLaunchDelaySeconds { get; init; } = 300;
+
+    /// <summary>Null waits for an unreachable copy without end.</summary>
+    [Id(12)]
+    public UnreachableStrategy? Unreachable { get; init; } = new();
+
+    [Id(13)]
+    public bool KillOldestFirst { get; init; }
+
+    /// <summary>What the API keeps in order to answer it back. A change to this alone replaces no copy.</summary>
+    [Id(14)]
+    public string? Verbatim { get; init; }
+
+    /// <summary>The time of the change, in whole milliseconds. The scheduler sets this and the following fields.</summary>
+    [Id(15)]
+    public DateTimeOffset Version { get; init; }
+
+    /// <summary>The last version that replaced the copies.</summary>
+    [Id(16)]
+    public DateTimeOffset ConfigVersion { get; init; }
+
+    [Id(17)]
+    public DateTimeOffset LastScalingAt { get; init; }
+
+    /// <summary>Who made this version.</summary>
+    [Id(18)]
+    public string? Principal { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.UpdatePolicy")]
+internal sealed record UpdatePolicy
+{
+    [Id(0)]
+    public double MinimumHealthCapacity { get; init; } = 1;
+
+    [Id(1)]
+    public double MaximumOverCapacity { get; init; } = 1;
+
+    /// <summary>The number of new copies that run beside all old ones until the deployment is promoted.</summary>
+    [Id(2)]
+    public int Canaries { get; init; }
+
+    /// <summary>Promotes the deployment when its canaries are healthy.</summary>
+    [Id(3)]
+    public bool AutoPromote { get; init; }
+
+    /// <summary>The deployment fails after this long without progress. Null means never, as in Marathon.</summary>
+    [Id(4)]
+    public double? DeadlineSeconds { get; init; }
+
+    /// <summary>A failed update goes back to the last version that was deployed successfully.</summary>
+    [Id(5)]
+    public bool AutoRevert { get; init; }
+
+    /// <summary>How long a new copy must stay healthy before a deployment counts it.</summary>
+    [Id(6)]
+    public double MinHealthySeconds { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.UnreachableStrategy")]
+internal sealed record UnreachableStrategy
+{
+    [Id(0)]
+    public double InactiveAfterSeconds { get; init; }
+
+    [Id(1)]
+    public double ExpungeAfterSeconds { get; init; }
+}
+
+internal enum ProbeProtocol
+{
+    Http,
+    Https,
+    Tcp,
+    Command,
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.ServiceHealthCheck")]
+internal sealed record ServiceHealthCheck
+{
+    [Id(0)]
+    public ProbeProtocol Protocol { get; init; }
+
+    /// <summary>Marathon's <c>MESOS_</c> protocols.</summary>
+    [Id(1)]
+    public bool OnAgent { get; init; }
+
+    [Id(2)]
+    public string? Path { get; init; }
+
+    /// <summary>Without this and <see cref="Port"/>, the first port is checked.</summary>
+    [Id(3)]
+    public int? PortIndex { get; init; }
+
+    [Id(4)]
+    public int? Port { get; init; }
+
+    [Id(5)]
+    public string? Command { get; init; }
+
+    [Id(6)]
+    public double GracePeriodSeconds { get; init; } = 300;
+
+    [Id(7)]
+    public double IntervalSeconds { get; init; } = 60;
+
+    [Id(8)]
+    public double TimeoutSeconds { get; init; } = 20;
+
+    [Id(9)]
+    public double DelaySeconds { get; init; } = 15;
+
+    /// <summary>0 never kills.</summary>
+    [Id(10)]
+    public int MaxConsecutiveFailures { get; init; } = 3;
+
+    [Id(11)]
+    public NetworkProtocol? IpProtocol { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.ReadinessCheck")]
+internal sealed record ReadinessCheck
+{
+    [Id(0)]
+    public string Name { get; init; } = "readinessCheck";
+
+    [Id(1)]
+    public bool Https { get; init; }
+
+    [Id(2)]
+    public string Path { get; init; } = "/";
+
+    [Id(3)]
+    public string PortName { get; init; } = "http-api";
+
+    [Id(4)]
+    public double IntervalSeconds { get; init; } = 30;
+
+    [Id(5)]
+    public double TimeoutSeconds { get; init; } = 10;
+
+    [Id(6)]
+    public ImmutableArray<int> Statuses { get => field.IsDefault ? [] : field; init; } = [200];
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.PersistentVolume")]
+internal sealed record PersistentVolume
+{
+    /// <summary>A name in the sandbox.</summary>
+    [Id(0)]
+    public required string ContainerPath { get; init; }
+
+    /// <summary>In MB.</summary>
+    [Id(1)]
+    public required double Size { get; init; }
+
+    [Id(2)]
+    public VolumeMode Mode { get; init; } = VolumeMode.Rw;
+
+    [Id(3)]
+    public PersistentVolumeType Type { get; init; }
+
+    /// <summary>The largest mount disk to take, in MB.</summary>
+    [Id(4)]
+    public double? MaxSize { get; init; }
+}
+
+internal enum PersistentVolumeType
+{
+    Root,
+    Path,
+    Mount,
+}
+
+/// <summary>A group that was declared. The parents in a service's ID are groups too, without being stored.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.ServiceGroup")]
+internal sealed record ServiceGroup
+{
+    [Id(0)]
+    public required string Id { get; init; }
+
+    [Id(1)]
+    public ImmutableArray<string> Dependencies { get => field.IsDefault ? [] : field; init; }
+
+    [Id(2)]
+    public DateTimeOffset Version { get; init; }
+}

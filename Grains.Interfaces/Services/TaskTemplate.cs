@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>What a service or a job runs, and where it may run.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.TaskTemplate")]
+internal sealed record TaskTemplate
+{
+    /// <summary>A shell command.</summary>
+    [Id(0)]
+    public string? Cmd { get; init; }
+
+    /// <summary>Arguments without a shell. Without an image, the first is the program.</summary>
+    [Id(1)]
+    public ImmutableArray<string> Args { get => field.IsDefault ? [] : field; init; }
+
+    [Id(2)]
+    public ImmutableArray<EnvironmentVariable> Env { get => field.IsDefault ? [] : field; init; }
+
+    [Id(3)]
+    public ImmutableArray<Label> Labels { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Null means the scheduler's default user.</summary>
+    [Id(4)]
+    public string? User { get; init; }
+
+    [Id(5)]
+    public string Role { get; init; } = "*";
+
+    /// <summary>Whose reservations may be used: "*", the role, or both. Empty means both.</summary>
+    [Id(6)]
+    public ImmutableArray<string> AcceptedResourceRoles { get => field.IsDefault ? [] : field; init; }
+
+    [Id(7)]
+    public double Cpus { get; init; } = 1;
+
+    [Id(8)]
+    public double Mem { get; init; } = 128;
+
+    [Id(9)]
+    public double Disk { get; init; }
+
+    [Id(10)]
+    public int Gpus { get; init; }
+
+    [Id(11)]
+    public ImmutableArray<TaskLimit> Limits { get => field.IsDefault ? [] : field; init; }
+
+    [Id(12)]
+    public ImmutableArray<CommandUri> Fetch { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The task gets it as it is, plus port mappings unless it uses the host's network.</summary>
+    [Id(13)]
+    public ContainerInfo? Container { get; init; }
+
+    /// <summary>Port definitions or port mappings, in the order of their declaration.</summary>
+    [Id(14)]
+    public ImmutableArray<ServicePort> Ports { get => field.IsDefault ? [] : field; init; }
+
+    [Id(15)]
+    public ImmutableArray<PlacementConstraint> Constraints { get => field.IsDefault ? [] : field; init; }
+
+    [Id(16)]
+    public double? KillGracePeriodSeconds { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.ServicePort")]
+internal sealed record ServicePort
+{
+    /// <summary>0 takes any offered port, and null takes none.</summary>
+    [Id(0)]
+    public int? HostPort { get; init; } = 0;
+
+    /// <summary>Set only for a port mapping. 0 means the same as the host port.</summary>
+    [Id(1)]
+    public int? ContainerPort { get; init; }
+
+    /// <summary>The service port, a note for load balancers. The scheduler replaces 0 with a free one.</summary>
+    [Id(2)]
+    public int Port { get; init; }
+
+    /// <summary>"tcp", "udp" or "udp,tcp".</summary>
+    [Id(3)]
+    public string Protocol { get; init; } = "tcp";
+
+    [Id(4)]
+    public string? Name { get; init; }
+
+    [Id(5)]
+    public ImmutableArray<Label> Labels { get => field.IsDefault ? [] : field; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.PlacementConstraint")]
+internal sealed record PlacementConstraint
+{
+    /// <summary><c>hostname</c>, <c>@hostname</c>, <c>@region</c>, <c>@zone</c> or an attribute.</summary>
+    [Id(0)]
+    public required string Field { get; init; }
+
+    [Id(1)]
+    public required ConstraintOperator Operator { get; init; }
+
+    [Id(2)]
+    public string? Value { get; init; }
+}
+
+internal enum ConstraintOperator
+{
+    Unique,
+    Cluster,
+    Is,
+    Like,
+    Unlike,
+    MaxPer,
+    GroupBy,
+}

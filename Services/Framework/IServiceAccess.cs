@@ -1,0 +1,11 @@
+namespace MesosOrleans.Services;
+
+/// <summary>The scheduler asks this about the old and the new definition of everything that a request touches.</summary>
+internal interface IServiceAccess
+{
+    /// <summary>The user of tasks that name none.</summary>
+    string DefaultUser { get; }
+
+    /// <summary>Why the principal may not run such tasks, or null if it may.</summary>
+    string? Refusal(string? principal, TaskTemplate task, bool hasVolumes);
+}
