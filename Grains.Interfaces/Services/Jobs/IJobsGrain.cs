@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+
+namespace MesosOrleans.Services.Jobs;
+
+/// <summary>The jobs of the service scheduler. Only silos may call it, as for <see cref="IServicesGrain"/>.</summary>
+[Alias("mesos.IJobsGrain")]
+internal interface IJobsGrain : IGrainWithIntegerKey
+{
+    /// <summary>Reads all jobs sorted by ID, or only the one with this ID.</summary>
+    [Alias("ReadJobs")]
+    Task<ImmutableArray<Job>> ReadJobs(string? id = null);
+
+    [Alias("ChangeJob")]
+    Task<JobResult> ChangeJob(JobChange change);
+}
+
+internal static class JobsGrainKey
+{
+    public static IJobsGrain Jobs(this IGrainFactory grains) => grains.GetGrain<IJobsGrain>(0);
+}
+
+internal enum JobAction
+{
+    Put,
+    Delete,
+    StartRun,
+    StopRun,
+}
+
+[GenerateSerializer, Immutable, Alias("mesos.JobChange")]
+internal sealed record JobChange([property: Id(0)] JobAction Action, [property: Id(1)] string Id)
+{
+    /// <summary>A validated definition to put.</summary>
+    [Id(2)]
+    public JobDefinition? Definition { get; init; }
+
+    /// <summary>The run to stop.</summary>
+    [Id(3)]
+    public long RunId { get; init; }
+
+    /// <summary>The version that the caller was authorized for, or null if the job did not exist.</summary>
+    [Id(4)]
+    public DateTimeOffset? ExpectedVersion { get; init; }
+
+    [Id(5)]
+    public string? Principal { get; init; }
+}
+
+/// <summary>The job after a change, or why the change was refused.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.JobResult")]
+internal sealed record JobResult([property: Id(0)] Job? Job)
+{
+    [Id(1)]
+    public ServiceRefusal? Refusal { get; init; }
+
+    [Id(2)]
+    public string? Message { get; init; }
+
+    public static JobResult Refused(ServiceRefusal refusal, string message) => new(Job: null) { Refusal = refusal, Message = message };
+}

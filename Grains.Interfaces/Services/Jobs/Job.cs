@@ -1,0 +1,116 @@
+using System.Collections.Immutable;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services.Jobs;
+
+/// <summary>A job with its runs. It is stored as one record, so a new run and the advance of the schedule are one write.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.Job")]
+internal sealed record Job
+{
+    [Id(0)]
+    public required JobDefinition Definition { get; init; }
+
+    /// <summary>Null without a schedule, and while it is paused.</summary>
+    [Id(1)]
+    public DateTimeOffset? NextRunAt { get; init; }
+
+    /// <summary>The runs that have not ended, oldest first.</summary>
+    [Id(2)]
+    public ImmutableArray<JobRun> Active { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The runs that have ended, latest end first.</summary>
+    [Id(3)]
+    public ImmutableArray<JobRun> History { get => field.IsDefault ? [] : field; init; }
+
+    [Id(4)]
+    public long LastRunId { get; init; }
+
+    [Id(5)]
+    public long SuccessCount { get; init; }
+
+    [Id(6)]
+    public long FailureCount { get; init; }
+
+    [Id(7)]
+    public DateTimeOffset? LastSuccessAt { get; init; }
+
+    [Id(8)]
+    public DateTimeOffset? LastFailureAt { get; init; }
+
+    /// <summary>The job disappears when its last run has ended.</summary>
+    [Id(9)]
+    public bool Deleting { get; init; }
+}
+
+/// <summary>One run of a job. The task, agent and message are those of its latest attempt.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.JobRun")]
+internal sealed record JobRun
+{
+    /// <summary>Counts from 1 within the job.</summary>
+    [Id(0)]
+    public long Id { get; init; }
+
+    [Id(1)]
+    public JobRunState State { get; init; }
+
+    /// <summary>The time that the schedule named, or the time of the request.</summary>
+    [Id(2)]
+    public DateTimeOffset PlannedAt { get; init; }
+
+    [Id(3)]
+    public bool Manual { get; init; }
+
+    /// <summary>The launches that may have started the command.</summary>
+    [Id(4)]
+    public int Attempts { get; init; }
+
+    /// <summary>All launches, which number the task IDs.</summary>
+    [Id(5)]
+    public int Launches { get; init; }
+
+    [Id(6)]
+    public string? TaskId { get; init; }
+
+    [Id(7)]
+    public string? AgentId { get; init; }
+
+    [Id(8)]
+    public string? Host { get; init; }
+
+    /// <summary>The agent's attributes, for constraints between active runs.</summary>
+    [Id(9)]
+    public Attributes Attributes { get; init; } = Attributes.Empty;
+
+    [Id(10)]
+    public DateTimeOffset? LaunchedAt { get; init; }
+
+    [Id(11)]
+    public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>A waiting run takes no offer while this is set.</summary>
+    [Id(12)]
+    public DateTimeOffset? RetryAt { get; init; }
+
+    [Id(13)]
+    public string? Message { get; init; }
+
+    /// <summary>The run is stopping because of the time limit, so it fails and may be retried.</summary>
+    [Id(14)]
+    public bool TimedOut { get; init; }
+
+    public bool HasTask => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
+}
+
+internal enum JobRunState
+{
+    Waiting,
+    Starting,
+    Running,
+    Unreachable,
+    Stopping,
+    Succeeded,
+    Failed,
+    Stopped,
+    Skipped,
+    Missed,
+}

@@ -1,0 +1,75 @@
+namespace MesosOrleans.Services.Jobs;
+
+/// <summary>A task that runs to completion, on a schedule or on request.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.JobDefinition")]
+internal sealed record JobDefinition
+{
+    /// <summary>A name without slashes, such as <c>db.backup</c>.</summary>
+    [Id(0)]
+    public required string Id { get; init; }
+
+    [Id(1)]
+    public required TaskTemplate Task { get; init; }
+
+    /// <summary>Null for a job that runs only on request.</summary>
+    [Id(2)]
+    public string? Cron { get; init; }
+
+    [Id(3)]
+    public string TimeZone { get; init; } = "UTC";
+
+    /// <summary>False pauses the schedule.</summary>
+    [Id(4)]
+    public bool Enabled { get; init; } = true;
+
+    [Id(5)]
+    public OverlapPolicy Overlap { get; init; }
+
+    [Id(6)]
+    public MissedRunPolicy Missed { get; init; }
+
+    /// <summary>A run is missed if the scheduler notices it more than this late.</summary>
+    [Id(7)]
+    public double StartingDeadlineSeconds { get; init; } = 900;
+
+    [Id(8)]
+    public int Retries { get; init; }
+
+    /// <summary>The delay before the first retry. It doubles for each further one.</summary>
+    [Id(9)]
+    public double RetryDelaySeconds { get; init; } = 10;
+
+    /// <summary>The limit for each attempt, from its launch.</summary>
+    [Id(10)]
+    public double? TimeLimitSeconds { get; init; }
+
+    [Id(11)]
+    public int HistoryLimit { get; init; } = 20;
+
+    /// <summary>The task's fields as the JSON that was given, which the API answers back.</summary>
+    [Id(12)]
+    public string TaskJson { get; init; } = "{}";
+
+    /// <summary>The time of the change, which the scheduler sets.</summary>
+    [Id(13)]
+    public DateTimeOffset Version { get; init; }
+
+    /// <summary>Who made this version.</summary>
+    [Id(14)]
+    public string? Principal { get; init; }
+}
+
+/// <summary>What happens when a run is due while another is active.</summary>
+internal enum OverlapPolicy
+{
+    Forbid,
+    Allow,
+    Replace,
+}
+
+/// <summary>What happens when the latest due run is past its starting deadline.</summary>
+internal enum MissedRunPolicy
+{
+    Skip,
+    Run,
+}
