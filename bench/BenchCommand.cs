@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MesosOrleans.Bench.All;
 using MesosOrleans.Bench.Failover;
+using MesosOrleans.Bench.Peers;
 using MesosOrleans.Bench.Registrar;
 using MesosOrleans.Bench.Rules;
 using MesosOrleans.Bench.Scale;
@@ -42,6 +43,7 @@ internal static class BenchCommand
             ["rules"] = (BenchFlags.Rules, RulesCommand.Run),
             ["memory"] = (BenchFlags.Memory, MemoryBench.Run),
             ["start"] = (BenchFlags.Start, StartBench.Run),
+            ["peers"] = (PeersBench.Set, PeersBench.Run),
             ["containers"] = (BenchFlags.Containers, ContainersBench.Run),
         };
 
@@ -92,6 +94,11 @@ internal static class BenchCommand
         catch (FlagException e)
         {
             return ProgramFlags.Refuse($"mesos bench {args[0]}", e.Message);
+        }
+        catch (BenchException e)
+        {
+            await Console.Error.WriteLineAsync($"mesos bench {args[0]}: {e.Message}");
+            return 1;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

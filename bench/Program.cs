@@ -1,5 +1,6 @@
 using MesosOrleans.Bench;
 using MesosOrleans.Bench.Fuzz;
+using MesosOrleans.Bench.Peers;
 using MesosOrleans.Bench.Simulation;
 using MesosOrleans.Bench.Tasks;
 
@@ -9,5 +10,6 @@ return args switch
     ["fuzz", .. var fuzzed] => FuzzCommand.Run(fuzzed, FuzzTargets.All, Console.Out),
     [Flooder.Command, var master] => await Flooder.Run(master),
     [InstantExecutor.Command] => await InstantExecutor.Run(),
+    [PeerTurn.Command, var turn] => await PeerTurn.RunInside(turn),
     _ => await BenchCommand.Run(args),
 };

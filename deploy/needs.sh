@@ -62,9 +62,18 @@ mesos_need_compose_2() {
     fi
 }
 
+# mesos_need_nomad FOLDER: installs the Nomad that `mesos bench peers` measures into FOLDER.
+mesos_need_nomad() {
+    [ ! -x "$1/bin/nomad" ] || return 0
+    echo "fetching Nomad from conda-forge…"
+    timeout 600 micromamba create -y -q -p "$1" -c conda-forge 'nomad=1.11.*' < /dev/null > /dev/null \
+        || echo "micromamba could not fetch Nomad; mesos bench peers and its test need it" >&2
+}
+
 # For the tests that run on a kernel of their own, which has cgroups of version 2 only.
 mesos_need_for_long_tests() {
     mesos_need "command -v npm" "which fetches a scheduler that others have published" npm
+    mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
     [ "$(uname -m)" = x86_64 ] || return 0
     mesos_need "command -v qemu-system-x86_64" "which is the machine of that kernel" qemu-system-x86
     mesos_need "command -v cpio" "which packs what that kernel starts from" cpio

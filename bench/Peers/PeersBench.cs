@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using MesosOrleans.Flags;
+using MesosOrleans.Tests.Support;
+
+namespace MesosOrleans.Bench.Peers;
+
+/// <summary><c>mesos bench peers</c>: runs the same work on a release and on Nomad, in turns, and prints the ratios.</summary>
+internal static class PeersBench
+{
+    private static readonly Flag<string?> Release = Flag.Optional("release", FlagKinds.Path,
+        "Folder of the release to measure. By default deploy/release.sh builds one, which takes minutes.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> Nomad = Flag.Optional("nomad", FlagKinds.Path,
+        "The nomad program. By default micromamba installs conda-forge's in artifacts/nomad.").FromCommandLineOnly();
+
+    private static readonly Flag<int> Runs =
+        Flag.Integer("runs", 3, "Number of turns for each side. The table shows medians.", min: 1).FromCommandLineOnly();
+
+    private static readonly Flag<int> Count =
+        Flag.Integer("count", 300, "Number of commands in the job.", min: 1, max: 5000).FromCommandLineOnly();
+
+    private static readonly Flag<int> IdleSeconds =
+        Flag.Integer("idle", 10, "Seconds that a new cluster idles before its memory is read.", max: 600).FromCommandLineOnly();
+
+    public static readonly FlagSet Set = new(
+        "mesos bench peers", "Compares start time, idle memory and command latency with Nomad's. Needs root.",
+        [Release, Nomad, Runs, Count, IdleSeconds]);
+
+    public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
+    {
+        var mesos = flags.Get(Release) is { } folder
+            ? Existing(Path.Combine(folder, "bin", "mesos"), "give --release a folder that deploy/release.sh has made")
+            : null;
+        var nomad = flags.Get(Nomad) is { } program ? Existing(program, "give --nomad the path of the nomad program") : null;
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
+        {
+            throw new FlagException("this benchmark runs each cluster in its own namespaces; run it as root on Linux");
+        }
+
+        using var scratch = new TemporaryFolder();
+        nomad ??= await InstallNomad(cancel);
+        mesos ??= await BuildRelease(Path.Combine(scratch.Path, "release"), cancel);
+
+        var (runs, count, idle) = (flags.Get(Runs), flags.Get(Count), flags.Get(IdleSeconds));
+        List<PeerFigures> ours = [], theirs = [];
+        for (var run = 1; run <= runs; run++)
+        {
+            await Console.Error.WriteLineAsync($"run {run} of {runs}");
+            ours.Add(await new PeerTurn(PeerKind.Mesos, mesos, count, idle).RunIsolated(cancel));
+            theirs.Add(await new PeerTurn(PeerKind.Nomad, nomad, count, idle).RunIsolated(cancel));
+        }
+
+        var report = new PeersReport(count, ours, theirs);
+        Console.Write(report.Table());
+        return report.Json();
+    }
+
+    private static async Task<string> InstallNomad(CancellationToken cancel)
+    {
+        var folder = Path.Combine(Repository.Root, "artifacts", "nomad");
+        await Script("source deploy/needs.sh && mesos_need_nomad", folder, cancel);
+        return Existing(Path.Combine(folder, "bin", "nomad"), "install micromamba, or give --nomad the path of the nomad program");
+    }
+
+    private static async Task<string> BuildRelease(string folder, CancellationToken cancel)
+    {
+        await Console.Error.WriteLineAsync("building a release; --release=FOLDER takes an existing one");
+        await Script("deploy/release.sh", folder, cancel);
+        return Path.Combine(folder, "bin", "mesos");
+    }
+
+    private static async Task Script(string command, string argument, CancellationToken cancel)
+    {
+        using var script = Process.Start(
+            new ProcessStartInfo("bash", ["-c", $"{command} \"$1\" >&2", "bash", argument]) { WorkingDirectory = Repository.Root })!;
+        await using var stopping = cancel.Register(() => script.Kill(entireProcessTree: true));
+        await script.WaitForExitAsync(CancellationToken.None);
+        cancel.ThrowIfCancellationRequested();
+        if (script.ExitCode != 0)
+        {
+            throw new BenchException($"'{command}' failed with code {script.ExitCode}");
+        }
+    }
+
+    private static string Existing(string path, string advice) =>
+        File.Exists(path) ? Path.GetFullPath(path) : throw new FlagException($"{path} does not exist; {advice}");
+}
