@@ -30,6 +30,11 @@ public sealed record MasterConnectionOptions
 /// <summary>A connection to the cluster, found by the HTTP address of its silos. It heals by itself when silos come and go.</summary>
 public sealed partial class MasterConnection : IAsyncDisposable
 {
+    /// <summary>A silo on loopback has usually been started with its client, so the first attempts to reach it follow quickly.</summary>
+    private const int QuickAttempts = 50;
+
+    private static readonly TimeSpan QuickRetryPause = TimeSpan.FromMilliseconds(50);
+
     /// <summary>As a generic host gives its services.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(30);
 
@@ -129,7 +134,7 @@ public sealed partial class MasterConnection : IAsyncDisposable
 
     private static async Task<(GatewayDocument Document, long AskedAt)> FirstAnswer(GatewayDirectory directory, MasterConnectionOptions options, CancellationToken cancel)
     {
-        for (var isFirst = true; ; isFirst = false)
+        for (var attempt = 0L; ; attempt++)
         {
             try
             {
@@ -138,12 +143,13 @@ public sealed partial class MasterConnection : IAsyncDisposable
             }
             catch (MasterUnreachableException e) when (options.Wait)
             {
-                if (isFirst)
+                if (attempt == 0)
                 {
                     LogWaiting(options.Logging.CreateLogger<MasterConnection>(), e.Message);
                 }
 
-                await Task.Delay(ClientHost.RetryPause, cancel);
+                var isQuick = attempt < QuickAttempts && directory.Configured is [{ IsLoopback: true }];
+                await Task.Delay(isQuick ? QuickRetryPause : ClientHost.RetryPause, cancel);
             }
         }
     }
