@@ -16,11 +16,12 @@ internal sealed record WaitQuery(string Text)
 
     public static WaitQuery ForAgent(string id) => new($"agent={Uri.EscapeDataString(id)}");
 
-    /// <summary>Sends only amounts and roles, because volumes and dynamic reservations have no text form.</summary>
+    /// <summary>Sends amounts and the IDs of volumes, because reservations and volumes have no text form.</summary>
     public static WaitQuery ForResources(Resources wanted, FrameworkId framework, string role = Resource.AnyRole, bool checkpoint = false)
     {
-        var amounts = string.Join(';', wanted.List.Select(entry => $"{entry.Name}({entry.Role}):{entry.ValueText}"));
-        return new($"resources={Uri.EscapeDataString(amounts)}&role={Uri.EscapeDataString(role)}"
+        var amounts = (wanted - wanted.Volumes).Flatten().ToString();
+        var volumes = string.Concat(wanted.Volumes.List.Select(entry => $"&volume={Uri.EscapeDataString(entry.Disk!.Persistence!.Id)}"));
+        return new($"resources={Uri.EscapeDataString(amounts)}{volumes}&role={Uri.EscapeDataString(role)}"
             + $"&framework={Uri.EscapeDataString(framework.Value)}{(checkpoint ? "&checkpoint=true" : "")}");
     }
 

@@ -58,8 +58,14 @@ internal sealed class QuotaLedger
     {
         Charge(slave.Held, sign);
         Charge(slave.Proposed, sign);
-        Sum(_free, slave.IsOfferable ? slave.Unreserved : default, sign);
-        Sum(_unknown, slave.Awaited, sign);
+        CountFree(slave.IsOfferable ? slave.Unreserved : default, slave.Awaited, sign);
+    }
+
+    /// <summary>Adds (1) or removes (-1) free resources, and those whose use is unknown.</summary>
+    public void CountFree(Resources free, Resources unknown, int sign)
+    {
+        Sum(_free, free, sign);
+        Sum(_unknown, unknown, sign);
     }
 
     /// <summary>Moves free resources to an account (1), or back (-1).</summary>

@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using MesosOrleans.Allocation;
+using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
+using MesosOrleans.Slaves;
+
+namespace MesosOrleans.Waiting;
+
+/// <summary>All admitted agents, and the settings that decide what is offered of them.</summary>
+internal sealed record Supply(ImmutableArray<SlaveView> Agents)
+{
+    public AllocationOrders Orders { get; init; } = new();
+
+    public Whitelist Whitelist { get; init; } = Whitelist.Everybody;
+
+    public ImmutableDictionary<string, RoleQuota> Quotas { get; init; } = [];
+
+    /// <summary>The frameworks that hold offers.</summary>
+    public ImmutableDictionary<FrameworkId, FrameworkInfo> Frameworks { get; init; } = [];
+
+    /// <summary>Why the agent is offered to nobody, or null.</summary>
+    public Obstacle? OutageOf(SlaveView agent)
+    {
+        var (id, host) = (agent.Info.Id!.Value, agent.Info.Hostname);
+        return Orders.Drains.ContainsKey(id) || Orders.IsCordoned(id, host) ? Obstacle.Is("maintenance", "drain", "out for maintenance")
+            : Orders.Deactivated.Contains(id) ? Obstacle.Is("maintenance", "deactivated", "deactivated")
+            : agent.UnreachableSince is not null ? Obstacle.Is("connection", "unreachable", "unreachable")
+            : !agent.Connected ? Obstacle.Is("connection", "disconnected", "disconnected")
+            : !Whitelist.Allows(host) ? Obstacle.Is("whitelist", "", "not in the silos' --whitelist")
+            : null;
+    }
+
+    /// <summary>The allocator's quota accounts, as they would be if only these offers were out. Null without quota.</summary>
+    public QuotaLedger? LedgerWith(Func<FrameworkShare, bool> keepsOffer)
+    {
+        if (Quotas.IsEmpty) return null;
+        var ledger = new QuotaLedger(Quotas);
+        foreach (var agent in Agents.Where(agent => agent.UnreachableSince is null))
+        {
+            var isOffered = OutageOf(agent) is null;
+            ledger.CountReservations(agent.Total, 1);
+
+            // The shares below are taken from what is added here, so an agent that is out adds no headroom.
+            ledger.CountFree((isOffered ? agent.Total : agent.Used).Unreserved, agent.RegisteredAt is null ? agent.Total : default, 1);
+            foreach (var (holder, resources) in agent.HeldShares)
+            {
+                ledger.Take(ledger.AccountOf(holder.Role), resources);
+            }
+
+            foreach (var (holder, resources) in agent.OfferedShares.Where(offer => !isOffered || !keepsOffer(offer)))
+            {
+                ledger.Take(ledger.AccountOf(holder.Role), resources, -1);
+            }
+        }
+
+        return ledger;
+    }
+}

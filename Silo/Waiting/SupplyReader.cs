@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using MesosOrleans.Allocation;
+using MesosOrleans.Hosting;
+using MesosOrleans.Quota;
+using MesosOrleans.Silo.Http;
+using MesosOrleans.Waiting;
+
+namespace MesosOrleans.Silo.Waiting;
+
+/// <summary>Reads the <see cref="Supply"/>. A reading asks every agent's grain, so all pages and waiting commands share it.</summary>
+internal sealed class SupplyReader(
+    IGrainFactory grains, ClusterReader cluster, MasterSettings settings, TimeProvider time, ILogger<SupplyReader> log)
+{
+    /// <summary>A reading is reused for this many times its duration, which bounds the cost in a cluster of any size.</summary>
+    private const int ReuseFactor = 10;
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
+
+    private readonly WatchedFileStore<Whitelist>? _whitelist =
+        settings.Whitelist is { } path ? new(path, Whitelist.Parse, Whitelist.Nobody, time, log) : null;
+
+    private readonly Lock _gate = new();
+    private Task<Reading>? _reading;
+
+    /// <exception cref="TimeoutException">The registrar or the allocator does not answer.</exception>
+    public async Task<Supply> Read(CancellationToken cancel)
+    {
+        Task<Reading> reading;
+        lock (_gate)
+        {
+            var isUsable = _reading is { IsCompleted: false } || (_reading is { IsCompletedSuccessfully: true } && IsFresh(_reading.Result));
+            reading = _reading = isUsable ? _reading! : ReadAll();
+        }
+
+        return (await reading.WaitAsync(cancel)).Supply;
+    }
+
+    private bool IsFresh(Reading reading) =>
+        time.GetElapsedTime(reading.EndedAt) is var age && age < MaxAge && age < reading.Duration * ReuseFactor;
+
+    private async Task<Reading> ReadAll()
+    {
+        var start = time.GetTimestamp();
+        var registry = await cluster.ReadRegistry(CancellationToken.None) ?? throw new TimeoutException("the registrar does not answer");
+        var agents = await cluster.SummarizeSlaves(registry, CancellationToken.None);
+        var holders = agents.SelectMany(agent => agent.OfferedShares).Select(offer => offer.Holder.FrameworkId).Distinct();
+        var pages = await cluster.FirstPages(registry with { Frameworks = [.. holders] }, CancellationToken.None);
+        var supply = new Supply(agents)
+        {
+            Orders = await grains.Allocator().ReadOrders(),
+            Whitelist = _whitelist?.Current ?? Whitelist.Everybody,
+            Quotas = await grains.FindQuota() is { } quota ? await quota.ReadQuotas() : [],
+            Frameworks = pages.Select(page => page.Framework!.Info).ToImmutableDictionary(info => info.Id!.Value),
+        };
+        return new(supply, time.GetTimestamp(), time.GetElapsedTime(start));
+    }
+
+    private sealed record Reading(Supply Supply, long EndedAt, TimeSpan Duration);
+}
