@@ -26,6 +26,9 @@ for project in Silo AgentHost Cli; do
 done
 deploy/ahead/compile.sh "$folder"/{Silo,AgentHost,Cli}
 deploy/ahead/record.sh "$folder"/{Silo,AgentHost,Cli}
+dotnet publish Cli/Cli.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/native"
+mv "$folder/native/MesosOrleans.Cli" "$folder/Cli/mesos"
+rm -r "$folder/native"
 # Native, if there is a linker: then it is one file.
 dotnet publish ExternalContainerizer/ExternalContainerizer.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/libexec"
 find "$folder" \( -name '*.pdb' -o -name '*.dbg' -o -name '*.xml' \) -delete

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Schedulers;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
@@ -40,7 +41,8 @@ internal static class BatchCommand
         using var sandboxes = new Sandboxes(master);
 
         // Disposed at the end, also by Ctrl-C: that tears the framework down, which kills what runs.
-        await using var scheduler = await Subscription.Open(values, master, new FrameworkInfo { Name = values.Get(BatchFlags.Name) }, cancel);
+        await using var scheduler =
+            await HttpSchedulerClient.Subscribe(master, new FrameworkInfo { Name = values.Get(BatchFlags.Name) }, cancel);
         var directory = Directory.CreateDirectory(values.Get(BatchFlags.Out) ?? $"mesos-batch-{scheduler.FrameworkId}").FullName;
         var outputs = new BatchOutputs(sandboxes, scheduler.FrameworkId, directory, lines[^1].Number, cancel);
         try
@@ -48,7 +50,7 @@ internal static class BatchCommand
             var query = WaitQuery.ForResources(wanted, scheduler.FrameworkId);
             await using var waiting = new WaitWatch(master, query, () => plan.Live == 0 && plan.Waiting > 0, progress.Say);
             waiting.Start();
-            await progress.Follow(() => new BatchRun(scheduler, plan, outputs, progress).UntilDone(cancel));
+            await progress.Follow(() => new BatchRun(scheduler, sandboxes, plan, outputs, progress).UntilDone(cancel));
         }
         finally
         {

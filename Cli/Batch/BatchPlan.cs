@@ -3,6 +3,7 @@ using System.Globalization;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
+using MesosOrleans.Wire;
 
 namespace MesosOrleans.Cli.Batch;
 
@@ -14,6 +15,9 @@ internal sealed class BatchPlan
 {
     /// <summary>For what is left of an offer when nothing waits: as good as for ever, and ended by a revive.</summary>
     public static readonly Filters NotNeeded = new() { RefuseSeconds = 24 * 3600 };
+
+    /// <summary>An offer gets no more tasks beyond this size, which is half of the default <c>--max_request_body</c>.</summary>
+    public const int LaunchBytesMax = 512 << 10;
 
     private readonly Resources _wanted;
     private readonly int _jobsMax;
@@ -48,7 +52,8 @@ internal sealed class BatchPlan
     {
         var tasks = ImmutableArray.CreateBuilder<TaskInfo>();
         var left = offer.Resources;
-        while (_waiting.Count > 0 && _live.Count < _jobsMax && left.Find(_wanted, Resource.AnyRole) is { } parts)
+        var bytes = 0;
+        while (_waiting.Count > 0 && _live.Count < _jobsMax && bytes < LaunchBytesMax && left.Find(_wanted, Resource.AnyRole) is { } parts)
         {
             var attempt = _waiting.Dequeue();
             _live.Add(attempt.TaskId, attempt);
@@ -61,10 +66,11 @@ internal sealed class BatchPlan
                 Resources = parts,
                 Command = new CommandInfo { Value = attempt.Line.Command },
             });
+            bytes += TaskInfoCodec.Instance.ToProtobuf(tasks[^1], Dialect.V1).Length;
         }
 
-        // What could be used but for --jobs shall come back soon; what is too small only with more beside it.
-        var filters = _waiting.Count == 0 ? NotNeeded : _live.Count >= _jobsMax ? Filters.None : Filters.Default;
+        // What could be used but for these limits shall come back soon; what is too small only with more beside it.
+        var filters = _waiting.Count == 0 ? NotNeeded : _live.Count >= _jobsMax || bytes >= LaunchBytesMax ? Filters.None : Filters.Default;
         return (tasks.ToImmutable(), filters);
     }
 

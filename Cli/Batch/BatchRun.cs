@@ -1,11 +1,13 @@
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Schedulers;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
-using MesosOrleans.Scheduling;
 
 namespace MesosOrleans.Cli.Batch;
 
 /// <summary>Carries out what the plan decides: events in, launches out.</summary>
-internal sealed class BatchRun(MesosScheduler scheduler, BatchPlan plan, BatchOutputs outputs, IBatchProgress progress)
+internal sealed class BatchRun(
+    HttpSchedulerClient scheduler, Sandboxes sandboxes, BatchPlan plan, BatchOutputs outputs, IBatchProgress progress)
 {
     private int _failed;
 
@@ -21,14 +23,13 @@ internal sealed class BatchRun(MesosScheduler scheduler, BatchPlan plan, BatchOu
                     {
                         var (tasks, filters) = plan.Take(offer);
                         scheduler.Accept(offer, tasks, filters);
+                        sandboxes.Remember(offer);
                     }
 
                     break;
                 case SchedulerEvent.TaskUpdated { Update.Status: var status }:
                     Take(status);
                     break;
-                case SchedulerEvent.Error error:
-                    throw new CliException($"the masters ended this framework: {error.Message}");
             }
 
             if (plan.IsDone)

@@ -107,6 +107,9 @@ internal sealed class MasterHttp : IDisposable
     /// <exception cref="MasterUnreachableException">ZooKeeper names no master.</exception>
     public async Task<IReadOnlyList<Uri>> Addresses(CancellationToken cancel) => _masters ??= await _locator.Resolve(cancel);
 
+    /// <summary>A directory that starts from these masters and learns of the others. The caller disposes it.</summary>
+    public GatewayDirectory NewDirectory() => new(_locator.Listed, Tls) { Locator = _locator.Listed.Count == 0 ? _locator : null };
+
     public void Dispose() => _http.Dispose();
 
     private Task<string> Text(string path, CancellationToken cancel) => First(async master =>

@@ -80,6 +80,12 @@ internal sealed class Sandboxes : IDisposable
         _asking.Dispose();
     }
 
+    /// <summary>Takes the agent's address from its offer, which saves reading the state of the whole cluster.</summary>
+    public void Remember(Offer offer)
+    {
+        if (offer.Port != 0) _addresses[offer.SlaveId] = $"{offer.Hostname}:{offer.Port}";
+    }
+
     public async Task<string> AddressOf(SlaveId slave, CancellationToken cancel)
     {
         if (_addresses.TryGetValue(slave, out var known))

@@ -16,9 +16,10 @@ internal sealed class OtherProgram(string project, string assembly)
     /// Turns this process into the other program (exec), so that its input, outputs, signals, process ID and exit code are those of this one, with nothing in between.
     /// Does not return if all goes well.
     /// </summary>
-    public int Become(string[] args)
+    public int Become(string[] args) => Execute(CommandLine(args));
+
+    public static int Execute(string[] line)
     {
-        var line = CommandLine(args);
         _ = NativeMethods.Execute(line[0], [.. line, null]);
         throw new CliException($"cannot start {line[0]}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
     }

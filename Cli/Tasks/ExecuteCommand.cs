@@ -1,4 +1,6 @@
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Processes;
+using MesosOrleans.Cli.Schedulers;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Terminal;
@@ -12,6 +14,11 @@ internal static class ExecuteCommand
 
     public static async Task<int> Run(string[] args)
     {
+        if (!ManagedCli.IsRunning && NamesImage(args))
+        {
+            return await ManagedCli.Become("execute", args);
+        }
+
         if (!ProgramFlags.Read(ExecuteFlags.Set, args, out var values, out var code))
         {
             return code;
@@ -36,7 +43,7 @@ internal static class ExecuteCommand
                 Role = values.Get(ExecuteFlags.Role),
                 Checkpoint = values.Get(ExecuteFlags.Checkpoint),
             };
-            await using var scheduler = await Subscription.Open(values, master, framework, limit.Token);
+            await using var scheduler = await Subscribe(values, master, framework, limit.Token);
             await using var run = new ExecuteRun(scheduler, master, sandboxes, values, task);
             try
             {
@@ -65,4 +72,23 @@ internal static class ExecuteCommand
             return ExitCodes.TimedOut;
         }
     }
+
+    private static bool NamesImage(string[] args)
+    {
+        try
+        {
+            return CommandLine.Read(ExecuteFlags.Set, args).Given.Any(given => given.Flag == TaskFlags.Image);
+        }
+        catch (FlagException)
+        {
+            // ProgramFlags reports it.
+            return false;
+        }
+    }
+
+    private static async Task<ISchedulerClient> Subscribe(
+        FlagValues values, MasterHttp master, FrameworkInfo info, CancellationToken cancel) =>
+        ManagedCli.IsRunning && values.IsGiven(TaskFlags.Image)
+            ? await GatewaySchedulerClient.Subscribe(values.Get(ClusterFlags.Master), master, info, cancel)
+            : await HttpSchedulerClient.Subscribe(master, info, cancel);
 }

@@ -1,17 +1,17 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Schedulers;
 using MesosOrleans.Flags;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
-using MesosOrleans.Scheduling;
 using MesosOrleans.Terminal;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Cli.Tasks;
 
 /// <summary>The life of the one task of <c>mesos execute</c>.</summary>
-internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sandboxes sandboxes, FlagValues values, TaskInfo task)
+internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, Sandboxes sandboxes, FlagValues values, TaskInfo task)
     : IAsyncDisposable
 {
     private readonly Resources _wanted = task.Resources + (task.Executor?.Resources ?? Resources.Empty);
@@ -49,7 +49,6 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
                         _killing ??= KillAfter(delay);
                     if (status.State.IsTerminal())
                     {
-                        // The acknowledgement is sent when the next event is asked for; here the framework ends first.
                         return status;
                     }
 
@@ -139,12 +138,13 @@ internal sealed class ExecuteRun(MesosScheduler scheduler, MasterHttp master, Sa
     {
         if (_isLaunched || ExecuteTask.Place(task, offer, values.Get(ExecuteFlags.Role)) is not { } placed)
         {
-            scheduler.Decline(offer);
+            scheduler.Accept(offer, [], Filters.Default);
             return;
         }
 
         _isLaunched = true;
-        scheduler.Accept(offer, [placed]);
+        scheduler.Accept(offer, [placed], Filters.Default);
+        sandboxes.Remember(offer);
         Say($"launched on slave {offer.SlaveId} ({offer.Hostname})");
         _copying = Task.WhenAll(Copy(offer.SlaveId, "stdout", _output), Copy(offer.SlaveId, "stderr", _errors));
     }

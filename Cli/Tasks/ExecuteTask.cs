@@ -14,6 +14,12 @@ internal static class ExecuteTask
     {
         if (values.Get(ExecuteFlags.Task) is { } task)
         {
+            if (new[] { task.AllocatedRole, task.Executor?.AllocatedRole }
+                .FirstOrDefault(named => named is not null && named != values.Get(ExecuteFlags.Role)) is { } role)
+            {
+                throw new FlagException($"--task has resources that are allocated to role '{role}': give that role as --role");
+            }
+
             Flag[] others = [TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment, TaskFlags.Image];
             return others.FirstOrDefault(values.IsGiven) is { } other
                 ? throw new FlagException($"--task describes the whole task: move --{other.Name} into it")

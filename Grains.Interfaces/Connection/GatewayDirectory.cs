@@ -89,6 +89,9 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <summary>Asked for new addresses when none of the known ones answers.</summary>
     internal MasterLocator? Locator { get; init; }
 
+    /// <summary>The HTTP address of the silo that answered last.</summary>
+    internal Uri Current => _order[0];
+
     /// <summary>More than one gateway was heard of last.</summary>
     internal bool HasSeveral => _known.Count > 1;
 

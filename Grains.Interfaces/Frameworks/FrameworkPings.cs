@@ -8,4 +8,7 @@ public static class FrameworkPings
 
     /// <summary>So many in a row without an answer, and the scheduler counts as gone.</summary>
     public const int MissesMax = 3;
+
+    /// <summary>With this header set to true, an HTTP scheduler promises a call in each <see cref="Interval"/>.</summary>
+    internal const string HeartbeatsHeader = "Mesos-Scheduler-Heartbeats";
 }

@@ -49,7 +49,10 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
             return;
 
         var (info, framework) = (said with { Id = id }, grains.Framework(id));
-        var stream = new SchedulerStream(framework, new SchedulerEvents(info, silo.Scheme), format, together, time, log);
+        var stream = new SchedulerStream(framework, new SchedulerEvents(info, silo.Scheme), format, together, time, log)
+        {
+            ExpectsHeartbeats = http.Request.Headers[FrameworkPings.HeartbeatsHeader] == "true",
+        };
         var self = grains.CreateObjectReference<ISchedulerObserver>(stream);
         Epoch? session = null;
         try

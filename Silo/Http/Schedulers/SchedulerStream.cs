@@ -42,6 +42,9 @@ internal sealed partial class SchedulerStream : ISchedulerObserver
 
     public EventStream<SchedulerEventMessage> Events { get; }
 
+    /// <summary>If true, only the scheduler's own calls show that it is alive. A suspended process keeps its connection open.</summary>
+    public bool ExpectsHeartbeats { get; init; }
+
     /// <summary>Subscribes. Afterwards the stream begins with <paramref name="greeting"/>, or, if the masters refuse, consists of the reason.</summary>
     /// <returns>The session; null if there is none.</returns>
     public async Task<Epoch?> Open(SchedulerSubscription subscription, ISchedulerObserver self, SchedulerEventMessage greeting)
@@ -121,7 +124,7 @@ internal sealed partial class SchedulerStream : ISchedulerObserver
         if (!await _session.Has(epoch))
             return Receipt.UnknownSession;
         _heard = true;
-        return Receipt.Taken;
+        return ExpectsHeartbeats ? Receipt.Busy : Receipt.Taken;
     }
 
     private void Hand(SchedulerEvent happening)

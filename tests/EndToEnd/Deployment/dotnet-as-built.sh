@@ -4,10 +4,12 @@
 here="$(dirname "$0")"
 if [ "${1:-}" = publish ]; then
     project="$(dirname "$2")"
+    [[ "$project $*" != "Cli "*IsNativeBuild* ]] || project=NativeCli
     while [ "$1" != -o ]; do shift; done
     mkdir -p "$2"
     case "$project" in
         ExternalContainerizer) cp -rp "$here/built/ExternalContainerizer/release/native/." "$2" ;;
+        NativeCli) printf '#!/bin/sh\nexec dotnet "${0%%/*}/MesosOrleans.Cli.dll" "$@"\n' > "$2/MesosOrleans.Cli" && chmod +x "$2"/* ;;
         *) cp -rp "$here/built/$project/release/." "$2" ;;
     esac
     # It names folders of the machine that built it, and a silo that finds it wants them. What is published has none.

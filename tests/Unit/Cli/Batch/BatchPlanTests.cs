@@ -11,6 +11,14 @@ public sealed class BatchPlanTests
     private int _offers;
 
     [Fact]
+    public void Long_lines_are_spread_over_offers_so_that_each_launch_fits_in_a_request()
+    {
+        var lines = Enumerable.Range(1, 20).Select(number => new BatchLine(number, new string('x', BatchFile.CommandBytesMax)));
+        var (tasks, filters) = new BatchPlan([.. lines], Resources.Parse("cpus:1"), null, 0).Take(Offer("cpus:20"));
+        Assert.Equal((4, 0), (tasks.Length, filters.RefuseSeconds));
+    }
+
+    [Fact]
     public void An_offer_takes_as_many_lines_as_fit_in_the_order_of_the_file()
     {
         var plan = Plan(lines: 5);
