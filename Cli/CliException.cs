@@ -9,4 +9,7 @@ internal sealed class CliException(string message, int exitCode = ExitCodes.Fail
 
     /// <summary>The masters are recovering, so the same request may succeed later.</summary>
     public bool IsTransient { get; init; }
+
+    /// <summary>The silo answered 404.</summary>
+    public bool IsNotFound { get; init; }
 }

@@ -81,6 +81,7 @@ internal sealed class OperatorClient : IDisposable
             throw new CliException(reason.Length > 0 ? reason : $"the master answers /{path} with status {(int)answer.StatusCode}")
             {
                 IsTransient = answer.StatusCode == HttpStatusCode.ServiceUnavailable,
+                IsNotFound = answer.StatusCode == HttpStatusCode.NotFound,
             };
         }
 

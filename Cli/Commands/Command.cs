@@ -35,4 +35,10 @@ internal enum ArgumentKind
 
     /// <summary>Shells.</summary>
     Shells,
+
+    /// <summary>Services of the cluster.</summary>
+    Services,
+
+    /// <summary>Jobs of the cluster.</summary>
+    Jobs,
 }

@@ -12,6 +12,7 @@ using MesosOrleans.Cli.Processes;
 using MesosOrleans.Cli.Quota;
 using MesosOrleans.Cli.Reservations;
 using MesosOrleans.Cli.SandboxFiles;
+using MesosOrleans.Cli.Services;
 using MesosOrleans.Cli.Settings;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Connection;
@@ -32,6 +33,12 @@ internal static class CommandTable
         new("execute", "Runs one command as a task, and returns its output and exit code.",
             args => ExecuteCommand.Run(args), () => ExecuteFlags.Set),
         new("batch", "Runs each line of a file as a task, across the cluster.", args => BatchCommand.Run(args), () => BatchFlags.Set, ArgumentKind.Files),
+        new("service", "Keeps copies of a program running, and updates them without downtime.",
+            args => CommandGroup.Run("service", ServiceCommands.All, args), () => ServiceCommands.All[0].Flags!())
+            { Subcommands = () => ServiceCommands.All },
+        new("job", "Runs a command on a cron schedule or on request, with retries.",
+            args => CommandGroup.Run("job", JobCommands.All, args), () => JobCommands.All[0].Flags!())
+            { Subcommands = () => JobCommands.All },
         new("ps", "Shows running tasks and their resource usage.", args => PsCommand.Run(args), () => PsCommand.Set),
         new("top", "Shows a cluster and its busiest tasks on a live screen.", args => TopCommand.Run(args), () => TopCommand.Set),
         new("state", "Shows a cluster's agents, frameworks and totals.", args => StateCommand.Run(args), () => StateCommand.Set),

@@ -1,5 +1,6 @@
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Listings;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
@@ -41,15 +42,24 @@ internal static class CompletionCommand
 
     private static async Task Words(string[] words)
     {
-        var tasks = CompletionWords.AskForTasks(words, CommandTable.All) ? await Tasks(words) : [];
-        foreach (var word in CompletionWords.Of(words, CommandTable.All, tasks).Where(word => !word.Text.Any(TerminalText.IsControl)))
+        var tasks = CompletionWords.AskForTasks(words, CommandTable.All)
+            ? await Ask<FoundTask>(words, async (master, cancel) => TaskFinder.All(await master.State(cancel), null))
+            : [];
+        var proposed = CompletionWords.CollectionFor(words, CommandTable.All) is { } collection
+            ? await Ask(words, async (master, cancel) =>
+                from item in Cells.Items(await master.Json($"v2/{collection}", cancel), collection)
+                let name = words[^1].StartsWith('/') ? Cells.Of(item, "id") : Cells.Of(item, "id").TrimStart('/')
+                where name.StartsWith(words[^1], StringComparison.Ordinal)
+                select new CompletionWord(name, Cells.Of(item, "cmd")))
+            : CompletionWords.Of(words, CommandTable.All, tasks);
+        foreach (var word in proposed.Where(word => !word.Text.Any(TerminalText.IsControl)))
         {
             await Console.Out.WriteLineAsync($"{word.Text}\t{TerminalText.Escape(word.Summary)}");
         }
     }
 
     // Where the cluster is not known or does not answer, nothing is proposed: a shell has no place for a message.
-    private static async Task<IReadOnlyList<FoundTask>> Tasks(string[] words)
+    private static async Task<IReadOnlyList<T>> Ask<T>(string[] words, Func<MasterHttp, CancellationToken, Task<IEnumerable<T>>> read)
     {
         try
         {
@@ -62,7 +72,7 @@ internal static class CompletionCommand
 
             using var master = new MasterHttp(values);
             using var limit = new CancellationTokenSource(Patience);
-            return TaskFinder.All(await master.State(limit.Token), null);
+            return [.. await read(master, limit.Token)];
         }
         catch (Exception problem) when (problem is Connection.MasterUnreachableException or CliException or OperationCanceledException or Authentication.CredentialsException or Connection.TlsException)
         {

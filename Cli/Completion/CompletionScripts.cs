@@ -55,7 +55,7 @@ internal static class CompletionScripts
         end
         complete -c mesos -e
         complete -c mesos -f -a '(__mesos_words)'
-        complete -c mesos -F -n '__fish_seen_subcommand_from batch'
+        complete -c mesos -F -n '__fish_seen_subcommand_from batch run plan'
 
         """;
 

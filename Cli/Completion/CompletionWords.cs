@@ -31,6 +31,12 @@ internal static class CompletionWords
     public static bool AskForTasks(IReadOnlyList<string> words, IReadOnlyList<Command> commands) =>
         words.Count > 1 && !words[^1].StartsWith('-') && Find(words, commands)?.Takes == ArgumentKind.Tasks;
 
+    /// <summary>The collection below <c>/v2</c> whose names can stand in the last place, or null.</summary>
+    public static string? CollectionFor(IReadOnlyList<string> words, IReadOnlyList<Command> commands) =>
+        words.Count > 2 && !words[^1].StartsWith('-') && Find(words, commands)?.Subcommands is { } below
+            ? Find([words[1]], below())?.Takes switch { ArgumentKind.Services => "services", ArgumentKind.Jobs => "jobs", _ => null }
+            : null;
+
     private static Command? Find(IReadOnlyList<string> words, IReadOnlyList<Command> commands) => commands.FirstOrDefault(command => command.Name == words[0]);
 
     private static CompletionWord OfCommand(Command command) => new(command.Name, command.Summary);

@@ -2,7 +2,6 @@ using System.Text.Json;
 using MesosOrleans.Cli.Commands;
 using MesosOrleans.Flags;
 using MesosOrleans.Machines;
-using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Machines;
 
@@ -29,26 +28,7 @@ internal static class MaintenanceCommand
         Of("up", "Lets agents register again from machines that are down.", ScheduleCommands.Up, Machines),
     ];
 
-    public static async Task<int> Run(string[] args)
-    {
-        if (args is ["--help" or "-h", ..])
-        {
-            await Console.Out.WriteAsync("Usage: mesos maintenance [COMMAND] [flags]\n\n"
-                + string.Concat(All.Select(command => $"  {command.Name,-15}{command.Summary}\n"))
-                + "\n'mesos maintenance COMMAND --help' lists the flags of a command.\n");
-            return ExitCodes.Ok;
-        }
-
-        var at = Array.FindIndex(args, word => !word.StartsWith('-'));
-        var name = at < 0 ? All[0].Name : args[at];
-        if (Array.Find(All, command => command.Name == name) is { } chosen)
-        {
-            return await chosen.Run([.. args.Where((_, index) => index != at)]);
-        }
-
-        var hint = NearestName.Find(name, All.Select(command => command.Name)) is { } near ? $"; did you mean '{near}'?" : "";
-        return ProgramFlags.Refuse("mesos maintenance", $"unknown command '{TerminalText.Escape(name)}'{hint}");
-    }
+    public static Task<int> Run(string[] args) => CommandGroup.Run("maintenance", All, args);
 
     private static Command Of(string name, string summary, Func<MachinesSession, Task> run, string? positional = null, params Flag[] own)
     {

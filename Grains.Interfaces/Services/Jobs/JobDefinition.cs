@@ -46,16 +46,12 @@ internal sealed record JobDefinition
     [Id(11)]
     public int HistoryLimit { get; init; } = 20;
 
-    /// <summary>The task's fields as the JSON that was given, which the API answers back.</summary>
-    [Id(12)]
-    public string TaskJson { get; init; } = "{}";
-
     /// <summary>The time of the change, which the scheduler sets.</summary>
-    [Id(13)]
+    [Id(12)]
     public DateTimeOffset Version { get; init; }
 
     /// <summary>Who made this version.</summary>
-    [Id(14)]
+    [Id(13)]
     public string? Principal { get; init; }
 }
 

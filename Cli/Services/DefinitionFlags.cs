@@ -1,0 +1,156 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Flags;
+using MesosOrleans.Protocol;
+using MesosOrleans.Terminal;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>The flags that stand for a definition's fields. The silos validate the result, as they do a file.</summary>
+internal sealed class DefinitionFlags
+{
+    private static readonly string[] Amounts = ["cpus", "mem", "disk", "gpus"];
+
+    private static readonly FlagKind<TimeSpan> Duration = FlagKinds.Duration(TimeSpan.Zero, TimeSpan.MaxValue, TimeSpan.FromMinutes(10));
+
+    private static readonly Flag<string?> Name = Word("name", "Name, in lower case. The definition replaces any other of that name.");
+
+    private static readonly Flag<int?> Port = Flag.OptionalValue("port", FlagKinds.Integer(1, 65535, 31080),
+        "Fixed host port, which the agents must offer. By default each copy gets a free one in $PORT0.").FromCommandLineOnly();
+
+    private static readonly Flag<int?> ContainerPort = Flag.OptionalValue("container_port", FlagKinds.Integer(1, 65535, 80),
+        "Port that the image listens on. Gives each copy a bridge network, and maps the host port to this one.").FromCommandLineOnly();
+
+    private static readonly Field[] Common =
+    [
+        Of("id", Name, text => text),
+        Of("cmd", TaskFlags.Command, text => text),
+        Of("container", TaskFlags.Image,
+            image => new JsonObject { ["type"] = "DOCKER", ["docker"] = new JsonObject { ["image"] = image } }),
+        .. Amounts.Select(name => Of(name, TaskFlags.Resources, resources => Amount(resources, name))),
+        Of("env", TaskFlags.Environment, Pairs),
+        Of("labels", Flag.Of("labels",
+            new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of texts", TaskEnvironment.Parse), "{}",
+            "Labels, for example for a load balancer.").FromCommandLineOnly(), Pairs),
+        Of("constraints", Word("constraints", "Where tasks may run, for example 'hostname:UNIQUE;rack:LIKE:r[12]'."), Constraints),
+        Of("role", Word("role", "Role of the tasks."), text => text),
+        Of("user", Word("user", "Unix user of the tasks."), text => text),
+    ];
+
+    private readonly Field[] _fields;
+
+    private DefinitionFlags(params Field[] own) => _fields = [.. Common, .. own];
+
+    public static DefinitionFlags Service { get; } = new(
+        Number("instances", "instances", 1, "Number of copies."),
+        Switch("everyAgent", "every_agent", false, "Runs one copy on every agent that meets the constraints."),
+        new("container/portMappings", ContainerPort, values => new JsonArray(
+            new JsonObject { ["containerPort"] = values.Get(ContainerPort), ["hostPort"] = values.Get(Port) ?? 0 })),
+        new("networks", ContainerPort, _ => new JsonArray(new JsonObject { ["mode"] = "container/bridge" })),
+        new("portDefinitions", Port,
+            values => values.IsGiven(ContainerPort) ? null : new JsonArray(new JsonObject { ["port"] = values.Get(Port) })),
+        new("requirePorts", Port, values => values.IsGiven(ContainerPort) ? null : true),
+        Of("healthChecks", Word("health_path", "HTTP path to check every 2 s. Five failures in a row replace a copy."), HealthCheck),
+        Number("rollout/canaries", "canaries", 0, "New copies that run beside the old ones until 'mesos service promote'."),
+        Switch("rollout/autoPromote", "auto_promote", false, "Promotes canaries as soon as they are healthy."),
+        Switch("rollout/autoRevert", "auto_revert", true, "Goes back to the last good version if the update fails."),
+        Seconds("rollout/deadlineSeconds", "deadline", "Fails the deployment after this time without progress."),
+        Seconds("rollout/minHealthySeconds", "min_healthy_time", "Time that a new copy must stay healthy before it counts."));
+
+    public static DefinitionFlags Job { get; } = new(
+        Of("cron", Word("cron", "Schedule, for example '30 2 * * *'. Without one, the job runs now."), text => text),
+        Of("timeZone", Word("time_zone", "Time zone of the schedule, for example Europe/Berlin. Defaults to UTC."), text => text),
+        Of("overlap", Flag.Choice("overlap", "forbid", "What to do if a run is due while another is active.", "forbid", "allow", "replace")
+            .FromCommandLineOnly(), text => text),
+        Of("missed", Flag.Choice("missed", "skip", "What to do with a run that is past its starting deadline.", "skip", "run")
+            .FromCommandLineOnly(), text => text),
+        Seconds("startingDeadlineSeconds", "starting_deadline", "How late a run may start after an outage. Defaults to 15mins."),
+        Number("retries", "retries", 0, "Further attempts after a failed one."),
+        Seconds("retryDelaySeconds", "retry_delay", "Delay before the first retry, which then doubles. Defaults to 10secs."),
+        Seconds("timeLimitSeconds", "time_limit", "Kills an attempt after this time. Unlimited by default."));
+
+    public IEnumerable<Flag> Flags => _fields.Select(one => one.Flag).Distinct();
+
+    /// <summary>The definition from the file or the flags, and a function that says where the user gave the field at a path.</summary>
+    public (JsonNode Definition, Func<string, string> Locate) Read(FlagValues values)
+    {
+        var given = Array.FindAll(_fields, one => values.IsGiven(one.Flag));
+        if (values.Positional is [var name])
+        {
+            var file = given is [] ? DefinitionFile.Read(name)
+                : throw Bad($"give either the file '{name}' or flags such as --{given[0].Flag.Name}; with flags, the name is --name");
+            return (file.Root, path => $"{file.Locate(path)}: {path}");
+        }
+
+        if (!values.IsGiven(Name) || !(values.IsGiven(TaskFlags.Command) || values.IsGiven(TaskFlags.Image)))
+        {
+            throw Bad("give a YAML or JSON file, or --name with --command or --docker_image");
+        }
+
+        if (given.Any(one => one.Flag == ContainerPort) && !values.IsGiven(TaskFlags.Image))
+        {
+            throw Bad("--container_port needs --docker_image; a plain command listens on $PORT0");
+        }
+
+        JsonObject definition = [];
+        foreach (var one in given)
+        {
+            if (one.Value(values) is { } value)
+            {
+                var steps = one.Path.Split('/');
+                (steps is [var parent, _] ? definition[parent] ??= new JsonObject() : definition)[steps[^1]] = value;
+            }
+        }
+
+        return (definition, path => Array.FindLast(_fields, one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
+            ? $"--{at.Flag.Name}"
+            : path);
+    }
+
+    private static CliException Bad(string message) => new(message, ExitCodes.BadUsage);
+
+    private static Flag<string?> Word(string name, string help) => Flag.Optional(name, FlagKinds.Word, help).FromCommandLineOnly();
+
+    private static Field Of<T>(string path, Flag<T> flag, Func<T, JsonNode?> json) => new(path, flag, values => json(values.Get(flag)));
+
+    private static Field Number(string path, string name, int usual, string help) =>
+        Of(path, Flag.Integer(name, usual, help).FromCommandLineOnly(), number => number);
+
+    private static Field Switch(string path, string name, bool usual, string help) =>
+        Of(path, Flag.Bool(name, usual, help).FromCommandLineOnly(), on => on);
+
+    private static Field Seconds(string path, string name, string help) =>
+        Of(path, Flag.OptionalValue(name, Duration, help).FromCommandLineOnly(), time => time?.TotalSeconds);
+
+    private static JsonNode? Amount(Resources resources, string name) =>
+        resources.List.FirstOrDefault(one => !Amounts.Contains(one.Name) || one.Role != Resource.AnyRole || !char.IsDigit(one.ValueText[0]))
+            is { } other ? throw Bad($"--resources cannot have '{other}': give amounts of cpus, mem, disk and gpus, and the role in --role")
+        : resources.List.FirstOrDefault(one => one.Name == name) is { } found ? JsonNode.Parse(found.ValueText)
+        : null;
+
+    private static JsonObject Pairs(ImmutableArray<EnvironmentVariable> pairs) =>
+        pairs.CountBy(pair => pair.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice
+            ? throw Bad($"'{twice}' is given twice in --env or --labels: remove one")
+            : new(pairs.Select(pair => KeyValuePair.Create(pair.Name, (JsonNode?)pair.Value)));
+
+    private static JsonArray Constraints(string? text) => new(
+    [
+        .. text!.Split([';', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(one => new JsonArray([.. one.Split(':', 3).Select(part => (JsonNode)part)])),
+    ]);
+
+    // Marathon's defaults would keep a deployment waiting for over a minute.
+    private static JsonArray HealthCheck(string? path) => new(new JsonObject
+    {
+        ["protocol"] = "MESOS_HTTP",
+        ["path"] = path,
+        ["delaySeconds"] = 0,
+        ["intervalSeconds"] = 2,
+        ["timeoutSeconds"] = 5,
+        ["maxConsecutiveFailures"] = 5,
+    });
+
+    private sealed record Field(string Path, Flag Flag, Func<FlagValues, JsonNode?> Value);
+}

@@ -1,0 +1,143 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>The subcommands of <c>mesos service</c>.</summary>
+internal static class ServiceCommands
+{
+    private static readonly Flag<bool> Force = Flag.Bool("force", false, "Cancels a deployment that is in the way.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> Group = Flag.Bool("group", false, "Stops all services of the group NAME.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> DestroyVolumes =
+        Flag.Bool("destroy_volumes", false, "Allows the removal of services with persistent volumes and their data.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> To =
+        Flag.Optional("to", FlagKinds.Word, "A version from 'mesos service versions'.").FromCommandLineOnly();
+
+    private static readonly Flag[] Waiting = [ServiceSession.Wait, ServiceSession.Timeout];
+
+    public static readonly Command[] All =
+    [
+        Of("list", "Lists the services. This is the default.", List),
+        Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML or Marathon's JSON.", Run,
+            [.. DefinitionFlags.Service.Flags, Force, DestroyVolumes, .. Waiting]),
+        Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags]),
+        Of("status NAME", "Shows a service, its last deployment and its copies.", Status),
+        Of("scale NAME COPIES", "Changes the number of copies.", Scale, [Force, .. Waiting]),
+        Of("restart NAME", "Replaces all copies by a rolling update.", Restart, [Force, .. Waiting]),
+        Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Promote, Waiting),
+        Of("versions NAME", "Lists the stored versions, newest first.", Versions),
+        Of("rollback NAME", "Undoes the deployment under way, or goes back to the previous version.", Rollback, [To, Force, .. Waiting]),
+        Of("stop NAME", "Stops all copies and removes the service.", Stop, [Group, DestroyVolumes, .. Waiting]),
+    ];
+
+    private static Command Of(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] own) =>
+        ServiceSession.Command("service", usage, summary, run, ArgumentKind.Services, own);
+
+    private static string Forced(ServiceSession session) => session.Values.Get(Force) ? "force=true" : "force=false";
+
+    private static async Task List(ServiceSession session)
+    {
+        var services = (await session.Get("services")).Items("services");
+        session.Print(ServiceText.Table(services), ListingText.Json(services));
+    }
+
+    private static async Task Status(ServiceSession session)
+    {
+        var service = await session.Get($"services/{session.Name}");
+        var reason = service.Count("waiting") > 0 ? await session.Explain(WaitQuery.ForService(service.Cell("id"))) : null;
+        session.Print(ServiceText.Status(service, reason), service.GetRawText());
+    }
+
+    private static async Task Versions(ServiceSession session)
+    {
+        List<JsonElement> versions = [];
+        foreach (var version in (await session.Get($"apps/{session.Name}/versions")).Items("versions"))
+        {
+            versions.Add(await session.Get($"apps/{session.Name}/versions/{version}"));
+        }
+
+        session.Print(ServiceText.Versions(versions), ListingText.Json(versions));
+    }
+
+    private static async Task Plan(ServiceSession session)
+    {
+        var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
+        var changes = await DryRun(session, definition, locate);
+        session.Print(ServiceText.Plan(changes), ListingText.Json(changes));
+    }
+
+    private static async Task<JsonElement[]> DryRun(ServiceSession session, JsonNode definition, Func<string, string> locate) =>
+        (await session.Send(HttpMethod.Post, "services?dryRun=true&force=true", definition, locate)).Items("changes");
+
+    private static async Task Run(ServiceSession session)
+    {
+        var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
+        foreach (var removed in (await DryRun(session, definition, locate)).Where(change => change.Text("action") == "stop"))
+        {
+            ProtectVolumes(session, await session.Get($"services{removed.Cell("id")}"));
+        }
+
+        var result = await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
+        var changes = result.Items("changes");
+        Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));
+        await DeploymentWatch.Show(session, result.Cell("deploymentId"), changes.Select(change => change.Cell("id")));
+    }
+
+    private static Task Scale(ServiceSession session) =>
+        int.TryParse(session.Values.Positional[1], NumberStyles.None, CultureInfo.InvariantCulture, out var copies)
+            ? Deploy(session, HttpMethod.Patch, $"apps/{session.Name}?{Forced(session)}", new JsonObject { ["instances"] = copies })
+            : throw new CliException($"'{session.Values.Positional[1]}' is not a number of copies: expected 0 or more", ExitCodes.BadUsage);
+
+    private static Task Restart(ServiceSession session) =>
+        Deploy(session, HttpMethod.Post, $"apps/{session.Name}/restart?{Forced(session)}");
+
+    private static Task Rollback(ServiceSession session) => Deploy(session, HttpMethod.Post,
+        $"services/{session.Name}/rollback?{Forced(session)}"
+        + (session.Values.Get(To) is { } version ? $"&version={Uri.EscapeDataString(version)}" : ""));
+
+    private static async Task Promote(ServiceSession session)
+    {
+        var service = await session.Get($"services/{session.Name}");
+        var id = service.Items("deployments") is [var running, ..] ? running.Cell("id")
+            : throw new CliException($"{service.Cell("id")} has no deployment under way, so it has no canaries to promote");
+        await session.Send(HttpMethod.Post, $"deployments/{id}/promote");
+        await DeploymentWatch.Show(session, id, []);
+    }
+
+    private static async Task Stop(ServiceSession session)
+    {
+        var isGroup = session.Values.Get(Group);
+        var services = isGroup
+            ? (await session.Get("services")).Items("services")
+                .Where(one => one.Cell("id").StartsWith($"/{session.Name}/", StringComparison.Ordinal))
+            : [await session.Get($"services/{session.Name}")];
+        foreach (var service in services)
+        {
+            ProtectVolumes(session, service);
+        }
+
+        await Deploy(session, HttpMethod.Delete, $"{(isGroup ? "groups" : "apps")}/{session.Name}?force=true");
+    }
+
+    private static void ProtectVolumes(ServiceSession session, JsonElement service)
+    {
+        var volumes = service.Field("container")?.Items("volumes") ?? [];
+        if (!session.Values.Get(DestroyVolumes) && volumes.Any(volume => volume.Field("persistent") is not null))
+        {
+            throw new CliException($"removing {service.Cell("id")} would destroy its persistent volumes: confirm with --destroy_volumes, "
+                + "or scale it to 0 to keep the data");
+        }
+    }
+
+    private static async Task Deploy(ServiceSession session, HttpMethod method, string route, JsonNode? body = null) =>
+        await DeploymentWatch.Show(session, (await session.Send(method, route, body)).Cell("deploymentId"), [$"/{session.Name}"]);
+}

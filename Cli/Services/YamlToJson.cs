@@ -1,0 +1,143 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>
+/// Converts YAML definitions to the JSON that the silos read. The field decides what an unquoted value means, so that
+/// <c>VERSION: 1.10</c> and <c>COUNTRY: no</c> stay the text that was typed.
+/// </summary>
+internal sealed class YamlToJson(string text, DefinitionFile file)
+{
+    /// <summary>Aliases of aliases grow exponentially.</summary>
+    private const int MaxValues = 1_000_000;
+
+    private static readonly HashSet<string> TextFields =
+    [
+        "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
+        "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone",
+    ];
+
+    private readonly List<ParsingEvent> _events = [];
+
+    /// <summary>From the index of each alias in <see cref="_events"/> to the index of the value that it repeats.</summary>
+    private readonly Dictionary<int, int> _aliases = [];
+
+    private int _values;
+
+    /// <summary>The only document, or an array of the documents that are not empty.</summary>
+    public JsonNode? Read()
+    {
+        Parse();
+        List<JsonNode> documents = [];
+        for (var at = 0; at < _events.Count;)
+        {
+            if (_events[at++] is DocumentStart && Value(ref at, isText: false, depth: 0) is { } document)
+            {
+                documents.Add(document);
+            }
+        }
+
+        return documents is [var only] ? only : new JsonArray([.. documents]);
+    }
+
+    private static JsonNode? Convert(Scalar scalar, bool isText) => scalar.Value.ToUpperInvariant() switch
+    {
+        _ when scalar.Style != ScalarStyle.Plain || !scalar.Tag.IsEmpty => (JsonNode)scalar.Value,
+        "" or "~" or "NULL" => null,
+        _ when isText => scalar.Value,
+        "TRUE" or "YES" or "ON" => true,
+        "FALSE" or "NO" or "OFF" => false,
+        var value when decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) => number,
+        _ => scalar.Value,
+    };
+
+    private void Parse()
+    {
+        using var reader = new StringReader(text);
+        var parser = new Parser(reader);
+        Dictionary<AnchorName, int> anchors = [];
+        try
+        {
+            while (parser.MoveNext())
+            {
+                switch (parser.Current)
+                {
+                    case NodeEvent { Tag.IsEmpty: false } node when node.Tag != "tag:yaml.org,2002:str":
+                        throw file.Error(node.Start.Line, "YAML tags are not supported: quote a value that starts with '!'");
+                    case NodeEvent { Anchor.IsEmpty: false } node:
+                        anchors[node.Anchor] = _events.Count;
+                        break;
+                    case AnchorAlias alias:
+                        _aliases[_events.Count] = anchors.TryGetValue(alias.Value, out var target) ? target
+                            : throw file.Error(alias.Start.Line, $"there is no anchor '{alias.Value}': quote a value that starts with '*'");
+                        break;
+                }
+
+                _events.Add(parser.Current!);
+            }
+        }
+        catch (Exception e) when (e is YamlException or InvalidOperationException)
+        {
+            throw file.Error((e as YamlException)?.End.Line ?? parser.Current?.End.Line ?? 1,
+                $"invalid YAML: {e.Message} Indent with spaces, and quote a value that contains ': ' or starts with a sign such as '*'.");
+        }
+    }
+
+    private JsonNode? Value(ref int at, bool isText, int depth)
+    {
+        var first = _events[at++];
+        if (depth > DefinitionFile.MaxDepth || ++_values > MaxValues)
+        {
+            throw file.Error(first.Start.Line, "the definition is too deep or too large: check its aliases");
+        }
+
+        switch (first)
+        {
+            case AnchorAlias:
+                var target = _aliases[at - 1];
+                return Value(ref target, isText, depth + 1);
+            case Scalar scalar:
+                return file.Mark(Convert(scalar, isText), first.Start.Line);
+            case SequenceStart:
+                JsonArray items = [];
+                while (_events[at] is not SequenceEnd)
+                {
+                    items.Add(Value(ref at, isText, depth + 1));
+                }
+
+                at++;
+                return file.Mark(items, first.Start.Line);
+            default:
+                return file.Mark(Mapping(ref at, isText, depth), first.Start.Line);
+        }
+    }
+
+    private JsonObject Mapping(ref int at, bool isText, int depth)
+    {
+        JsonObject fields = [];
+        List<KeyValuePair<string, JsonNode?>> inherited = [];
+        while (_events[at++] is not MappingEnd and var next)
+        {
+            var key = next as Scalar ?? throw file.Error(next.Start.Line, "expected a field name: quote a value that starts with '{'");
+            var value = Value(ref at, isText || TextFields.Contains(key.Value), depth + 1);
+            if (key is not { Value: "<<", Style: ScalarStyle.Plain })
+            {
+                file.AddField(fields, key.Value, value, key.Start.Line);
+                continue;
+            }
+
+            foreach (var item in value as JsonArray ?? new JsonArray(value))
+            {
+                var source = item as JsonObject ?? throw file.Error(key.Start.Line, "'<<' needs a mapping, as in '<<: *defaults'");
+                inherited.AddRange(source);
+                source.Clear(); // A node can have only one parent.
+            }
+        }
+
+        inherited.ForEach(field => fields.TryAdd(field.Key, field.Value));
+        return fields;
+    }
+}
