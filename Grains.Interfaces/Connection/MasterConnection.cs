@@ -38,9 +38,9 @@ public sealed partial class MasterConnection : IAsyncDisposable
     /// <summary>As a generic host gives its services.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(30);
 
-    private readonly ServiceProvider _services;
-    private readonly GatewayDirectory _directory;
-    private readonly ClientAuthentication _authentication;
+    private readonly ServiceProvider? _services;
+    private readonly GatewayDirectory? _directory;
+    private readonly ClientAuthentication? _authentication;
     private readonly long _foundAt;
 
     private MasterConnection(ServiceProvider services, GatewayDirectory directory, ClientAuthentication authentication, TimeSpan responseTimeout, long foundAt)
@@ -52,6 +52,9 @@ public sealed partial class MasterConnection : IAsyncDisposable
         _authentication = authentication;
         Client = services.GetRequiredService<IClusterClient>();
     }
+
+    /// <summary>For a framework that runs inside a silo. The client stays the silo's, which calls <see cref="RaiseChanged"/>.</summary>
+    internal MasterConnection(IClusterClient client) => Client = client;
 
     /// <summary>Raised when silos or gateways were lost or found: a session may be in doubt, and a call that is under way may never be answered.</summary>
     public event Action? Changed;
@@ -66,7 +69,7 @@ public sealed partial class MasterConnection : IAsyncDisposable
     internal TimeSpan SinceFound => TimeProvider.System.GetElapsedTime(_foundAt);
 
     /// <summary>As far as was heard, a grain may live in another silo than the one that a call to it goes to.</summary>
-    internal bool HasSeveralSilos => _directory.HasSeveral;
+    internal bool HasSeveralSilos => _directory is { HasSeveral: true };
 
     /// <summary>Connects.</summary>
     /// <param name="master">See <see cref="MasterAddress"/>; or the <c>zk://</c> URL where the silos announce themselves.</param>
@@ -115,14 +118,21 @@ public sealed partial class MasterConnection : IAsyncDisposable
     }
 
     /// <summary>Why the masters do not take this program, for good; null while they may.</summary>
-    public string? Refusal => _authentication.Refusal;
+    public string? Refusal => _authentication?.Refusal;
 
     /// <summary>A grain did not answer: the gateway may be that of a silo which does not know that the others go on without it. See <see cref="GatewayDirectory.Doubt"/>.</summary>
-    public void Doubt() => _directory.Doubt();
+    public void Doubt() => _directory?.Doubt();
+
+    internal void RaiseChanged() => Changed?.Invoke();
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        if (_authentication is null)
+        {
+            return;
+        }
+
         using var directory = _directory;
         await _authentication.DisposeAsync();
         await using (_services)

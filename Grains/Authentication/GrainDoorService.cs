@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using MesosOrleans.Authorization;
+using MesosOrleans.Frameworks;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -45,6 +46,8 @@ public sealed partial class GrainDoorService(
             case DoorVerdict.NotTheOwner:
                 LogRefused(log, principal!, $"{context.InterfaceName}.{context.MethodName}", $"{context.TargetId}", "of another principal");
                 throw new NotAuthorizedException($"{context.TargetId} belongs to another principal than {principal}");
+            case DoorVerdict.Open when rule is Callers.Frameworks && ConcernsHostedFramework(context):
+                throw new NotAuthorizedException(HostedFramework.Refusal);
             case DoorVerdict.Open when ActionOf(rule, context) is { } action && !authorization.AllowsAll(action, principal):
                 // A refusal ends an agent and its tasks, so one whose session has only expired must get the chance to renew it.
                 throw principal is null
@@ -61,6 +64,10 @@ public sealed partial class GrainDoorService(
         ArgumentNullException.ThrowIfNull(method);
         return method.GetCustomAttribute<CallableByAttribute>()?.Callers;
     }
+
+    private static bool ConcernsHostedFramework(IIncomingGrainCallContext call) => call.Grain is IOwned { Owner: HostedFramework.Principal }
+        || (call.MethodName == nameof(IFrameworkGrain.Subscribe)
+            && call.Request.GetArgument(0) is SchedulerSubscription subscription && HostedFramework.IsClaimedBy(subscription));
 
     private static AclAction? ActionOf(Callers? callers, IIncomingGrainCallContext call) => (callers, call.InterfaceMethod.Name) switch
     {

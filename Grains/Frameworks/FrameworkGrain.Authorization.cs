@@ -41,7 +41,16 @@ public sealed partial class FrameworkGrain
     }
 
     /// <summary>A scheduler that speaks HTTP was authenticated by the silo that subscribes for it; a session, where the call has one, says more than its sender.</summary>
-    private static string? PrincipalOf(SchedulerSubscription subscription) => Caller.Principal ?? subscription.Http?.Principal;
+    private static string? PrincipalOf(SchedulerSubscription subscription) =>
+        HostedFramework.IsClaimedBy(subscription) ? HostedFramework.Principal : Caller.Principal ?? subscription.Http?.Principal;
+
+    private bool Allows(AclAction action, string? target) =>
+        _state.State.Principal == HostedFramework.Principal || _authorization.Allows(action, Principal, target);
+
+    private string? Forbids(SchedulerSubscription subscription, string? principal, string? owner) =>
+        HostedFramework.IsClaimedBy(subscription) ? null
+        : new[] { principal, owner, subscription.Info.Principal }.Contains(HostedFramework.Principal) ? HostedFramework.Refusal
+        : Forbids(subscription.Info, principal, owner);
 
     private string? Forbids(FrameworkInfo info, string? principal, string? owner) => FrameworkValidation.JudgePrincipal(info, principal, owner)
         ?? (info.AllRoles().FirstOrDefault(role => !_authorization.Allows(AclAction.RegisterFrameworks, principal ?? info.Principal, role)) is { } role ? $"Not authorized to use role '{role}'" : null);
@@ -53,7 +62,7 @@ public sealed partial class FrameworkGrain
         {
             LogRootRefused(_log, Principal ?? "(nobody)", AclAction.RunTasks.Name, user);
         }
-        else if (_authorization.Allows(AclAction.RunTasks, Principal, user))
+        else if (Allows(AclAction.RunTasks, user))
         {
             return null;
         }

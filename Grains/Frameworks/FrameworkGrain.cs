@@ -88,7 +88,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
-        _machine.Operations.Allows = (action, target) => _authorization.Allows(action, Principal, target);
+        _machine.Operations.Allows = Allows;
         _lifecycle = new FrameworkLifecycle(Id, _machine);
         _refused = new RefusedCalls(Id, _time, _log);
         await _state.Load();
@@ -123,7 +123,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         var principal = PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
-        if ((plan.Refusal ?? Forbids(subscription.Info, principal, owner)) is { } refusal)
+        if ((plan.Refusal ?? Forbids(subscription, principal, owner)) is { } refusal)
         {
             LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);
             if (isListed && (owner is null || owner == principal))

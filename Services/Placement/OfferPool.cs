@@ -8,7 +8,15 @@ internal sealed class OfferPool(Offer offer)
 {
     public Offer Offer => offer;
 
+    public AgentPlace Place { get; } = new(offer.Hostname, offer.Attributes);
+
+    /// <summary>The agent's scheduled maintenance is near or under way.</summary>
+    public bool IsInMaintenance { get; init; }
+
     public Resources Left { get; private set; } = offer.Resources;
+
+    /// <summary>These are applied before the launches.</summary>
+    public List<OfferOperation> Operations { get; } = [];
 
     public List<TaskInfo> Launches { get; } = [];
 
@@ -16,5 +24,14 @@ internal sealed class OfferPool(Offer offer)
     {
         Left -= task.Resources;
         Launches.Add(task);
+    }
+
+    public void Apply(OfferOperation operation, Resources consumed, Resources produced)
+    {
+        if (!consumed.IsEmpty)
+        {
+            Left = Left - consumed + produced;
+            Operations.Add(operation);
+        }
     }
 }
