@@ -1,0 +1,103 @@
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Reads and validates a whole app, with the defaults of Marathon 1.10.</summary>
+internal static class AppReader
+{
+    /// <summary>The <see cref="ServiceDefinition.Verbatim"/> of an app that says <c>requirePorts</c>, which ports need not show.</summary>
+    public const string RequiresPorts = "requirePorts";
+
+    /// <summary>Catches a slip of the keyboard before it fills the cluster.</summary>
+    public const int MaxInstances = 100_000;
+
+    private static readonly string[] ReadOnlyFields =
+    [
+        "version", "versionInfo", "tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy", "taskStats", "deployments",
+        "lastTaskFailure", "readinessCheckResults", "wanted", "waiting", "delayedUntil", "stableVersion", "lastDeployment", "reserved",
+    ];
+
+    /// <summary>Ten minutes, plus the time that a copy may take to pass its checks.</summary>
+    public static double DefaultDeadline(ServiceDefinition app) => 600 + app.Update.MinHealthySeconds
+        + app.HealthChecks.Select(check => Math.Max(check.GracePeriodSeconds, check.DelaySeconds + check.IntervalSeconds)).Append(0).Max();
+
+    public static ServiceDefinition Read(JsonFields app, string group = ServiceIds.Root)
+    {
+        app.AllowReadOnly(ReadOnlyFields);
+        app.Unsupported("containers", "pods are not available; define an app for each container");
+        var id = ServiceIds.Resolve(app.RequiredText("id"), group);
+        if (ServiceIds.Validate(id) is { } error) app.Error("id", error);
+        app.Check(ServiceIds.IsBelow(id, group), "id", $"must be below the group '{group}'");
+        var isRoute = id.Split('/') is [_, _, .., "tasks" or "versions" or "restart"];
+        app.Check(!isRoute, "id", "must not end in /tasks, /versions or /restart, which are routes");
+
+        var task = TaskReader.Read(app, isService: true);
+        var volumes = ContainerReader.ReadPersistentVolumes(app);
+        var defaults = new ServiceDefinition { Id = id, Task = task };
+        var service = defaults with
+        {
+            Instances = app.Integer("instances", 0, MaxInstances) ?? defaults.Instances,
+            EveryAgent = app.Bool("everyAgent") ?? false,
+            HealthChecks = CheckReader.ReadHealth(app, task),
+            ReadinessCheck = CheckReader.ReadReadiness(app, task),
+            Volumes = volumes,
+            Dependencies = ServiceIds.ReadDependencies(app, id),
+            Update = ReadUpdatePolicy(app, isResident: !volumes.IsEmpty),
+            BackoffSeconds = app.Number("backoffSeconds") ?? defaults.BackoffSeconds,
+            BackoffFactor = app.Number("backoffFactor", 1) ?? defaults.BackoffFactor,
+            MaxLaunchDelaySeconds = app.Number("maxLaunchDelaySeconds") ?? defaults.MaxLaunchDelaySeconds,
+            Unreachable = ReadUnreachable(app, isResident: !volumes.IsEmpty),
+            KillOldestFirst = app.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
+            Verbatim = app.Bool("requirePorts") is true ? RequiresPorts : null,
+        };
+        Validate(app, service);
+        var deadline = app.Object("rollout").Number("deadlineSeconds") ?? DefaultDeadline(service);
+        return service with { Update = service.Update with { DeadlineSeconds = deadline > 0 ? deadline : null } };
+    }
+
+    private static UpdatePolicy ReadUpdatePolicy(JsonFields app, bool isResident)
+    {
+        var (strategy, rollout) = (app.Object("upgradeStrategy"), app.Object("rollout"));
+        var policy = new UpdatePolicy
+        {
+            MinimumHealthCapacity = strategy.Number("minimumHealthCapacity", 0, 1) ?? (isResident ? 0.5 : 1),
+            MaximumOverCapacity = strategy.Number("maximumOverCapacity", 0, 1) ?? (isResident ? 0 : 1),
+            Canaries = rollout.Integer("canaries", 0, MaxInstances) ?? 0,
+            AutoPromote = rollout.Bool("autoPromote") ?? false,
+            AutoRevert = rollout.Bool("autoRevert") ?? true,
+            MinHealthySeconds = rollout.Number("minHealthySeconds") ?? 0,
+        };
+        strategy.Check(!isResident || policy.MaximumOverCapacity == 0, "maximumOverCapacity", "must be 0 with persistent volumes");
+        rollout.Check(!isResident || policy.Canaries == 0, "canaries", "must be 0 with persistent volumes");
+        rollout.Check(!policy.AutoPromote || policy.Canaries > 0, "autoPromote", "needs canaries");
+        var deadline = rollout.Number("deadlineSeconds") ?? 0;
+        rollout.Check(deadline == 0 || deadline > policy.MinHealthySeconds, "deadlineSeconds", "must be more than minHealthySeconds");
+        return policy;
+    }
+
+    private static UnreachableStrategy? ReadUnreachable(JsonFields app, bool isResident)
+    {
+        var residency = app.Object("residency");
+        app.Check(isResident || !app.Has("residency"), "residency", "needs a persistent volume");
+        residency.Choice("taskLostBehavior", "WAIT_FOREVER");
+        // The timeout belongs to the other behaviour, but Marathon wrote it with both.
+        residency.Integer("relaunchEscalationTimeoutSeconds");
+
+        const string Field = "unreachableStrategy";
+        if (app.Node(Field)?.ToString() == "disabled" || (isResident && !app.Has(Field))) return null;
+        app.Check(!isResident, Field, "must be \"disabled\" with persistent volumes");
+        var inactive = app.Object(Field).Number("inactiveAfterSeconds") ?? 0;
+        var expunge = app.Object(Field).Number("expungeAfterSeconds", min: inactive) ?? inactive;
+        return new UnreachableStrategy { InactiveAfterSeconds = inactive, ExpungeAfterSeconds = expunge };
+    }
+
+    private static void Validate(JsonFields app, ServiceDefinition service)
+    {
+        app.Check(!service.EveryAgent || service.Instances <= 1, "instances", "must be 1 with everyAgent, or 0 to suspend the service");
+        if (!service.Task.Labels.Any(label => label is { Key: "MARATHON_SINGLE_INSTANCE_APP", Value: "true" })) return;
+
+        const string Reason = "with the label MARATHON_SINGLE_INSTANCE_APP";
+        app.Check(service.Instances <= 1, "instances", $"must be 0 or 1 {Reason}");
+        app.Check(!service.EveryAgent, "everyAgent", $"must be false {Reason}");
+        app.Check(service.Update.Canaries == 0, "rollout/canaries", $"must be 0 {Reason}");
+        app.Check(service.Update is { MinimumHealthCapacity: 0, MaximumOverCapacity: 0 }, "upgradeStrategy", $"must be 0 and 0 {Reason}");
+    }
+}

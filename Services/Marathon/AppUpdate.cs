@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Applies a request's app to the stored one.</summary>
+internal static class AppUpdate
+{
+    private static readonly (string Given, string Replaced)[] Alternatives =
+        [("cmd", "args"), ("args", "cmd"), ("uris", "fetch"), ("ports", "portDefinitions"), ("ipAddress", "networks")];
+
+    /// <summary>A partial update: a field that is given replaces the stored one whole, and the others stay.</summary>
+    public static JsonObject Merge(ServiceDefinition stored, JsonObject update)
+    {
+        var app = AppWriter.WriteSettings(stored);
+        // These defaults depend on other fields, so they are computed again.
+        if (stored.Task.Role == "*") app.Remove("role");
+        if (stored.Update.DeadlineSeconds == AppReader.DefaultDeadline(stored)) app["rollout"]!.AsObject().Remove("deadlineSeconds");
+
+        foreach (var (given, replaced) in Alternatives)
+        {
+            var isNoCommand = given is "cmd" or "args" && update[given]?.ToString() is "" or "[]";
+            if (update[given] is not null && !isNoCommand) app.Remove(replaced);
+        }
+
+        var fields = new JsonFields(update, "", new FieldErrors());
+        if (fields.Object("container").Object("docker").Has("network")) app.Remove("networks");
+        if (ContainerReader.ReadNetwork(fields).Mode != DockerNetwork.Host) app.Remove("portDefinitions");
+        return app.With([.. update.Select(one => (one.Key, one.Value?.DeepClone()))]);
+    }
+
+    /// <summary>The edit that puts a definition, unless the service has changed since <paramref name="stored"/> was read.</summary>
+    public static ServiceEdit Edit(ServiceDefinition? stored, ServiceDefinition next) => new()
+    {
+        Id = next.Id,
+        Definition = stored is null ? next : KeepRandomPorts(stored, next),
+        MustBeNew = stored is null,
+        ExpectedVersion = stored?.Version,
+    };
+
+    // With requirePorts, port 0 is answered as its assigned service port. Sending that back must not turn it into a fixed host port.
+    private static ServiceDefinition KeepRandomPorts(ServiceDefinition stored, ServiceDefinition next)
+    {
+        if (stored.Verbatim != AppReader.RequiresPorts) return next;
+        var random = stored.Task.Ports.Where(port => port.HostPort == 0).Select(port => port.Port).ToHashSet();
+        var ports = next.Task.Ports.Select(one => one.ContainerPort is null && random.Contains(one.Port) ? one with { HostPort = 0 } : one);
+        return next with { Task = next.Task with { Ports = [.. ports] } };
+    }
+}

@@ -1,0 +1,56 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Protocol;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Writes what <see cref="AppReader"/> reads.</summary>
+internal static class AppWriter
+{
+    /// <summary>Marathon's routes leave out our <paramref name="extras"/>, because marathon-python fails on unknown fields.</summary>
+    public static JsonObject Write(ServiceDefinition app, bool extras = false) => WriteSettings(app, extras).With(
+        ("version", Time(app.Version)),
+        ("versionInfo", Fields(("lastScalingAt", Time(app.LastScalingAt)), ("lastConfigChangeAt", Time(app.ConfigVersion)))));
+
+    /// <summary>Only the fields that a user sets.</summary>
+    public static JsonObject WriteSettings(ServiceDefinition app, bool extras = true)
+    {
+        var (json, update) = (TaskWriter.Write(app.Task, app.Volumes), app.Update);
+        json.Insert(0, "id", app.Id);
+        json.Insert(1, "instances", app.Instances);
+        json.With(
+            ("executor", ""),
+            ("requirePorts", app.Verbatim == AppReader.RequiresPorts ? true : null),
+            ("healthChecks", app.HealthChecks.ToJson(Write)),
+            ("readinessChecks", app.ReadinessCheck is { } check ? new JsonArray(Write(check)) : []),
+            ("dependencies", app.Dependencies.ToJson(id => id)),
+            ("upgradeStrategy", Fields(
+                ("minimumHealthCapacity", update.MinimumHealthCapacity), ("maximumOverCapacity", update.MaximumOverCapacity))),
+            ("backoffSeconds", app.BackoffSeconds), ("backoffFactor", app.BackoffFactor),
+            ("maxLaunchDelaySeconds", app.MaxLaunchDelaySeconds),
+            ("unreachableStrategy", app.Unreachable is { } wait
+                ? Fields(("inactiveAfterSeconds", wait.InactiveAfterSeconds), ("expungeAfterSeconds", wait.ExpungeAfterSeconds))
+                : "disabled"),
+            ("killSelection", app.KillOldestFirst ? "OLDEST_FIRST" : "YOUNGEST_FIRST"));
+        return !extras ? json : json.With(
+            ("everyAgent", app.EveryAgent),
+            ("rollout", Fields(
+                ("canaries", update.Canaries), ("autoPromote", update.AutoPromote), ("deadlineSeconds", update.DeadlineSeconds ?? 0),
+                ("autoRevert", update.AutoRevert), ("minHealthySeconds", update.MinHealthySeconds))));
+    }
+
+    public static JsonObject Write(ServiceHealthCheck check) => Fields(
+        ("protocol", (check.OnAgent && check.Command is null ? CheckReader.AgentPrefix : "") + Upper(check.Protocol)),
+        ("path", check.Path), ("portIndex", check.PortIndex), ("port", check.Port),
+        ("command", check.Command is null ? null : Fields(("value", check.Command))),
+        ("gracePeriodSeconds", check.GracePeriodSeconds), ("intervalSeconds", check.IntervalSeconds),
+        ("timeoutSeconds", check.TimeoutSeconds), ("delaySeconds", check.DelaySeconds),
+        ("maxConsecutiveFailures", check.MaxConsecutiveFailures),
+        ("ignoreHttp1xx", check.OnAgent || check.Command is not null ? null : false),
+        ("ipProtocol", check.Command is not null ? null : check.IpProtocol == NetworkProtocol.Version6 ? "IPv6" : "IPv4"));
+
+    private static JsonObject Write(ReadinessCheck check) => Fields(
+        ("name", check.Name), ("protocol", check.Https ? "HTTPS" : "HTTP"), ("path", check.Path), ("portName", check.PortName),
+        ("intervalSeconds", check.IntervalSeconds), ("timeoutSeconds", check.TimeoutSeconds),
+        ("httpStatusCodesForReady", check.Statuses.ToJson(status => status)), ("preserveLastResponse", false));
+}

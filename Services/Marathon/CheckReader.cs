@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Reads health and readiness checks. Seconds are whole, because one fraction makes traefik reject the list of all apps.</summary>
+internal static class CheckReader
+{
+    public const string AgentPrefix = "MESOS_";
+
+    /// <summary>A day. Timers cannot wait arbitrarily long.</summary>
+    private const int MaxWaitSeconds = 86_400;
+
+    public static ImmutableArray<ServiceHealthCheck> ReadHealth(JsonFields app, TaskTemplate task)
+    {
+        app.Unsupported("check", "use healthChecks with maxConsecutiveFailures 0, which report and never kill");
+        var checks = app.Objects("healthChecks").Select(check => ReadHealthCheck(check, task)).ToImmutableArray();
+        var onAgent = checks.Count(check => check.OnAgent || check.Protocol == ProbeProtocol.Command);
+        app.Check(onAgent <= 1, "healthChecks", "may have only one check of COMMAND, MESOS_HTTP, MESOS_HTTPS and MESOS_TCP");
+        return checks;
+    }
+
+    public static ReadinessCheck? ReadReadiness(JsonFields app, TaskTemplate task)
+    {
+        var checks = app.Objects("readinessChecks").Select(check => ReadReadinessCheck(check, task)).ToList();
+        app.Check(checks.Count <= 1, "readinessChecks", "may have only one check");
+        return checks.FirstOrDefault();
+    }
+
+    private static ServiceHealthCheck ReadHealthCheck(JsonFields check, TaskTemplate task)
+    {
+        check.Unsupported("ignoreHttp1xx", "a check waits for the final response");
+        var name = check.Choice("protocol", "HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_HTTP", "MESOS_HTTPS", "MESOS_TCP") ?? "HTTP";
+        var onAgent = name.StartsWith(AgentPrefix, StringComparison.Ordinal);
+        var protocol = Enum.Parse<ProbeProtocol>(onAgent ? name[AgentPrefix.Length..] : name, ignoreCase: true);
+        var (port, index) = (check.Integer("port", 1, PortReader.MaxPort), check.Integer("portIndex"));
+        if (protocol != ProbeProtocol.Command)
+        {
+            check.Check(!check.Has("command"), "command", "needs the protocol COMMAND");
+            check.Check(port is null || index is null, "port", "must not be given together with portIndex");
+            index ??= port is null ? 0 : null;
+            check.Check(index is null || index < task.Ports.Length, "portIndex", $"is {index}, but the app has {task.Ports.Length} ports");
+        }
+
+        var defaults = new ServiceHealthCheck();
+        return new ServiceHealthCheck
+        {
+            Protocol = protocol,
+            OnAgent = onAgent,
+            Path = ReadPath(check),
+            Port = port,
+            PortIndex = index,
+            Command = protocol == ProbeProtocol.Command ? check.Object("command").RequiredText("value") : null,
+            GracePeriodSeconds = check.Integer("gracePeriodSeconds") ?? defaults.GracePeriodSeconds,
+            IntervalSeconds = check.Integer("intervalSeconds", 1, MaxWaitSeconds) ?? defaults.IntervalSeconds,
+            TimeoutSeconds = check.Integer("timeoutSeconds", 1, MaxWaitSeconds) ?? defaults.TimeoutSeconds,
+            DelaySeconds = check.Integer("delaySeconds", 0, MaxWaitSeconds) ?? defaults.DelaySeconds,
+            MaxConsecutiveFailures = check.Integer("maxConsecutiveFailures") ?? defaults.MaxConsecutiveFailures,
+            IpProtocol = check.Choice("ipProtocol", "IPv4", "IPv6") == "IPv6" ? NetworkProtocol.Version6 : null,
+        };
+    }
+
+    private static ReadinessCheck ReadReadinessCheck(JsonFields check, TaskTemplate task)
+    {
+        check.Unsupported("preserveLastResponse", "responses are not kept");
+        var defaults = new ReadinessCheck();
+        var port = check.Text("portName") ?? defaults.PortName;
+        check.Check(task.Ports.Any(one => one.Name == port), "portName", $"is '{port}', but no port has that name");
+        var statuses = check.Has("httpStatusCodesForReady") ? check.Integers("httpStatusCodesForReady", 100, 999) : defaults.Statuses;
+        check.Check(!statuses.IsEmpty, "httpStatusCodesForReady", "must not be empty");
+        return new ReadinessCheck
+        {
+            Name = check.NonEmptyText("name") ?? defaults.Name,
+            Https = check.Choice("protocol", "HTTP", "HTTPS") == "HTTPS",
+            Path = ReadPath(check) ?? defaults.Path,
+            PortName = port,
+            IntervalSeconds = check.Integer("intervalSeconds", 1, MaxWaitSeconds) ?? defaults.IntervalSeconds,
+            TimeoutSeconds = check.Integer("timeoutSeconds", 1, MaxWaitSeconds) ?? defaults.TimeoutSeconds,
+            Statuses = statuses,
+        };
+    }
+
+    // Without the slash, a path such as "@other" would change the URL's host.
+    private static string? ReadPath(JsonFields check) =>
+        check.NonEmptyText("path") is not { } path ? null : path.StartsWith('/') ? path : "/" + path;
+}

@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Reads an app's container, network and volumes, in the spellings from before and after Marathon 1.5.</summary>
+internal static class ContainerReader
+{
+    public static ContainerInfo? Read(JsonFields app, bool allowsPersistent)
+    {
+        var container = app.Object("container");
+        var docker = container.Object("docker");
+        container.Unsupported("appc", "use a Docker image");
+        container.Unsupported("linuxInfo", "use the Docker parameters shm-size and security-opt");
+        docker.Unsupported("credential", "give the agents --docker_config");
+        docker.Unsupported("pullConfig", "give the agents --docker_config");
+
+        var isDocker = container.Choice("type", "DOCKER", "MESOS") is { } type ? type == "DOCKER" : container.Has("docker");
+        var image = isDocker || container.Has("docker") ? docker.RequiredText("image") : null;
+        var pulls = docker.Bool("forcePullImage") ?? false;
+        var (mode, network) = ReadNetwork(app);
+        var volumes = ReadMounts(container, allowsPersistent);
+        if (isDocker)
+        {
+            return new ContainerInfo
+            {
+                Type = ContainerType.Docker,
+                Volumes = volumes,
+                NetworkInfos = network is null ? [] : [new NetworkInfo { Name = network }],
+                Docker = new DockerInfo
+                {
+                    Image = image!,
+                    Network = mode,
+                    Privileged = docker.Bool("privileged") ?? false,
+                    ForcePullImage = pulls ? true : null,
+                    Parameters = [.. docker.Objects("parameters").Select(p => new Parameter(p.RequiredText("key"), p.Text("value") ?? ""))],
+                },
+            };
+        }
+
+        const string Advice = "it needs a container of type DOCKER";
+        docker.Unsupported("privileged", Advice);
+        docker.Unsupported("parameters", Advice);
+        var field = app.Has("networks") ? "networks" : app.Has("ipAddress") ? "ipAddress" : "container/docker/network";
+        app.Check(mode == DockerNetwork.Host, field, $"is not supported: {Advice}, or the host's network");
+        return image is null && volumes.IsEmpty ? null : new ContainerInfo
+        {
+            Type = ContainerType.Mesos,
+            Volumes = volumes,
+            Mesos = image is null ? null : new MesosInfo
+            {
+                Image = new ContainerImage { Type = ImageType.Docker, Docker = new DockerImage(image), Cached = pulls ? false : null },
+            },
+        };
+    }
+
+    public static (DockerNetwork Mode, string? Name) ReadNetwork(JsonFields app)
+    {
+        var (docker, address) = (app.Object("container").Object("docker"), app.Object("ipAddress"));
+        address.Unsupported("groups", "Docker networks have no groups");
+        address.Unsupported("labels", "Docker networks take no labels from tasks");
+        address.Object("discovery").Unsupported("ports", "use container.portMappings");
+        var oldName = address.NonEmptyText("networkName");
+        var oldMode = docker.Choice("network", "HOST", "BRIDGE", "USER") is { } text ? Enum.Parse<DockerNetwork>(text, ignoreCase: true)
+            : app.Has("ipAddress") ? DockerNetwork.User
+            : (DockerNetwork?)null;
+        app.Check(!app.Has("ipAddress") || oldMode == DockerNetwork.User, "ipAddress", "needs the Docker network USER");
+
+        var networks = app.Objects("networks").Select(ReadOneNetwork).ToList();
+        if (networks is not [var network, ..])
+        {
+            address.Check(oldMode != DockerNetwork.User || oldName is not null, "networkName", "is required: name a Docker network");
+            return (oldMode ?? DockerNetwork.Host, oldName);
+        }
+
+        app.Check(networks.Count == 1, "networks(1)", "is not supported: a container joins one network");
+        var agrees = (oldMode ?? network.Mode, oldName ?? network.Name) == network;
+        app.Check(agrees, "networks", "differs from container.docker.network or ipAddress: give only networks");
+        return network;
+    }
+
+    public static ImmutableArray<PersistentVolume> ReadPersistentVolumes(JsonFields app) =>
+        [.. app.Object("container").Objects("volumes").Where(volume => volume.Has("persistent")).Select(ReadPersistentVolume)];
+
+    private static (DockerNetwork Mode, string? Name) ReadOneNetwork(JsonFields network)
+    {
+        network.Unsupported("labels", "Docker networks take no labels from tasks");
+        var mode = network.Choice("mode", "host", "container/bridge", "container");
+        if (mode == "container" || !network.Has("mode")) return (DockerNetwork.User, network.RequiredText("name"));
+        network.Check(network.NonEmptyText("name") is null, "name", "is only for the mode 'container'");
+        return (mode == "container/bridge" ? DockerNetwork.Bridge : DockerNetwork.Host, null);
+    }
+
+    private static ImmutableArray<Volume> ReadMounts(JsonFields container, bool allowsPersistent)
+    {
+        var (mounts, paths) = (new List<Volume>(), new HashSet<string>());
+        foreach (var volume in container.Objects("volumes"))
+        {
+            var (path, mode) = (volume.RequiredText("containerPath"), ReadMode(volume));
+            volume.Check(paths.Add(path), "containerPath", "is used by another volume");
+            volume.Check(!volume.Has("external"), "external", "is not supported: use the Docker parameters volume-driver and volume");
+            volume.Check(!volume.Has("secret"), "secret", "is not supported: there is no secret store");
+            if (volume.Has("persistent"))
+            {
+                volume.Check(allowsPersistent, "persistent", "is not supported: only services have persistent volumes");
+                volume.Check(volume.NonEmptyText("hostPath") is null, "hostPath", "must not be given for a persistent volume");
+            }
+            else if (!volume.Has("external") && !volume.Has("secret"))
+            {
+                mounts.Add(new Volume { ContainerPath = path, HostPath = volume.RequiredText("hostPath"), Mode = mode });
+            }
+        }
+
+        return [.. mounts];
+    }
+
+    private static PersistentVolume ReadPersistentVolume(JsonFields volume)
+    {
+        var (path, disk) = (volume.RequiredText("containerPath"), volume.Object("persistent"));
+        volume.Check(
+            !path.Contains('/') && path is not ("." or ".."), "containerPath",
+            "must be a name without '/'; a second volume with that name as its hostPath can mount it elsewhere");
+        disk.Unsupported("constraints", "choose a disk by type, size and maxSize");
+        disk.Unsupported("profileName", "choose a disk by type, size and maxSize");
+        disk.Check(disk.Has("size"), "size", "is required, in MB");
+        var type = Enum.Parse<PersistentVolumeType>(disk.Choice("type", "root", "path", "mount") ?? "root", ignoreCase: true);
+        disk.Check(type == PersistentVolumeType.Mount || !disk.Has("maxSize"), "maxSize", "is only for the type 'mount'");
+        var size = disk.Integer("size", 1) ?? 1;
+        return new() { ContainerPath = path, Mode = ReadMode(volume), Type = type, Size = size, MaxSize = disk.Integer("maxSize", size) };
+    }
+
+    private static VolumeMode ReadMode(JsonFields volume) => volume.Choice("mode", "RW", "RO") == "RO" ? VolumeMode.Ro : VolumeMode.Rw;
+}

@@ -1,0 +1,95 @@
+using System.Text.Json.Nodes;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Turns a group document into a change. A list of apps or groups that is given replaces the stored list.</summary>
+internal sealed class GroupUpdate
+{
+    private readonly GroupTree _tree;
+    private readonly Dictionary<string, ServiceDefinition> _stored;
+    private readonly Dictionary<string, ServiceEdit> _edits = [];
+    private readonly Dictionary<string, ServiceGroup> _groups = [];
+    private readonly List<ServiceStatus> _replacedApps = [];
+    private readonly List<string> _replacedGroups = [];
+
+    private GroupUpdate(GroupTree tree) =>
+        (_tree, _stored) = (tree, tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition));
+
+    public static bool IsGroup(JsonNode? body) => body is JsonObject group && (group.ContainsKey("apps") || group.ContainsKey("groups"));
+
+    /// <summary>The group that a request means. A relative ID names the URL's group if it can, and otherwise one below it.</summary>
+    public static string IdOf(JsonNode? body, string url) =>
+        (body as JsonObject)?["id"]?.ToString() is not { } id || url.EndsWith("/" + id.TrimEnd('/'), StringComparison.Ordinal)
+            ? url
+            : ServiceIds.Resolve(id, url);
+
+    /// <summary>Without <paramref name="prunes"/>, the apps and groups that the document omits stay.</summary>
+    public static ServiceChange Put(GroupTree tree, string url, JsonNode? body, bool prunes)
+    {
+        var (errors, update, id) = (new FieldErrors(), new GroupUpdate(tree), IdOf(body, url));
+        var group = new JsonFields(body, "", errors);
+        group.Check(group.Text("id") is null || id == url || ServiceIds.IsBelow(id, url), "id", $"must be '{url}' or below it");
+        if (group.Number("scaleBy") is { } factor) update.Scale(group, id, factor, errors);
+        else update.Read(group, id);
+        group.RefuseUnknown();
+        errors.ThrowIfAny();
+        return update.ToChange(prunes);
+    }
+
+    public static ServiceChange Delete(GroupTree tree, string id) =>
+        new() { Edits = [.. tree.AppsBelow(id).Select(Delete)], DeleteGroups = [id], ExpectedVersion = tree.View.Version };
+
+    private static ServiceEdit Delete(ServiceStatus app) => new() { Id = app.Definition.Id, ExpectedVersion = app.Definition.Version };
+
+    private void Scale(JsonFields group, string id, double factor, FieldErrors errors)
+    {
+        if (_tree.Find(id) is null) throw MarathonException.NotFound("Group", id);
+        foreach (var name in group.Names.Except(["id", "scaleBy"])) group.Error(name, "must not be given together with scaleBy");
+        foreach (var app in _tree.AppsBelow(id).Select(status => status.Definition))
+        {
+            // In binary, 10 times 1.1 is just over 11.
+            var count = Math.Ceiling(app.Instances * (decimal)factor);
+            var scaled = AppUpdate.Merge(app, new JsonObject { ["instances"] = app.EveryAgent ? Math.Min(count, 1) : count });
+            _edits[app.Id] = AppUpdate.Edit(app, AppReader.Read(new JsonFields(scaled, $"/scaleBy({app.Id})", errors)));
+        }
+    }
+
+    private void Read(JsonFields group, string id)
+    {
+        if (id != ServiceIds.Root && ServiceIds.Validate(id) is { } error) group.Error("id", error);
+        group.Unsupported("pods", "define an app for each container");
+        group.Unsupported("enforceRole", "give each app a role, and restrict roles with --acls");
+        group.AllowReadOnly("version");
+        if (!group.Names.Except(["id", "version"]).Any() && ServiceIds.Parent(id) is var parent && !_groups.ContainsKey(parent))
+        {
+            group.Unsupported("version", "groups have no history; roll back each app");
+        }
+
+        var dependencies = group.Has("dependencies") ? ServiceIds.ReadDependencies(group, id) : _tree.Find(id)?.Dependencies ?? [];
+        group.Check(_groups.TryAdd(id, new ServiceGroup { Id = id, Dependencies = dependencies }), "id", "is given twice");
+        if (group.Has("apps")) _replacedApps.AddRange(_tree.AppsIn(id));
+        if (group.Has("groups")) _replacedGroups.AddRange(_tree.GroupsIn(id));
+        foreach (var fields in group.Objects("apps"))
+        {
+            var app = AppReader.Read(fields, id);
+            fields.Check(_edits.TryAdd(app.Id, AppUpdate.Edit(_stored.GetValueOrDefault(app.Id), app)), "id", "is given twice");
+        }
+
+        foreach (var child in group.Objects("groups"))
+        {
+            var childId = ServiceIds.Resolve(child.RequiredText("id"), id);
+            child.Check(ServiceIds.IsBelow(childId, id), "id", $"must be below the group '{id}'");
+            Read(child, childId);
+        }
+    }
+
+    private ServiceChange ToChange(bool prunes)
+    {
+        var change = new ServiceChange { Edits = [.. _edits.Values], PutGroups = [.. _groups.Values] };
+        if (!prunes) return change;
+
+        var omitted = _replacedGroups.Where(old => !_groups.Keys.Any(id => id == old || ServiceIds.IsBelow(id, old))).ToList();
+        var deleted = _replacedApps.Concat(omitted.SelectMany(_tree.AppsBelow)).Where(app => !_edits.ContainsKey(app.Definition.Id));
+        return change with { Edits = [.. change.Edits, .. deleted.Select(Delete)], DeleteGroups = [.. omitted] };
+    }
+}

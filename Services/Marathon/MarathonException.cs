@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Ends a request with one of Marathon's error responses.</summary>
+internal sealed class MarathonException(int status, string message) : Exception(message)
+{
+    public int Status => status;
+
+    public JsonObject Body { get; } = new() { ["message"] = message };
+
+    public static MarathonException NotFound(string kind, string id) => new(404, $"{kind} '{id}' does not exist");
+
+    public static MarathonException Invalid(params IEnumerable<(string Path, string Error)> errors) => new(422, "Object is not valid")
+    {
+        Body =
+        {
+            ["details"] = errors.GroupBy(one => one.Path, one => one.Error)
+                .ToJson(path => new JsonObject { ["path"] = path.Key, ["errors"] = path.ToJson(error => error) }),
+        },
+    };
+
+    public static MarathonException Of(ServiceResult result) => (result.Refusal, result.Message ?? "") switch
+    {
+        (ServiceRefusal.Invalid, var text) => Invalid((result.Path ?? "/", text)),
+        (ServiceRefusal.Locked, _) => new(409, "App is locked by one or more deployments. Override with the option '?force=true'.")
+        {
+            Body = { ["deployments"] = result.LockedBy.ToJson(id => new JsonObject { ["id"] = id }) },
+        },
+        (ServiceRefusal.NotFound, var text) => new(404, text),
+        (ServiceRefusal.Forbidden, var text) => new(403, text),
+        (ServiceRefusal.Unavailable, var text) => new(503, text),
+        (_, var text) => new(409, text),
+    };
+}

@@ -1,0 +1,13 @@
+using System.Text.Json.Nodes;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Chooses the version that a rollback goes to.</summary>
+internal static class ServiceRollback
+{
+    /// <summary>The newest version with other settings, at the current scale. Versions that only scaled or restarted are skipped.</summary>
+    public static ServiceDefinition? Previous(ServiceDefinition current, IEnumerable<ServiceDefinition> versions) => versions
+        .Where(old => old.Version < current.Version).OrderByDescending(old => old.Version)
+        .Select(old => old.EveryAgent == current.EveryAgent ? old with { Instances = current.Instances } : old)
+        .FirstOrDefault(old => !JsonNode.DeepEquals(AppWriter.WriteSettings(old), AppWriter.WriteSettings(current)));
+}

@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Protocol;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Writes what <see cref="TaskReader"/> reads, in the spelling of Marathon 1.5 and later.</summary>
+internal static class TaskWriter
+{
+    public static JsonObject Write(TaskTemplate task, params IReadOnlyList<PersistentVolume> volumes)
+    {
+        var network = task.Container?.Docker?.Network ?? DockerNetwork.Host;
+        var isHost = network == DockerNetwork.Host;
+        var mode = isHost ? "host" : network == DockerNetwork.Bridge ? "container/bridge" : "container";
+        return Fields(
+            ("cmd", task.Cmd), ("args", task.Args.IsEmpty ? null : task.Args.ToJson(arg => arg)), ("user", task.User), ("role", task.Role),
+            ("acceptedResourceRoles", task.AcceptedResourceRoles.IsEmpty ? null : task.AcceptedResourceRoles.ToJson(role => role)),
+            ("cpus", task.Cpus), ("mem", task.Mem), ("disk", task.Disk), ("gpus", task.Gpus),
+            ("resourceLimits", task.Limits.IsEmpty ? null : Fields([.. task.Limits.Select(limit => (limit.Key, Write(limit.Value)))])),
+            ("env", Write(task.Env.Select(variable => new Label(variable.Name, variable.Value)))),
+            ("labels", Write(task.Labels)),
+            ("fetch", task.Fetch.ToJson(Write)),
+            ("constraints", task.Constraints.ToJson(c => new[] { c.Field, Upper(c.Operator), c.Value }.OfType<string>().ToJson(s => s))),
+            ("container", Write(task.Container, volumes)?.With(("portMappings", isHost ? null : task.Ports.ToJson(WriteMapping)))),
+            ("networks", new JsonArray(Fields(("mode", mode), ("name", task.Container?.NetworkInfos.FirstOrDefault()?.Name)))),
+            ("portDefinitions", isHost ? task.Ports.ToJson(port => WritePort(port, "port")) : null),
+            ("requirePorts", isHost && task.Ports.Any(port => port.HostPort > 0)),
+            ("taskKillGracePeriodSeconds", task.KillGracePeriodSeconds));
+    }
+
+    private static JsonObject? Write(ContainerInfo? container, IReadOnlyList<PersistentVolume> volumes)
+    {
+        if (container is null && volumes.Count == 0) return null;
+        var docker = container switch
+        {
+            { Docker: { } info } => Fields(
+                ("image", info.Image), ("forcePullImage", info.ForcePullImage ?? false), ("privileged", info.Privileged),
+                ("parameters", info.Parameters.ToJson(one => Fields(("key", one.Key), ("value", one.Value))))),
+            { Mesos.Image: { } image } => Fields(("image", image.Docker?.Name), ("forcePullImage", image.Cached is false)),
+            _ => null,
+        };
+        var mounts = (container?.Volumes ?? [])
+            .Select(one => Fields(("containerPath", one.ContainerPath), ("hostPath", one.HostPath), ("mode", Upper(one.Mode))));
+        return Fields(
+            ("type", Upper(container?.Type ?? ContainerType.Mesos)), ("docker", docker),
+            ("volumes", new JsonArray([.. volumes.Select(Write), .. mounts])));
+    }
+
+    private static JsonObject Write(PersistentVolume volume) => Fields(
+        ("containerPath", volume.ContainerPath), ("mode", Upper(volume.Mode)),
+        ("persistent", Fields(
+            ("type", Lower(volume.Type)), ("size", volume.Size), ("maxSize", volume.MaxSize), ("constraints", new JsonArray()))));
+
+    private static JsonObject Write(CommandUri uri) => Fields(
+        ("uri", uri.Value), ("extract", uri.Extract), ("executable", uri.Executable ?? false), ("cache", uri.Cache ?? false),
+        ("destPath", uri.OutputFile));
+
+    private static JsonNode? Write(TaskLimitValue limit) => double.IsFinite(limit.Value) ? limit.Value : "unlimited";
+
+    private static JsonObject Write(IEnumerable<Label> labels) => Fields([.. labels.Select(one => (one.Key, (JsonNode?)one.Value))]);
+
+    private static JsonObject WriteMapping(ServicePort port) =>
+        WritePort(port, "servicePort").With(("containerPort", port.ContainerPort), ("hostPort", port.HostPort));
+
+    private static JsonObject WritePort(ServicePort port, string numberField) =>
+        Fields((numberField, port.Port), ("protocol", port.Protocol), ("name", port.Name), ("labels", Write(port.Labels)));
+}
