@@ -42,7 +42,7 @@ internal static class AppUpdate
     private static ServiceDefinition KeepRandomPorts(ServiceDefinition stored, ServiceDefinition next)
     {
         if (stored.Verbatim != AppReader.RequiresPorts) return next;
-        var random = stored.Task.Ports.Where(port => port.HostPort == 0).Select(port => port.Port).ToHashSet();
+        var random = stored.Task.Ports.Where(port => port is { HostPort: 0, ContainerPort: null }).Select(port => port.Port).ToHashSet();
         var ports = next.Task.Ports.Select(one => one.ContainerPort is null && random.Contains(one.Port) ? one with { HostPort = 0 } : one);
         return next with { Task = next.Task with { Ports = [.. ports] } };
     }

@@ -21,6 +21,8 @@ internal static class DeploymentWriter
         ("revertedBy", deployment.RevertedBy), ("reverts", deployment.Reverts),
         ("progress", deployment.Actions.Select(one => find(one.ServiceId)).OfType<ServiceStatus>().ToJson(s => Progress(deployment, s))));
 
+    public static JsonObject Receipt(Deployment one) => Fields(("version", Time(one.Version)), ("deploymentId", one.Id));
+
     public static JsonArray Steps(Deployment deployment) => deployment.Actions.GroupBy(action => action.Step).ToJson(Step);
 
     public static JsonObject CurrentStep(Deployment deployment) => Step(CurrentActions(deployment));

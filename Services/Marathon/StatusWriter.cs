@@ -73,6 +73,14 @@ internal static class StatusWriter
         ("localVolumes", app.Volumes.Zip(task.VolumeIds).ToJson(volume => Fields(
             ("runSpecId", app.Id), ("containerPath", volume.First.ContainerPath), ("persistenceId", volume.Second)))));
 
+    /// <summary>The text for HAProxy scripts: a line for each service port, with the app, the port and the copies that serve.</summary>
+    public static string Backends(ServiceStatus app)
+    {
+        var (name, tasks) = (app.Definition.Id[1..].Replace('/', '_'), app.Tasks.Where(task => IsServing(app.Definition, task)));
+        return string.Concat(app.Definition.Task.Ports.Where(port => port.HostPort is not null).Select((port, index) =>
+            $"{name}\t{port.Port}{string.Concat(tasks.Where(t => index < t.Ports.Length).Select(t => $"\t{t.Host}:{t.Ports[index]}"))}\n"));
+    }
+
     /// <summary>The fields that a task shares with its status events.</summary>
     public static JsonObject Placement(ServiceTask task) => Fields(
         ("appId", task.ServiceId), ("slaveId", task.AgentId), ("host", task.Host), ("ports", task.Ports.ToJson(port => port)),

@@ -125,12 +125,12 @@ internal static class TaskReader
     {
         try
         {
-            _ = new Regex(pattern, RegexOptions.NonBacktracking);
+            _ = new Regex(pattern);
             return null;
         }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
+        catch (ArgumentException e)
         {
-            return $"needs a regular expression without lookarounds or backreferences: {e.Message}";
+            return $"needs a regular expression: {e.Message}";
         }
     }
 }

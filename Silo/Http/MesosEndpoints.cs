@@ -8,6 +8,7 @@ using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Later;
 using MesosOrleans.Silo.Http.Machines;
 using MesosOrleans.Silo.Http.Maintenance;
+using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Http.Operators;
 using MesosOrleans.Silo.Http.Quota;
 using MesosOrleans.Silo.Http.Reservations;
@@ -32,6 +33,7 @@ internal static class MesosEndpoints
         services.AddSingleton<SchedulerEndpoint>();
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
         services.AddSingleton<OperatorOperations>();
+        services.AddServiceAccess();
         services.AddSingleton<SessionCookie>();
         services.AddSingleton<QuotaEndpoint>();
         services.AddSingleton<AgentPasses>();
@@ -62,6 +64,7 @@ internal static class MesosEndpoints
         app.MapRedirect();
         app.MapObserve();
         app.MapMachines();
+        app.MapMarathon();
         app.MapShutdown();
         app.MapOperations();
         app.Map(SchedulerEndpoint.Path, app.Services.GetRequiredService<SchedulerEndpoint>().Answer).WithHelp(

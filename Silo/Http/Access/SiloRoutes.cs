@@ -12,6 +12,7 @@ internal static class SiloRoutes
         ["/master/ready"] = HttpAccess.Open,
         ["/master/gateways"] = HttpAccess.Open,
         ["/master/version"] = HttpAccess.Open,
+        ["/ping"] = HttpAccess.Open,
         ["/ui/login"] = HttpAccess.Open,
         ["/ui/logout"] = HttpAccess.Open,
 
@@ -48,6 +49,8 @@ internal static class SiloRoutes
         ["/master/api/v1"] = HttpAccess.Read,
         ["/master/quota"] = HttpAccess.Read,
         ["/master/weights"] = HttpAccess.Read,
+        // A change also needs the rights to launch the tasks.
+        ["/v2/*"] = HttpAccess.Read,
         // What is nowhere: only who may read is told.
         ["/{*path:nonfile}"] = HttpAccess.Read,
         ["/{**path:file}"] = HttpAccess.Read,

@@ -60,6 +60,9 @@ public sealed class MesosPath
         var parts = decoded.Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (parts.Length > 0 && _whole.Contains(parts[0]))
             return decoded;
+        // Marathon's API. Its IDs have slashes, which clients may also escape.
+        if (this == Master && parts is ["v2", ..] or ["ping"])
+            return "/" + string.Join('/', decoded.Split(["/", "%2F", "%2f"], StringSplitOptions.RemoveEmptyEntries));
         if (parts.Length == 0 || !Actors.Contains(parts[0]))
             parts = [_delegate, .. parts];
         if (parts is [_, Monitor, _, ..] && parts[0] == _delegate)

@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+
+namespace MesosOrleans.Silo.Http.Marathon;
+
+/// <summary><c>/v2/apps</c>.</summary>
+internal sealed class AppRoutes(MarathonRequest request)
+{
+    private readonly SchedulerClient _scheduler = new(request);
+
+    private Embed Embedded => StatusWriter.ParseEmbed(request.Values("embed"));
+
+    // No version or task ID is a valid part of an app's ID, so /shop/tasks/worker can be an app.
+    public async Task<IResult> Answer() => (request.Method, request.Parts) switch
+    {
+        ("GET", []) => await List(ServiceIds.Root),
+        ("GET", [.. var group, "*"]) => await List(Id(group)),
+        ("GET", [.. var group, "*", "tasks"]) => await new TaskRoutes(request).List(Id(group)),
+        ("GET", [.. [_, ..] id, "tasks"]) => Json(Fields(("tasks", StatusWriter.Tasks(await _scheduler.App(Id(id))).ToJson(one => one)))),
+        ("GET", [.. [_, ..] id, "versions"]) =>
+            Json(Fields(("versions", (await _scheduler.Versions(Id(id))).ToJson(a => Time(a.Version))))),
+        ("GET", [.. var id, "versions", var time]) when time.Contains(':') => Json(AppWriter.Write(await _scheduler.Version(Id(id), time))),
+        ("GET", var id) => await Show(Id(id)),
+        ("POST", []) => await Create(),
+        ("POST", [.. var id, "restart"]) => await Edit(Id(id), app => AppUpdate.Edit(app, app) with { Restart = true }),
+        ("PUT" or "PATCH", var id) => await Update(id is [] ? null : Id(id)),
+        ("DELETE", [.. [_, ..] id, "tasks"]) => await new TaskRoutes(request).KillAll(Id(id)),
+        ("DELETE", [.. var id, "tasks", var task]) when task.Contains('_') || task.Contains(".instance-", StringComparison.Ordinal) =>
+            await new TaskRoutes(request).KillOne(Id(id), task),
+        ("DELETE", [_, ..] id) => await Edit(Id(id), app => new ServiceEdit { Id = app.Id }, forceByDefault: true),
+        _ => throw request.NoRoute(),
+    };
+
+    /// <summary>Reads one app, or an array of them, into a change. <paramref name="url"/> is the ID that the URL names.</summary>
+    public async Task<ServiceChange> ReadChange(JsonNode? body, string? url, bool partial)
+    {
+        List<(JsonNode? Node, string Path)> items =
+            url is null && body is JsonArray list ? [.. list.Select((node, index) => (node, $"/({index})"))] : [(body, "")];
+        var (errors, edits) = (new FieldErrors(), new Dictionary<string, ServiceEdit>());
+        var apps = await _scheduler.ReadSome(items.Select(item => IdOf(item.Node)));
+        foreach (var (node, path) in items)
+        {
+            var (id, given) = (IdOf(node), new JsonFields(node, path, errors));
+            if (node is not JsonObject update) continue;
+
+            var stored = apps.GetValueOrDefault(id)?.Definition;
+            if (stored is null && request.Method == HttpMethods.Patch) throw MarathonException.NotFound("App", id);
+            var named = url is null ? given.RequiredText("id") : given.NonEmptyText("id") ?? id;
+            var isSame = ServiceIds.Resolve(named) == id || ServiceIds.Resolve(named, ServiceIds.Parent(id)) == id;
+            given.Check(isSame, "id", $"is '{named}', but the URL names '{id}'");
+
+            var whole = given.Names.Except(["id"]).SequenceEqual(["version"]) && given.Text("version") is { } version
+                ? AppWriter.WriteSettings(await _scheduler.Version(id, version))
+                : partial && stored is not null ? AppUpdate.Merge(stored, update) : update.DeepClone().AsObject();
+            var fields = new JsonFields(whole.With(("id", id)), path, errors);
+            given.Check(edits.TryAdd(id, AppUpdate.Edit(stored, AppReader.Read(fields))), "id", "is given twice");
+            fields.RefuseUnknown();
+        }
+
+        errors.ThrowIfAny();
+        return new ServiceChange { Edits = [.. edits.Values] };
+
+        string IdOf(JsonNode? app) => url ?? ServiceIds.Resolve((app as JsonObject)?["id"]?.ToString() ?? "");
+    }
+
+    private static string Id(string[] parts) => ServiceIds.Join(parts);
+
+    private async Task<IResult> List(string group)
+    {
+        var (id, cmd, embed, now) = (request.Value("id") ?? "", request.Value("cmd") ?? "", Embedded, request.Now);
+        var selector = LabelSelector.Parse(string.Join(',', request.Values("label")));
+        var apps = (await _scheduler.Read()).Services.Where(status => status.Definition is var app
+            && ServiceIds.IsBelow(app.Id, group) && app.Id.Contains(id, StringComparison.OrdinalIgnoreCase)
+            && (app.Task.Cmd ?? "").Contains(cmd, StringComparison.OrdinalIgnoreCase) && selector(app.Task.Labels));
+        return Json(Fields((request.Parts is [] ? "apps" : "*", apps.ToJson(app => StatusWriter.App(app, embed, now)))));
+    }
+
+    private async Task<IResult> Show(string id) =>
+        Json(Fields(("app", StatusWriter.App(await _scheduler.App(id), Embedded | Embed.Tasks | Embed.LastTaskFailure, request.Now))));
+
+    private async Task<IResult> Create()
+    {
+        var body = await request.Body() as JsonObject ?? throw MarathonException.Invalid(("/", "must be an object; PUT takes an array"));
+        if (GroupUpdate.IsGroup(body)) throw MarathonException.Invalid(("/", "is a group: send it to /v2/groups"));
+        var result = await _scheduler.Change(async () => await ReadChange(body, null, partial: false) switch
+        {
+            { Edits: [{ MustBeNew: false } edit] } => throw new MarathonException(409, $"An app with id [{edit.Id}] already exists."),
+            var change => change,
+        });
+        var app = new ServiceStatus { Definition = result.Definitions[0], DeploymentId = result.Deployment?.Id };
+        var http = request.Http;
+        http.Response.Headers.Location = $"{http.Request.Scheme}://{http.Request.Host}/v2/apps{app.Definition.Id}";
+        return Json(StatusWriter.App(app, Embed.Tasks, request.Now), StatusCodes.Status201Created);
+    }
+
+    private async Task<IResult> Update(string? id)
+    {
+        var (body, partial) = (await request.Body(), request.Method == HttpMethods.Patch || request.Flag("partialUpdate", otherwise: true));
+        var result = await _scheduler.Change(() => ReadChange(body, id, partial));
+        var isNew = id is not null && result.Deployment?.Actions is [{ Type: DeploymentActionType.Start }];
+        return Deployed(result, isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+
+    private async Task<IResult> Edit(string id, Func<ServiceDefinition, ServiceEdit> edit, bool forceByDefault = false) =>
+        Deployed(await _scheduler.Change(async () => new() { Edits = [edit((await _scheduler.App(id)).Definition)] }, forceByDefault));
+}

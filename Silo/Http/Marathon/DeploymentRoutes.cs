@@ -1,0 +1,65 @@
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+
+namespace MesosOrleans.Silo.Http.Marathon;
+
+/// <summary><c>/v2/deployments</c> and <c>/v2/queue</c>.</summary>
+internal sealed class DeploymentRoutes(MarathonRequest request)
+{
+    private readonly SchedulerClient _scheduler = new(request);
+
+    public async Task<IResult> Answer() => (request.Method, request.Parts) switch
+    {
+        ("GET", []) => await List(),
+        ("GET", [var id]) => await Show(await Find(id)),
+        ("DELETE", [var id]) => await Cancel(await Find(id)),
+        ("POST", [var id, "promote"]) => await Promote(await Find(id)),
+        _ => throw request.NoRoute(),
+    };
+
+    public async Task<IResult> Queue()
+    {
+        switch (request.Method, request.Parts)
+        {
+            case ("GET", []):
+                var waiting = (await _scheduler.Read()).Services.Where(app => app.Queue is not null);
+                return Json(Fields(("queue", waiting.ToJson(app => StatusWriter.Queue(app.Definition, app.Queue!, request.Now)))));
+            case ("DELETE", [.. var parts, "delay"]):
+                var delayed = await _scheduler.App(ServiceIds.Join(parts));
+                await _scheduler.Command(grain => grain.ResetDelay(delayed.Definition.Id, request.Principal));
+                return TypedResults.NoContent();
+            default:
+                throw request.NoRoute();
+        }
+    }
+
+    private async Task<Deployment> Find(string id) =>
+        await _scheduler.Ask(grain => grain.FindDeployment(id)) is { } deployment && await _scheduler.Shows(deployment)
+            ? deployment
+            : throw MarathonException.NotFound("Deployment", id);
+
+    private async Task<IResult> List()
+    {
+        var view = await _scheduler.Read();
+        var apps = view.Services.ToDictionary(app => app.Definition.Id);
+        return Json(view.Deployments.ToJson(deployment => DeploymentWriter.Write(deployment, apps.GetValueOrDefault)));
+    }
+
+    private async Task<IResult> Show(Deployment deployment)
+    {
+        var apps = await _scheduler.ReadSome(deployment.Actions.Select(action => action.ServiceId));
+        return Json(DeploymentWriter.WriteProgress(deployment, apps.GetValueOrDefault));
+    }
+
+    private async Task<IResult> Cancel(Deployment deployment)
+    {
+        var reverts = !request.Flag("force");
+        var result = await _scheduler.Command(grain => grain.Cancel(deployment.Id, reverts, request.Principal));
+        return reverts ? Deployed(result) : TypedResults.StatusCode(StatusCodes.Status202Accepted);
+    }
+
+    private async Task<IResult> Promote(Deployment deployment) =>
+        Deployed(await _scheduler.Command(grain => grain.Promote(deployment.Id, request.Principal)) with { Deployment = deployment });
+}

@@ -1,0 +1,66 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Services.Marathon;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+
+namespace MesosOrleans.Silo.Http.Marathon;
+
+/// <summary><c>/v2/groups</c>.</summary>
+internal sealed class GroupRoutes(MarathonRequest request)
+{
+    private readonly SchedulerClient _scheduler = new(request);
+
+    public async Task<IResult> Answer()
+    {
+        var id = ServiceIds.Join(request.Parts);
+        return (request.Method, request.Parts) switch
+        {
+            ("GET", _) => Json(Show(await Tree(), id)),
+            ("POST" or "PUT", [.., "versions", var time]) when time.Contains(':') =>
+                throw new MarathonException(422, "Groups have no history: roll back each app"),
+            ("POST" or "PUT", _) => await Put(id),
+            ("DELETE", _) => Deployed(await _scheduler.Change(async () => GroupUpdate.Delete(Require(await Tree(), id), id))),
+            _ => throw request.NoRoute(),
+        };
+    }
+
+    private static GroupTree Require(GroupTree tree, string id) =>
+        tree.Find(id) is null ? throw MarathonException.NotFound("Group", id) : tree;
+
+    private async Task<GroupTree> Tree() => new(await _scheduler.Read());
+
+    private JsonNode Show(GroupTree tree, string id)
+    {
+        string[] levels = ["group.groups", "group.apps", "group.pods"];
+        var embeds = request.Values("embed") is [_, ..] given ? given : levels;
+        var (embed, now, parent) = (StatusWriter.ParseEmbed(embeds.Except(levels)), request.Now, ServiceIds.Parent(id));
+        var withApps = embeds.Any(name => name.StartsWith("group.apps", StringComparison.Ordinal));
+        return (tree.Find(id) is null ? request.Parts : []) switch
+        {
+            [.., "apps"] => Require(tree, parent).AppsBelow(parent).ToJson(app => StatusWriter.App(app, embed, now)),
+            [.., "versions"] => new JsonArray(Time(Require(tree, parent).View.Version)),
+            [.., "versions", var time] when ParseTime(time) == tree.View.Version => Write(ServiceIds.Parent(parent)),
+            _ => Write(id),
+        };
+
+        JsonNode Write(string group) =>
+            Require(tree, group).Write(group, withApps ? app => StatusWriter.App(app, embed, now) : null, embeds.Contains("group.groups"));
+    }
+
+    private async Task<IResult> Put(string url)
+    {
+        var (body, dryRun, creates) = (await request.Body(), request.Flag("dryRun"), request.Method == HttpMethods.Post);
+        var id = GroupUpdate.IdOf(body, url);
+        var result = await _scheduler.Change(async () =>
+        {
+            var tree = await Tree();
+            var change = GroupUpdate.Put(tree, url, body, prunes: !creates) with { DryRun = dryRun };
+            return creates && (id == ServiceIds.Root ? !tree.View.Services.IsEmpty : tree.Find(id) is not null)
+                ? throw new MarathonException(409, $"Group {id} is already created. Use PUT to change this group.")
+                : change;
+        });
+        return dryRun
+            ? Json(Fields(("steps", DeploymentWriter.Steps(result.Deployment!))))
+            : Deployed(result, creates ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+}

@@ -1,0 +1,72 @@
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+
+namespace MesosOrleans.Silo.Http.Marathon;
+
+/// <summary><c>/v2/services</c>, for what Marathon's routes cannot say without breaking its clients.</summary>
+internal sealed class ServiceRoutes(MarathonRequest request)
+{
+    private readonly SchedulerClient _scheduler = new(request);
+
+    public async Task<IResult> Answer() => (request.Method, request.Parts) switch
+    {
+        ("GET", []) => Json(Fields(("services", (await _scheduler.Read()).Services.ToJson(app => StatusWriter.Service(app, request.Now))))),
+        ("GET", var id) => await Show(ServiceIds.Join(id)),
+        ("POST", []) => await Apply(),
+        ("POST", [.. var id, "rollback"]) => Deployed(await RollBack(ServiceIds.Join(id))),
+        _ => throw request.NoRoute(),
+    };
+
+    private async Task<IResult> Show(string id)
+    {
+        var app = await _scheduler.App(id);
+        var last = await _scheduler.Ask(grain => grain.Deployments(id)) is [var newest, ..] && await _scheduler.Shows(newest)
+            ? DeploymentWriter.WriteProgress(newest, other => other == id ? app : null)
+            : null;
+        return Json(StatusWriter.Service(app, request.Now).With(("lastDeployment", last)));
+    }
+
+    private async Task<IResult> Apply()
+    {
+        var (body, dryRun) = (await request.Body(), request.Flag("dryRun"));
+        var before = new Dictionary<string, ServiceStatus>();
+        var result = await _scheduler.Change(async () =>
+        {
+            var change = GroupUpdate.IsGroup(body)
+                ? GroupUpdate.Put(new GroupTree(await _scheduler.Read()), ServiceIds.Root, body, prunes: false)
+                : await new AppRoutes(request).ReadChange(body, null, partial: false);
+            before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
+            return change with { DryRun = dryRun };
+        }, forceByDefault: dryRun);
+        var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
+        var changes = result.Definitions.ToJson(app =>
+            DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
+        return Json((dryRun ? [] : DeploymentWriter.Receipt(result.Deployment)).With(("changes", changes)));
+    }
+
+    private async Task<ServiceResult> RollBack(string id)
+    {
+        var version = request.Value("version");
+        // Undoing any other deployment would delete a new service, change other services, or return to a failed version.
+        if (version is null && (await _scheduler.Read(id)).Deployments is
+            [{ Reverts: null, Actions: [{ Type: DeploymentActionType.Restart or DeploymentActionType.Scale }] } running])
+        {
+            return await _scheduler.Command(grain => grain.Cancel(running.Id, revert: true, request.Principal));
+        }
+
+        return await _scheduler.Change(async () =>
+        {
+            var current = (await _scheduler.App(id)).Definition;
+            var target = version is not null
+                ? await _scheduler.Version(id, version)
+                : ServiceRollback.Previous(current, await Succeeded(id))
+                    ?? throw new MarathonException(409, $"Service '{id}' has no earlier configuration to go back to");
+            return new ServiceChange { Edits = [AppUpdate.Edit(current, target)] };
+        });
+    }
+
+    private async Task<IEnumerable<ServiceDefinition>> Succeeded(string id) =>
+        ServiceRollback.WithoutFailed(await _scheduler.Versions(id), await _scheduler.Ask(grain => grain.Deployments(id)));
+}
