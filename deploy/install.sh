@@ -31,7 +31,7 @@ fi
 opt="$root/opt/mesos-orleans"
 mkdir -p "$root/opt" "$root/usr/local/bin"
 rm -rf "$opt.next"
-cp -r "$release" "$opt.next"
+cp -r --preserve=links "$release" "$opt.next"
 # The native command line needs a C library as new as the one that it was built with. Without it, bin/mesos starts the managed one.
 if [ -z "$root" ] && ! "$opt.next/Cli/mesos" version > /dev/null 2>&1; then
     echo "install: the native command line does not run on this machine, so 'mesos' will start more slowly" >&2

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # deploy/release.sh [FOLDER]: puts what an installation needs into FOLDER: the programs Silo/, AgentHost/ with its native helpers, Cli/,
-# libexec/mesos-external-containerizer, bin/mesos, units for systemd and install.sh. Without FOLDER it makes the archive
-# artifacts/release/mesos-orleans-VERSION-SYSTEM.tar.gz, and beside it the SDK's packages (.nupkg, .snupkg). Needs the SDK and a C linker.
+# libexec/mesos-external-containerizer, bin/mesos, the docs, units for systemd and install.sh. Without FOLDER it makes the archive
+# artifacts/release/mesos-orleans-VERSION-SYSTEM.tar.gz, and beside it a .deb and NuGet packages of the tool, the templates and the SDK.
+# Needs the SDK and a C linker.
 # Version and commit stand in every assembly and in the file VERSION; MESOS_COMMIT names the commit where there is no repository, MESOS_BRANCH and MESOS_TAG the others.
 # SKIP_GENERICS=1 saves the minutes of deploy/ahead/generics.sh; the programs then start more slowly.
 set -euo pipefail
@@ -31,16 +32,22 @@ mv "$folder/native/MesosOrleans.Cli" "$folder/Cli/mesos"
 rm -r "$folder/native"
 # Native, if there is a linker: then it is one file.
 dotnet publish ExternalContainerizer/ExternalContainerizer.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/libexec"
-find "$folder" \( -name '*.pdb' -o -name '*.dbg' -o -name '*.xml' \) -delete
 cp deploy/bin/mesos "$folder/bin/mesos"
-cp -r deploy/systemd deploy/install.sh deploy/certificates.sh LICENSE README.md SECURITY.md CHANGELOG.md "$folder"
+cp -r deploy/systemd deploy/install.sh deploy/certificates.sh docs LICENSE README.md CONTRIBUTING.md SECURITY.md CHANGELOG.md "$folder"
 printf 'mesos-orleans %s\ncommit %s\n' "$version" "$commit" > "$folder/VERSION"
+deploy/packages/trim.sh "$folder"
 
 if [ -z "$target" ]; then
     for project in libraries/Hosting libraries/ZooKeeper Grains.Interfaces; do
         dotnet pack "$project" "${with[@]}" -o artifacts/release
     done
+    deploy/packages/nuget.sh "$folder" artifacts/release
+    if command -v dpkg-deb > /dev/null; then
+        deploy/packages/deb.sh "$folder" artifacts/release
+    else
+        echo "release: no .deb was made, because dpkg-deb is missing" >&2
+    fi
     tar -C artifacts/release --owner=0 --group=0 --sort=name -czf "artifacts/release/$name.tar.gz" "$name"
     rm -rf "${folder:?}"
-    (cd artifacts/release && sha256sum ./*"$version"* | tee SHA256SUMS)
+    (cd artifacts/release && sha256sum ./*"${version%%-*}"* | tee SHA256SUMS)
 fi
