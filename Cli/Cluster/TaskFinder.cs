@@ -22,20 +22,23 @@ internal static class TaskFinder
     /// <exception cref="CliException">None, or several; the message says which.</exception>
     public static FoundTask One(StateDocument state, string text, string? framework)
     {
-        var slash = text.IndexOf('/', StringComparison.Ordinal);
-        if (slash >= 0)
-        {
-            (framework, text) = (text[..slash], text[(slash + 1)..]);
-        }
+        var (owner, id) = Split(text, framework);
+        return OneOrNone(state, text, framework) ?? throw new CliException(
+            $"there is no task '{id}'{(owner is null ? "" : $" of a framework '{owner}'")}; "
+            + "'mesos tasks --all' lists those that there are");
+    }
 
+    /// <summary>The same, but null if no task matches.</summary>
+    public static FoundTask? OneOrNone(StateDocument state, string text, string? framework)
+    {
+        (framework, text) = Split(text, framework);
         var found = PartialId.Matches(All(state, framework), one => one.Task.Id, text);
         var live = found.Where(one => one.IsLive).ToList();
         return (found, live) switch
         {
             (_, [var one]) => one,
             ([var one], _) => one,
-            ([], _) => throw new CliException(
-                $"there is no task '{text}'{(framework is null ? "" : $" of a framework '{framework}'")}; 'mesos tasks --all' lists those that there are"),
+            ([], _) => null,
             _ => throw new CliException(
                 $"'{text}' may be {string.Join(", ", found.Take(Named).Select(one => $"{one.Framework.Id}/{one.Task.Id}"))}"
                 + $"{(found.Count > Named ? $" or one of {found.Count - Named} more" : "")}; write more of the ID, or FRAMEWORK/TASK"),
@@ -54,4 +57,7 @@ internal static class TaskFinder
                select new FoundTask(one, task.Entry, task.IsLive),
         ];
     }
+
+    private static (string? Framework, string Task) Split(string text, string? framework) =>
+        text.Split('/', 2) is [var owner, var task] ? (owner, task) : (framework, text);
 }

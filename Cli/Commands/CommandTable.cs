@@ -2,6 +2,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Cli.Batch;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Completion;
+using MesosOrleans.Cli.Describe;
 using MesosOrleans.Cli.Doctor;
 using MesosOrleans.Cli.Exec;
 using MesosOrleans.Cli.Listings;
@@ -25,6 +26,14 @@ namespace MesosOrleans.Cli.Commands;
 /// <summary>All subcommands, and what happens to a command line.</summary>
 internal static class CommandTable
 {
+    private static readonly Command[] CheckoutOnly =
+    [
+        new("bench", "Runs benchmarks; 'mesos bench --help' lists them.", args => Task.FromResult(OtherProgram.Bench.Become(args))),
+        new("sim", "Simulates failures: 'mesos sim cluster' or 'mesos sim log'.",
+            args => Task.FromResult(OtherProgram.Bench.Become(["sim", .. args]))),
+        new("fuzz", "Fuzzes the parsers of external input.", args => Task.FromResult(OtherProgram.Bench.Become(["fuzz", .. args]))),
+    ];
+
     public static readonly Command[] All =
     [
         new("local", "Runs a silo and agents on this machine until Ctrl-C.", args => LocalCommand.Run(args), () => LocalFlags.Set),
@@ -42,6 +51,8 @@ internal static class CommandTable
         new("ps", "Shows running tasks and their resource usage.", args => PsCommand.Run(args), () => PsCommand.Set),
         new("top", "Shows a cluster and its busiest tasks on a live screen.", args => TopCommand.Run(args), () => TopCommand.Set),
         new("state", "Shows a cluster's agents, frameworks and totals.", args => StateCommand.Run(args), () => StateCommand.Set),
+        new("describe", "Shows a service, job, task or agent, and why it is not running.", args => DescribeCommand.Run(args),
+            () => DescribeCommand.Set) { Subcommands = DescribeCommand.Verbs },
         List(AllListings.Tasks),
         List(AllListings.Slaves),
         List(AllListings.Agents),
@@ -86,10 +97,7 @@ internal static class CommandTable
             args => CompletionCommand.Run(args), () => CompletionCommand.Set, ArgumentKind.Shells),
         new("doctor", "Checks that this machine can run a silo and an agent.",
             args => ManagedCli.IsRunning ? DoctorCommand.Run(args) : ManagedCli.Become("doctor", args), () => DoctorCommand.Set),
-        new("bench", "Runs benchmarks; 'mesos bench --help' lists them.", args => Task.FromResult(OtherProgram.Bench.Become(args))),
-        new("sim", "Simulates failures: 'mesos sim cluster' or 'mesos sim log'.",
-            args => Task.FromResult(OtherProgram.Bench.Become(["sim", .. args]))),
-        new("fuzz", "Fuzzes the parsers of external input.", args => Task.FromResult(OtherProgram.Bench.Become(["fuzz", .. args]))),
+        .. ProgramFiles.IsRelease ? [] : CheckoutOnly,
         new("version", "Prints the version.", args => Task.FromResult(VersionCommand.Run(args)), () => VersionCommand.Set),
         new("help", "Prints this text, or the flags of one command.", args => Help(args), Takes: ArgumentKind.Commands),
     ];
@@ -112,7 +120,9 @@ internal static class CommandTable
 
         if (Find(name) is not { } command)
         {
-            Console.Error.WriteLine(HelpText.Unknown(name, All));
+            Console.Error.WriteLine(CheckoutOnly.Any(other => other.Name == name)
+                ? $"mesos: '{name}' is not part of a release; run './mesos {name}' in a checkout of the sources"
+                : HelpText.Unknown(name, All));
             return ExitCodes.BadUsage;
         }
 

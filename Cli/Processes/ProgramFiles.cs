@@ -8,6 +8,11 @@ internal static class ProgramFiles
 {
     public const string HomeVariable = "MESOS_HOME";
 
+    /// <summary>The programs are those of a release, which has no benchmarks. A checkout builds them on first use.</summary>
+    public static bool IsRelease => File.Exists(Path.Combine(
+        Environment.GetEnvironmentVariable(HomeVariable) is { Length: > 0 } home ? home : Path.Combine(AppContext.BaseDirectory, ".."),
+        "VERSION"));
+
     /// <summary>All places where a program may be, best first.</summary>
     public static IEnumerable<string> Candidates(string project, string assembly, string ownDirectory, string? home)
     {

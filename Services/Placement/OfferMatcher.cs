@@ -37,10 +37,12 @@ internal static class OfferMatcher
         : resources.Milli("gpus") < Milli(task.Gpus) ? OfferMismatch.InsufficientGpus
         : null;
 
+    public static Resources Usable(TaskTemplate task, OfferPool pool) => pool.Left.Where(entry => MayUse(task, entry));
+
     /// <summary>Leaves out volumes and labelled reservations, which were made for one purpose.</summary>
-    public static Resources Usable(TaskTemplate task, OfferPool pool) => pool.Left.Where(entry =>
+    public static bool MayUse(TaskTemplate task, Resource entry) =>
         !entry.IsVolume && entry.Reservations is not [.., { Labels.IsEmpty: false }]
-        && (task.AcceptedResourceRoles.IsEmpty || task.AcceptedResourceRoles.Contains(entry.Role)));
+        && (task.AcceptedResourceRoles.IsEmpty || task.AcceptedResourceRoles.Contains(entry.Role));
 
     /// <summary>Takes the task's resources from its own reservation first, and the rest from the free ones.</summary>
     public static Placement? Pick(TaskTemplate task, Offer offer, Resources own, Resources free, out OfferMismatch why)

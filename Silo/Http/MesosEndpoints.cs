@@ -15,6 +15,7 @@ using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Silo.Http.Schedulers;
 using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.Silo.Telemetry;
+using MesosOrleans.Silo.Waiting;
 using MesosOrleans.Silo.Web;
 using MesosOrleans.Web;
 
@@ -29,6 +30,8 @@ internal static class MesosEndpoints
         services.AddMesosPipeline();
         services.AddSingleton<ClusterReader>();
         services.AddSingleton<Leadership>();
+        services.AddSingleton<SupplyReader>();
+        services.AddSingleton<WaitExplainer>();
         services.AddSingleton(new StreamMemory(StreamMemory.HeldMax));
         services.AddSingleton<SchedulerEndpoint>();
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
@@ -75,6 +78,7 @@ internal static class MesosEndpoints
         app.MapTasks();
         app.MapSchedule();
         app.MapRoles();
+        app.MapExplain();
         QuotaEndpoint.Map(app);
         WeightsEndpoint.Map(app);
         app.MapStats();

@@ -27,6 +27,7 @@ internal static class SiloRoutes
         ["/master/frameworks"] = HttpAccess.Read,
         ["/master/slaves"] = HttpAccess.Read,
         ["/master/reservations"] = HttpAccess.Read,
+        ["/master/explain"] = HttpAccess.Read,
         ["/master/tasks.json"] = HttpAccess.Read,
         ["/master/tasks"] = HttpAccess.Read,
         ["/master/roles.json"] = HttpAccess.Read,

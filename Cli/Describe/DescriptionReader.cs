@@ -1,0 +1,111 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
+using MesosOrleans.Wire;
+
+namespace MesosOrleans.Cli.Describe;
+
+/// <summary>The subject as JSON and as text, and its explanation, which a silo of version 0.1.0 may lack.</summary>
+internal sealed record Description(string Kind, JsonElement Subject, string Text, JsonElement? Explanation);
+
+/// <summary>Finds what a name means, and reads its description. Each method returns null if nothing of its kind has the name.</summary>
+internal sealed class DescriptionReader(OperatorClient client, string name, CancellationToken cancel)
+{
+    private const int MaxNamed = 5;
+
+    private readonly MasterHttp _master = client.Master;
+    private readonly DateTimeOffset _now = TimeProvider.System.GetUtcNow();
+    private JsonElement? _state;
+
+    /// <summary>Whole names come before parts of IDs, because the ID of a service's task contains the service's name.</summary>
+    public async Task<Description?> OfAnything() => await Task.WhenAll(OfService(), OfJob()) switch
+    {
+        [not null, not null] => throw new CliException($"'{name}' is both a service and a job; write 'service {name}' or 'job {name}'"),
+        var both => both[0] ?? both[1] ?? await OfAgent(exactly: true) ?? await OfTask() ?? await OfAgent(exactly: false),
+    };
+
+    public async Task<Description?> OfService()
+    {
+        if (await WaitQuery.ForService(name).Ask(_master, cancel) is not { } why) return null;
+        var service = await _master.Json($"v2/services/{name.Trim('/')}", cancel);
+        return new("service", service, ServiceText.Status(service), why);
+    }
+
+    public async Task<Description?> OfJob()
+    {
+        if (await WaitQuery.ForJob(name).Ask(_master, cancel) is not { } why) return null;
+        var job = await _master.Json($"v2/jobs/{name}", cancel);
+        return new("job", job, JobText.Status(job), why);
+    }
+
+    public async Task<Description?> OfAgent(bool exactly)
+    {
+        List<JsonElement> all = [.. await SlaveStates.Read(_master, Cells.Items(await State(), "slaves"), cancel)];
+        var whole = all.FindAll(one => IdOf(one) == name || name.Equals(Cells.Of(one, "hostname"), StringComparison.OrdinalIgnoreCase));
+        switch (whole.Count > 0 || exactly ? whole : PartialId.Matches(all, IdOf, name))
+        {
+            case []:
+                return null;
+            case [var agent]:
+                var why = await WaitQuery.ForAgent(IdOf(agent)).Ask(_master, cancel);
+                return new("agent", agent, DescriptionText.OfAgent(await State(), agent, _now), why);
+            case var several:
+                var ids = string.Join(", ", several.Take(MaxNamed).Select(IdOf));
+                throw new CliException($"'{name}' matches {several.Count} agents; give one ID, such as {ids}");
+        }
+    }
+
+    public async Task<Description?> OfTask()
+    {
+        var state = await State();
+        if (TaskFinder.OneOrNone(Index(state), name, framework: null) is not { } found) return null;
+        var listed = AllListings.Tasks.Rows(state, true)
+            .First(one => IdOf(one) == found.Task.Id && Cells.Of(one, "framework_id") == found.Framework.Id);
+
+        // Only the operator API has the messages and reasons of status updates.
+        var answer = JsonElement.Parse(await client.Send(HttpMethod.Post, "api/v1", """{"type":"GET_TASKS"}"""u8.ToArray(), cancel));
+        var detailed = answer.GetProperty("get_tasks").EnumerateObject().OrderBy(list => list.Name != "completed_tasks")
+            .SelectMany(list => list.Value.EnumerateArray())
+            .LastOrDefault(one => ValueOf(one, "task_id") == found.Task.Id && ValueOf(one, "framework_id") == found.Framework.Id);
+        if (detailed.ValueKind == JsonValueKind.Undefined) return null;
+
+        var merged = JsonObject.Create(listed)!;
+        merged["state"] = Cells.Of(detailed, "state");
+        if (detailed.TryGetProperty("statuses", out var statuses)) merged["statuses"] = JsonArray.Create(statuses);
+
+        var task = JsonElement.Parse(merged.ToJsonString());
+        var summary = TaskExplanation.Of(TaskSummaryCodec.Instance.FromJson(Encoding.UTF8.GetBytes(detailed.GetRawText()), Dialect.V1));
+        var why = JsonElement.Parse(new JsonObject { ["summary"] = summary }.ToJsonString());
+        return new("task", task, DescriptionText.OfTask(state, task, _now), why);
+    }
+
+    // Other commands cannot use an unreachable task, but this one must find it.
+    private static StateDocument Index(JsonElement state) => new()
+    {
+        Frameworks =
+        [
+            .. Cells.Items(state, "frameworks").Concat(Cells.Items(state, "completed_frameworks")).Select(framework => new FrameworkEntry
+            {
+                Id = IdOf(framework),
+                Name = Cells.Of(framework, "name"),
+                Tasks = [.. Entries(framework, "tasks"), .. Entries(framework, "unreachable_tasks")],
+                CompletedTasks = [.. Entries(framework, "completed_tasks")],
+            }),
+        ],
+    };
+
+    private static IEnumerable<TaskEntry> Entries(JsonElement framework, string list) =>
+        Cells.Items(framework, list).Select(task => new TaskEntry { Id = IdOf(task) });
+
+    private static string IdOf(JsonElement row) => Cells.Of(row, "id");
+
+    private static string ValueOf(JsonElement row, string id) => Cells.Of(row.GetProperty(id), "value");
+
+    private async Task<JsonElement> State() => _state ??= await _master.Json(TaskTable.Document, cancel);
+}

@@ -1,0 +1,72 @@
+using System.Text.Json;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Terminal;
+
+namespace MesosOrleans.Cli.Describe;
+
+/// <summary>The text of <c>mesos describe</c>.</summary>
+internal static class DescriptionText
+{
+    public static string OfTask(JsonElement state, JsonElement task, DateTimeOffset now)
+    {
+        var (framework, agent) = (Cells.Of(task, "framework_id"), Cells.Of(task, "slave_id"));
+        var history = new TextTable("AGE", "STATE", "MESSAGE");
+        foreach (var status in Cells.Items(task, "statuses"))
+        {
+            history.Add(TaskTable.Age(status, "timestamp", now), TaskTable.State(status), Cells.Of(status, "message"));
+        }
+
+        return Fields(
+            ("task", Cells.Of(task, "id")),
+            ("name", Cells.Of(task, "name")),
+            ("framework", $"{TaskTable.Names(state, "name", "frameworks", "completed_frameworks")(framework)} ({framework})"),
+            ("agent", $"{TaskTable.Names(state, "hostname", "slaves", "recovered_slaves")(agent)} ({agent})"),
+            ("state", TaskTable.State(task)),
+            ("reason", Cells.Items(task, "statuses").Select(status => Cells.Of(status, "reason")).LastOrDefault("")),
+            ("health", TaskTable.Health(task)),
+            ("role", Cells.Of(task, "role")),
+            ("user", Cells.Of(task, "user")),
+            ("resources", Amounts(task, "resources")),
+            ("limits", Amounts(task, "limits")),
+            ("labels", string.Join(", ", Cells.Items(task, "labels").Select(one => $"{Cells.Of(one, "key")}={Cells.Of(one, "value")}"))))
+            + (history.RowCount == 0 ? "" : "\n" + history.Render());
+    }
+
+    public static string OfAgent(JsonElement state, JsonElement agent, DateTimeOffset now)
+    {
+        var tasks = AllListings.Tasks.Rows(state, false).Where(task => Cells.Of(task, "slave_id") == Cells.Of(agent, "id")).ToList();
+        var reserved = agent.TryGetProperty("reserved_resources", out var roles)
+            ? string.Join(", ", roles.EnumerateObject().Select(role => $"{Amounts(roles, role.Name)} for {role.Name}"))
+            : "";
+        return Fields(
+            ("agent", Cells.Of(agent, "id")),
+            ("host", Cells.Of(agent, "hostname")),
+            ("address", Cells.Address("", "pid").Cell(agent)),
+            ("state", Cells.Of(agent, "state")),
+            ("age", TaskTable.Age(agent, "registered_time", now)),
+            ("attributes", Cells.Pairs("", "attributes").Cell(agent)),
+            ("resources", Amounts(agent, "resources")),
+            ("reserved", reserved),
+            ("used", Amounts(agent, "used_resources")),
+            ("offered", Amounts(agent, "offered_resources")))
+            + (tasks.Count == 0 ? "" : "\n" + TaskTable.Render(state, tasks, now, FittedTable.OutputWidth, Paint.ForOutput()));
+    }
+
+    /// <summary>The last paragraph. Several causes get a line each.</summary>
+    public static string Why(JsonElement? explanation)
+    {
+        if (explanation is not { } why) return "";
+        var causes = Cells.Items(why, "causes").Select(cause => $"  {TerminalText.Escape(Cells.Of(cause, "text"))}\n").ToList();
+        var summary = TerminalText.Escape(Cells.Of(why, "summary"));
+        return causes.Count > 1
+            ? $"\n{Cells.Of(why, "fitting")} of {Cells.Of(why, "agents")} agents fit:\n{string.Concat(causes)}"
+            : $"\n{char.ToUpperInvariant(summary[0])}{summary[1..].TrimEnd('.')}.\n";
+    }
+
+    private static string Amounts(JsonElement row, string property) =>
+        string.Join(';', Cells.Pairs("", property).Cell(row).Split(';').Where(pair => !pair.EndsWith(":0", StringComparison.Ordinal)));
+
+    private static string Fields(params (string Name, string Value)[] fields) =>
+        DefinitionText.Lines(fields.Select(one => (one.Name, one.Value is "-" or "" ? null : one.Value)));
+}

@@ -1,0 +1,45 @@
+using MesosOrleans.Authorization;
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Waiting;
+
+namespace MesosOrleans.Silo.Waiting;
+
+/// <summary>Gathers what the explanation of a wait needs, for the pages and for <c>/explain</c>. An unknown subject gives null.</summary>
+internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, TimeProvider time)
+{
+    public async Task<WaitExplanation> Of(Demand demand, ViewFilter viewer, CancellationToken cancel) =>
+        WaitAnalysis.Explain(demand, await supply.Read(cancel), viewer);
+
+    public async Task<WaitExplanation?> OfAgent(SlaveId id, ViewFilter viewer, CancellationToken cancel)
+    {
+        var all = await supply.Read(cancel);
+        return all.Agents.FirstOrDefault(agent => agent.Info.Id == id) is { } found ? WaitAnalysis.Explain(found, all, viewer) : null;
+    }
+
+    public Task<WaitExplanation?> OfService(string id, ViewFilter viewer, CancellationToken cancel) =>
+        OfService(id, _ => true, viewer, cancel);
+
+    public async Task<WaitExplanation?> OfService(string id, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
+    {
+        var view = await grains.Services().Read("/" + id.Trim('/')).WaitAsync(cancel);
+        return view.Services is [var service] && shows(service.Definition.Task)
+            ? ServiceWaits.WithoutAgents(service, time.GetUtcNow()) ?? await Of(ServiceWaits.DemandOf(service), view, viewer, cancel)
+            : null;
+    }
+
+    public Task<WaitExplanation?> OfJob(string name, ViewFilter viewer, CancellationToken cancel) => OfJob(name, _ => true, viewer, cancel);
+
+    public async Task<WaitExplanation?> OfJob(string name, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
+    {
+        if (await grains.Jobs().ReadJobs(name).WaitAsync(cancel) is not [var job] || !shows(job.Definition.Task)) return null;
+
+        // No service is named "/", so this reads only the framework's ID.
+        return ServiceWaits.WithoutAgents(job)
+            ?? await Of(ServiceWaits.DemandOf(job), await grains.Services().Read("/").WaitAsync(cancel), viewer, cancel);
+    }
+
+    private Task<WaitExplanation> Of(Demand demand, ServicesView scheduler, ViewFilter viewer, CancellationToken cancel) =>
+        Of(demand with { Framework = scheduler.FrameworkId is { } id ? new FrameworkId(id) : null }, viewer, cancel);
+}
