@@ -73,11 +73,21 @@ mesos_need_nomad() {
 # For the tests that run on a kernel of their own, which has cgroups of version 2 only.
 mesos_need_for_long_tests() {
     mesos_need "command -v npm" "which fetches a scheduler that others have published" npm
+    mesos_need "/usr/bin/python3 -c 'import marathon'" "which is a client of Marathon's API" python3-marathon
+    mesos_need_traefik "$MESOS_ROOT/artifacts/traefik"
     mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
     [ "$(uname -m)" = x86_64 ] || return 0
     mesos_need "command -v qemu-system-x86_64" "which is the machine of that kernel" qemu-system-x86
     mesos_need "command -v cpio" "which packs what that kernel starts from" cpio
     mesos_need_guest_kernel "$MESOS_ROOT/artifacts/guest"
+}
+
+# mesos_need_traefik FOLDER: version 2, because version 3 has no Marathon provider.
+mesos_need_traefik() {
+    [ ! -x "$1/bin/traefik" ] || return 0
+    echo "test: fetching traefik 2.11, which routes to a service…"
+    timeout 300 micromamba create -y -q -p "$1" -c conda-forge 'traefik=2.11.*' < /dev/null > /dev/null 2>&1 \
+        || echo "test: install micromamba, or put traefik 2.11 at $1/bin/traefik; without it its test fails" >&2
 }
 
 # mesos_need_guest_kernel FOLDER: Debian's, unpacked and not installed, for this machine is not to start from it.

@@ -16,6 +16,8 @@ public sealed class MesosPathTests
     [InlineData("/registrar(2)/registry", "/master/registrar(2)")]
     [InlineData("/metrics", "/metrics")]
     [InlineData("/metrics/snapshot/", "/metrics/snapshot")]
+    [InlineData("/v2/apps//shop%2Fweb/tasks/", "/v2/apps/shop/web/tasks")]
+    [InlineData("/ping", "/ping")]
     [InlineData("/help/master/health", "/help/master/health")]
     [InlineData("/nowhere", "/master/nowhere")]
     [InlineData("/ui", "/ui")]

@@ -1,0 +1,172 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Tests.Support;
+using Xunit;
+
+namespace MesosOrleans.Tests.Cluster.Marathon;
+
+/// <summary>A silo without agents, on which a login is optional and bob may not run tasks as the user www.</summary>
+public sealed class MarathonSilo : IAsyncLifetime
+{
+    private const string Acls = """
+        {"run_tasks": [{"principals": {"values": ["ada"]}, "users": {"values": ["www"]}},
+                       {"principals": {"type": "NONE"}, "users": {"values": ["www"]}}],
+         "view_tasks": [{"principals": {"values": ["ada"]}, "users": {"values": ["secret"]}},
+                        {"principals": {"type": "NONE"}, "users": {"values": ["secret"]}}]}
+        """;
+
+    private readonly TemporaryFolder _folder = new();
+
+    public TestCluster Cluster { get; private set; } = null!;
+
+    public async ValueTask InitializeAsync() =>
+        Cluster = await TestCluster.Start(0, $"--credentials={GuardedCluster.Write(_folder.Path)}", $"--acls={Acls}");
+
+    public async ValueTask DisposeAsync()
+    {
+        await Cluster.DisposeAsync();
+        _folder.Dispose();
+    }
+}
+
+/// <summary>Without agents, a deployment runs for as long as its app wants a copy.</summary>
+public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<MarathonSilo>
+{
+    private readonly MarathonClient _api = new(silo.Cluster.Master);
+
+    [Fact]
+    public async Task An_app_is_created_changed_rolled_back_and_deleted()
+    {
+        const string Path = "apps//life/tasks/web", Body = "{'id':'life/tasks/web','cmd':'one','instances':0,'labels':{'of':'life'}}";
+        var created = await _api.Expect(201, "POST apps", Body);
+        await _api.Ends((string)created["deployments"]![0]!["id"]!);
+        await _api.Expect(409, "POST apps", Body);
+        await _api.Deploy($"PUT {Path}", "{'cmd':'two'}");
+        var listed = Assert.Single((await _api.Get("apps/?embed=apps.tasks&label=of==life"))["apps"]!.AsArray())!;
+        Assert.Equal("two", (string?)listed["cmd"]);
+        Assert.Equal((int)created["portDefinitions"]![0]!["port"]!, (int)listed["portDefinitions"]![0]!["port"]!);
+
+        await _api.Deploy($"PUT {Path}", listed.ToJsonString());
+        Assert.Equal(2, (await _api.Get($"{Path}/versions"))["versions"]!.AsArray().Count);
+        Assert.Equal("one", (string?)(await _api.Get($"{Path}/versions/{created["version"]}"))["cmd"]);
+        await _api.Deploy($"PUT {Path}", $"{{'version':'{created["version"]}'}}");
+        Assert.Equal("one", (string?)(await _api.Get(Path))["app"]!["cmd"]);
+        await _api.Deploy("POST services/life/tasks/web/rollback");
+        Assert.Equal("two", (string?)(await _api.Get("apps/%2Flife%2Ftasks%2Fweb"))["app"]!["cmd"]);
+
+        await _api.Expect(200, $"DELETE {Path}");
+        Assert.Equal("App '/life/tasks/web' does not exist", (string?)(await _api.Expect(404, $"GET {Path}"))["message"]);
+    }
+
+    [Fact]
+    public async Task A_deployment_locks_its_app_until_it_is_forced_or_undone()
+    {
+        var first = await _api.Begin("PUT apps/locked", "{'cmd':'one'}", 201);
+        await _api.Until("queue", queue => queue["queue"]!.AsArray().Any(one => (string?)one!["app"]!["id"] == "/locked"));
+        Assert.Contains(first, Ids(await _api.Get("deployments")));
+        Assert.Equal([first], Ids((await _api.Expect(409, "PUT apps/locked", "{'instances':2}"))["deployments"]!));
+
+        var second = await _api.Begin("PUT apps/locked?force=True", "{'instances':2}");
+        await _api.Ends(first, "cancelled");
+        var undoing = await _api.Begin($"DELETE deployments/{second}");
+        await _api.Expect(202, $"DELETE deployments/{undoing}?force=true");
+        Assert.Equal(1, (int)(await _api.Get("apps/locked"))["app"]!["instances"]!);
+    }
+
+    [Fact]
+    public async Task A_plan_lists_the_differences_and_changes_nothing()
+    {
+        await _api.Begin("POST services", "{'id':'plan','cmd':'one'}");
+        var plan = await _api.Expect(200, "POST services?dryRun=true", "{'id':'plan','cmd':'two'}");
+        Assert.Equal(
+            """{"changes":[{"id":"/plan","action":"replace","fields":[{"path":"/cmd","from":"one","to":"two"}]}]}""", plan.ToJsonString());
+        var service = await _api.Get("services/plan");
+        Assert.Equal(("one", "running"), ((string?)service["cmd"], (string?)service["lastDeployment"]!["state"]));
+    }
+
+    [Fact]
+    public async Task A_group_is_deployed_in_the_order_of_its_dependencies()
+    {
+        const string Group = "{'id':'shop','apps':[{'id':'a','cmd':'x','dependencies':['db']},{'id':'db','cmd':'x'}]}";
+        var deployment = await _api.Get($"deployments/{await _api.Begin("POST groups", Group, 201)}");
+        Assert.Equal(["/shop/db", "/shop/a"], deployment["steps"]!.AsArray().Select(step => (string?)step!["actions"]![0]!["app"]));
+        await _api.Expect(409, "POST groups", Group);
+        await _api.Begin("PUT groups/shop?force=true", "{'apps':[{'id':'db','cmd':'x'}]}");
+        Assert.Equal(["/shop/db"], Ids((await _api.Get("groups/shop"))["apps"]!));
+        await _api.Begin("DELETE groups/shop?force=true");
+        await _api.Expect(404, "GET groups/shop");
+    }
+
+    [Fact]
+    public async Task Concurrent_partial_updates_all_take_effect()
+    {
+        string[] fields = ["cpus", "mem", "disk", "instances"];
+        await _api.Begin("PUT apps/race", "{'cmd':'x'}", 201);
+        await Task.WhenAll(fields.Select(field => _api.Begin("PATCH apps/race?force=true", $"{{'{field}':7}}")));
+        var app = await _api.Get("services/race");
+        Assert.All(fields, field => Assert.Equal(7, (int)app[field]!));
+    }
+
+    [Theory]
+    [InlineData(422, "PUT apps", "[{'id':'bad','cmd':'x'},{'id':'worse'}]", "/(1)/cmd")]
+    [InlineData(422, "PUT apps/bad", "{'id':'other','cmd':'x'}", "/id")]
+    [InlineData(422, "PUT apps/bad", "{'cmd':'x','role':'a b'}", "/role")]
+    [InlineData(422, "PUT apps/bad", "{'cmd':'x','dependencies':['bad']}", "/dependencies")]
+    [InlineData(422, "POST pods", "{'id':'bad'}", "Pods are not supported")]
+    [InlineData(400, "PUT apps/bad", "{'cmd'", "Invalid JSON")]
+    [InlineData(400, "PUT apps/bad?dryRun=true", "{'cmd':'x'}", "dryRun")]
+    [InlineData(400, "GET apps?label=a=b", null, "label")]
+    [InlineData(404, "PATCH apps/bad", "{'cmd':'x'}", "does not exist")]
+    [InlineData(405, "PUT APPS/bad", "{'cmd':'x'}", "no route")]
+    [InlineData(405, "DELETE leader", null, "no route")]
+    public async Task A_bad_request_says_why_and_changes_nothing(int status, string request, string? body, string reason)
+    {
+        Assert.Contains(reason, (await _api.Expect(status, request, body)).ToJsonString(), StringComparison.Ordinal);
+        await _api.Expect(404, "GET apps/bad");
+    }
+
+    [Fact]
+    public async Task A_page_of_another_origin_changes_nothing()
+    {
+        const string Body = "{'id':'page','cmd':'x'}";
+        await _api.With("Origin", "http://other.example").Expect(403, "POST apps", Body);
+        await _api.With("Origin", "null").Expect(403, "POST apps", Body);
+        await _api.With("Sec-Fetch-Site", "same-site").Expect(403, "POST services", Body);
+        await _api.With("Origin", "http://other.example").With("Host", "other.example").Expect(403, "POST apps", Body);
+        await _api.With("Origin", $"http://{silo.Cluster.Master}").Expect(201, "POST apps", Body);
+    }
+
+    [Fact]
+    public async Task A_change_needs_the_right_to_launch_both_the_old_and_the_new_definition()
+    {
+        var (ada, bob) = (_api.As(GuardedCluster.Ada), _api.As(GuardedCluster.Bob));
+        await bob.Expect(403, "PUT apps/acl/web", "{'cmd':'x','user':'www'}");
+        var created = await ada.Expect(201, "PUT apps/acl/web", "{'cmd':'x','user':'www'}");
+        await bob.Expect(403, "PUT apps/acl/web?force=true", "{'user':'nobody'}");
+        await bob.Expect(403, "PUT groups/acl?force=true", "{'dependencies':['/other']}");
+        string[] requests =
+        [
+            "DELETE apps/acl/web", "POST apps/acl/web/restart", "DELETE groups/acl", "DELETE queue/acl/web/delay",
+            $"DELETE deployments/{created["deploymentId"]}", $"POST deployments/{created["deploymentId"]}/promote",
+        ];
+        foreach (var request in requests) await bob.Expect(403, request + "?force=true");
+
+        var handover = await ada.Begin("PUT apps/acl/web?force=true", "{'user':'nobody'}");
+        await bob.Expect(403, $"DELETE deployments/{handover}");
+        await bob.Expect(403, "PUT apps/acl/web?force=true", $"{{'version':'{created["version"]}'}}");
+    }
+
+    [Fact]
+    public async Task View_rules_hide_an_app_from_every_route_and_event()
+    {
+        var events = await _api.Events();
+        var deployment = await _api.As(GuardedCluster.Ada).Begin("PUT apps/hidden/web", "{'cmd':'x','user':'secret'}", 201);
+        await _api.Begin("PUT apps/shown", "{'cmd':'x'}", 201);
+        var seen = await events.TakeWhile(e => (string?)e["appDefinition"]?["id"] != "/shown").ToListAsync();
+        foreach (var list in "apps services groups deployments queue".Split(' ')) seen.Add(await _api.Get(list));
+        Assert.All(seen, document => Assert.DoesNotContain("/hidden", document.ToJsonString(), StringComparison.Ordinal));
+        await _api.Expect(404, "GET apps/hidden/web/versions");
+        await _api.Expect(404, $"GET deployments/{deployment}");
+    }
+
+    private static IEnumerable<string> Ids(JsonNode list) => list.AsArray().Select(one => (string)one!["id"]!);
+}

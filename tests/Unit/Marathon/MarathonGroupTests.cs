@@ -1,0 +1,40 @@
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using Xunit;
+using static MesosOrleans.Tests.Unit.Marathon.Apps;
+
+namespace MesosOrleans.Tests.Unit.Marathon;
+
+public sealed class MarathonGroupTests
+{
+    private static readonly GroupTree Tree = new(new ServicesView { Services = [Stored("/g/a"), Stored("/g/sub/b"), Stored("/gg/c")] });
+
+    [Theory]
+    [InlineData("'id':'g','apps':[{'id':'n','cmd':'x'}]", true, "/g/n=1 /g/a=")]
+    [InlineData("'id':'g','apps':[{'id':'n','cmd':'x'}]", false, "/g/n=1")]
+    [InlineData("'groups':[]", true, "/g/sub/b=")]
+    [InlineData("'groups':[{'id':'sub'}]", true, "")]
+    [InlineData("'groups':[],'apps':[{'id':'sub/b','cmd':'x'}]", true, "/g/sub/b=1 /g/a=")]
+    [InlineData("'scaleBy':1.1", true, "/g/a=11 /g/sub/b=11")]
+    public void A_list_that_is_given_replaces_the_stored_one(string group, bool prunes, string edits) => Assert.Equal(
+        edits,
+        string.Join(' ', GroupUpdate.Put(Tree, "/g", Document(group), prunes).Edits.Select(e => $"{e.Id}={e.Definition?.Instances}")));
+
+    [Theory]
+    [InlineData("'id':'/gg','apps':[]", "/id must be '/g'")]
+    [InlineData("'apps':[{'id':'../gg/c','cmd':'x'}]", "/apps(0)/id must be below")]
+    [InlineData("'apps':[{'id':'a','cmd':'x'},{'id':'/g/a','cmd':'x'}]", "/apps(1)/id is given twice")]
+    [InlineData("'groups':[{'id':'s','apps':[{'id':'a'}]}]", "/groups(0)/apps(0)/cmd is required")]
+    [InlineData("'pods':[{}]", "/pods is not supported")]
+    [InlineData("'version':'2020-01-31T12:00:00.000Z'", "/version is not supported")]
+    [InlineData("'scaleBy':2,'apps':[]", "/apps must not")]
+    public void An_error_names_its_field(string group, string error) =>
+        Assert.StartsWith(error, Assert.Single(Errors(() => GroupUpdate.Put(Tree, "/g", Document(group), true))), StringComparison.Ordinal);
+
+    [Fact]
+    public void The_IDs_of_apps_imply_their_groups() => AssertHas(
+        Document("'apps':[],'groups':[{'id':'/g','apps':['/g/a'],'groups':[{'id':'/g/sub','apps':['/g/sub/b']}]},{'id':'/gg'}]"),
+        Tree.Write("/", app => app.Definition.Id, withGroups: true));
+
+    private static ServiceStatus Stored(string id) => new() { Definition = App($"'id':'{id}','instances':10") };
+}

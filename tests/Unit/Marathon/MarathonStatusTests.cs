@@ -1,0 +1,47 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using Xunit;
+using static MesosOrleans.Tests.Unit.Marathon.Apps;
+
+namespace MesosOrleans.Tests.Unit.Marathon;
+
+public sealed class MarathonStatusTests
+{
+    private static readonly ServiceTask Unchecked =
+        new() { InstanceId = "i", ServiceId = "/web", AgentId = "a", Host = "h", Ports = [7], State = TaskState.Running };
+
+    [Fact]
+    public void Load_balancers_get_no_copy_that_is_stopping_or_has_never_passed_its_checks()
+    {
+        var healthy = Unchecked with { Healthy = true };
+        var app = new ServiceStatus
+        {
+            Definition = App("'healthChecks':[{}],'ports':[80]"),
+            Tasks = [healthy, Unchecked, healthy with { Ready = false }, Unchecked with { Healthy = false, Health = [new()] }],
+            Stopping = [healthy],
+        };
+        Assert.Equal(["TASK_RUNNING", "TASK_STARTING", "TASK_STARTING", "TASK_STARTING"], States(app));
+        Assert.Equal(["TASK_RUNNING"], States(app with { Tasks = [Unchecked] }));
+        Assert.Equal("web\t80\th:7\n", StatusWriter.Backends(app));
+
+        static IEnumerable<string> States(ServiceStatus app) => StatusWriter.Tasks(app).Select(task => (string)task["state"]!);
+    }
+
+    [Fact]
+    public void Every_event_has_its_own_Marathon_type()
+    {
+        var sample = new ServiceEvent { Service = App(), Task = Unchecked, Deployment = new() { Id = "d" } };
+        Assert.Distinct(Enum.GetValues<ServiceEventType>().Select(t => (string)EventWriter.Write(sample with { Type = t })["eventType"]!));
+    }
+
+    [Fact]
+    public void A_rollback_skips_failed_and_merely_scaled_versions_and_keeps_the_scale()
+    {
+        ServiceDefinition[] given = [App("'cmd':'old'"), App(), App("'cmd':'broken'"), App(), App("'instances':5")];
+        var versions = given.Select((app, day) => app with { Version = DateTimeOffset.UnixEpoch.AddDays(day) }).ToList();
+        Deployment[] history = [new() { Id = "d", Version = versions[2].Version, State = DeploymentState.Failed }];
+        var target = ServiceRollback.Previous(versions[^1], ServiceRollback.WithoutFailed(versions, history))!;
+        Assert.Equal(("old", 5), (target.Task.Cmd, target.Instances));
+    }
+}
