@@ -49,6 +49,9 @@ internal static class SiloHosting
         services.AddSingleton(MachineSettings.Of(flags));
         services.AddSingleton(new ActionRunner(new(flags.Get(MachineFlags.SiloActionsDir)), Path.Combine(work.Path, "actions")));
         services.AddTransient<ClusterSurveyor>();
+        services.AddSingleton<Services.ServicesWaker>();
+        services.AddSingleton<Services.HostedCluster>();
+        services.AddSingleton<Services.ServiceInstruments>();
         services.AddSingleton<SiloEnd>();
         services.AddSingleton<ISiloEnd>(provider => provider.GetRequiredService<SiloEnd>());
         if (database is not null)

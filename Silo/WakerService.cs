@@ -3,6 +3,7 @@ using MesosOrleans.Machines;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Memory;
+using MesosOrleans.Silo.Services;
 using MesosOrleans.Silo.Telemetry;
 
 namespace MesosOrleans.Silo;
@@ -12,6 +13,7 @@ namespace MesosOrleans.Silo;
 /// (design, "Who wakes a grain"). As often it says what this silo counts and holds.
 /// </summary>
 internal sealed partial class WakerService(
+    ServicesWaker services,
     IGrainFactory grains, ISiloGateways silos, ClusterMetrics metrics, MasterInstruments instruments, TimeProvider time, IHostApplicationLifetime lifetime, ILogger<WakerService> log)
     : BackgroundService
 {
@@ -24,6 +26,7 @@ internal sealed partial class WakerService(
             Wake("registrar", WakeRegistrar, stoppingToken),
             Wake("allocator", () => Timed("allocator", grains.Allocator().Wake()), stoppingToken),
             Wake("machines grain", () => grains.Machines().Wake(hasNews: false), stoppingToken),
+            Wake("service scheduler", services.Wake, stoppingToken),
             Wake("metrics", metrics.Push, stoppingToken));
     }
 

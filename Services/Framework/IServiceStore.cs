@@ -11,8 +11,11 @@ internal interface IStoredRecords
 
 internal interface IServiceStore
 {
-    Task<IStoredRecords> Load();
+    Task<IStoredRecords> Load(CancellationToken cancel);
+
+    /// <summary>False if another scheduler has taken over.</summary>
+    Task<bool> IsCurrent();
 
     /// <summary>Writes all or nothing. Throws if another scheduler has written since <see cref="Load"/>.</summary>
-    Task Write(IReadOnlyDictionary<(string Kind, string Key), object?> writes);
+    Task Write(IReadOnlyDictionary<(string Kind, string Key), object?> writes, CancellationToken cancel);
 }

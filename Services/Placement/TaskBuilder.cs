@@ -26,7 +26,8 @@ internal static partial class TaskBuilder
                 Shell = task.Cmd is not null,
                 Arguments = task.Args,
                 Uris = task.Fetch,
-                User = task.User ?? defaultUser,
+                // An image need not know the default user, which is also the framework's.
+                User = task.User ?? (hasImage ? null : defaultUser),
                 Environment = [.. variables.DistinctBy(variable => variable.Name)],
             },
             Container = WithMappings(task.Container, ports),

@@ -93,6 +93,7 @@ public sealed class MetricsDocumentTests
         _ = new RegistrarInstruments(meters, masters, TimeProvider.System);
         _ = new ProcessInstruments(meters, () => TimeSpan.Zero, () => false);
         _ = new LimitInstruments(meters);
+        _ = new MesosOrleans.Silo.Services.ServiceInstruments(meters);
         _ = new MaintenanceInstruments(meters, TimeProvider.System);
     });
 

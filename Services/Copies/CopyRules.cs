@@ -1,0 +1,189 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>The life of one copy after its launch.</summary>
+internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
+{
+    /// <summary>The time from a copy's withdrawal to its kill. traefik applies a change up to 2 s after the event.</summary>
+    public static readonly TimeSpan WithdrawalTime = TimeSpan.FromSeconds(3);
+
+    /// <summary>The time that load balancers get to find another silo.</summary>
+    private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(7);
+
+    private static readonly TimeSpan KillRetry = TimeSpan.FromSeconds(30), LaunchTimeout = TimeSpan.FromMinutes(15);
+
+    private readonly HashSet<CopyState> _withdrawn = [];
+    private DateTimeOffset _killsHeldUntil;
+
+    public void Update(CopyState copy, TaskStatus status)
+    {
+        // Unreachable without an agent is TASK_UNKNOWN.
+        if (status.State.IsTerminal() || status is { State: TaskState.Unreachable, SlaveId: null })
+        {
+            End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, status.Message, IsFailure(copy, status));
+            return;
+        }
+
+        var (record, task) = (copy.Record, copy.Task);
+        if (status.State is TaskState.Staging or TaskState.Starting && task.State is TaskState.Running or TaskState.Killing)
+        {
+            return;
+        }
+
+        ImmutableArray<string> addresses =
+        [
+            .. (status.ContainerStatus?.NetworkInfos ?? []).SelectMany(network => network.IpAddresses)
+                .Select(one => one.IpAddress).OfType<string>(),
+        ];
+        table.Put(copy, record with
+        {
+            Task = task with
+            {
+                State = status.State,
+                StartedAt = task.StartedAt ?? (status.State == TaskState.Running ? table.Now : null),
+                IpAddresses = addresses.IsEmpty || addresses.SequenceEqual(task.IpAddresses) ? task.IpAddresses : addresses,
+                Message = status.IsReconciliation ? task.Message : status.Message,
+            },
+            IsStopping = record.IsStopping || status.State == TaskState.Killing,
+            HasReachedAgent = record.HasReachedAgent || status.State is TaskState.Starting or TaskState.Running,
+            UnreachableSince = status.State == TaskState.Unreachable ? record.UnreachableSince ?? table.Now : null,
+        });
+        if (task.State != status.State || task.IpAddresses != copy.Task.IpAddresses)
+        {
+            table.Raise(ServiceEventType.StatusUpdate, copy);
+        }
+    }
+
+    /// <summary>Withdraws the copy from readers. <see cref="Tend"/> kills it later.</summary>
+    public void Stop(CopyState copy, bool wipe = false) =>
+        table.Put(copy, copy.Record with { IsStopping = !copy.HasEnded, IsWiped = wipe || copy.Record.IsWiped });
+
+    public void Fail(CopyState copy, string message)
+    {
+        RecordFailure(copy, copy.Task with { State = TaskState.Killed, Message = message });
+        Stop(copy);
+    }
+
+    /// <summary>Does what is due for the copy.</summary>
+    public void Tend(CopyState copy)
+    {
+        if (copy.HasEnded)
+        {
+            ForgetUnlessResident(copy);
+        }
+        else if (copy.Record.UnreachableSince is { } since)
+        {
+            if (copy.Record.IsWiped || (copy.Task.VolumeIds.IsEmpty && (copy.Record.IsStopping || IsExpunged(copy, since))))
+            {
+                // If it comes back, it is killed as an unknown task.
+                table.Turn.Kills.Add(new(copy.Task.Id));
+                End(copy, TaskState.Lost, "The agent is unreachable.", isFailure: false);
+            }
+        }
+        else if (copy.Record.IsStopping)
+        {
+            Kill(copy);
+        }
+        else if (copy.Record.IsWiped)
+        {
+            Stop(copy);
+        }
+        else if (copy.Task.StartedAt is null && table.IsDue(copy.Service, copy.Task.StagedAt + LaunchTimeout))
+        {
+            Fail(copy, $"The task did not start within {LaunchTimeout.TotalMinutes} minutes.");
+        }
+    }
+
+    /// <summary>Load balancers may have missed events, so withdrawals are announced again when they have had time to reconnect.</summary>
+    public void HoldKills()
+    {
+        foreach (var copy in table.Copies.Values)
+        {
+            (copy.KillAt, _killsHeldUntil) = (null, table.Now + ReconnectTime);
+        }
+    }
+
+    /// <summary>A withdrawal counts from when readers can see it, however long it took to store.</summary>
+    public void Published(DateTimeOffset now)
+    {
+        foreach (var copy in _withdrawn.Where(copy => !copy.HasEnded))
+        {
+            copy.KillAt = now + WithdrawalTime;
+            table.IsDue(copy.Service, copy.KillAt.Value);
+        }
+
+        _withdrawn.Clear();
+    }
+
+    private static bool IsFailure(CopyState copy, TaskStatus status) => !copy.Record.IsStopping && status switch
+    {
+        { State: TaskState.Failed or TaskState.Finished } => true,
+        { State: TaskState.Killed } => status.Healthy == false,
+        _ => copy.Task.StartedAt is null && status is { IsReconciliation: false, Reason: not TaskStatusReason.InvalidOffers },
+    };
+
+    private bool IsExpunged(CopyState copy, DateTimeOffset since) =>
+        copy.Service.Definition.Unreachable is { } strategy && table.IsDue(copy.Service, since + Seconds.Of(strategy.ExpungeAfterSeconds));
+
+    private void Kill(CopyState copy)
+    {
+        var mayGetRequests = copy.Task.StartedAt is not null && !copy.Definition.Task.Ports.IsEmpty;
+        if (copy.KillAt is null && mayGetRequests)
+        {
+            if (table.IsDue(copy.Service, _killsHeldUntil) && _withdrawn.Add(copy))
+            {
+                table.Raise(ServiceEventType.StatusUpdate, copy);
+            }
+        }
+        else if (table.IsDue(copy.Service, copy.KillAt ?? table.Now))
+        {
+            table.Turn.Kills.Add(new(copy.Task.Id));
+            copy.KillAt = table.Now + KillRetry + Seconds.Of(copy.Definition.Task.KillGracePeriodSeconds ?? 0);
+            table.IsDue(copy.Service, copy.KillAt.Value);
+        }
+    }
+
+    private void End(CopyState copy, TaskState state, string? message, bool isFailure)
+    {
+        var (service, task) = (copy.Service, copy.Task with { State = state, Message = message, Health = [], Healthy = null });
+        // The agent reports TASK_KILLING before it ends an unhealthy task.
+        if (isFailure || (state == TaskState.Failed && copy.Task.Healthy == false))
+        {
+            RecordFailure(copy, task);
+        }
+
+        if (task.ConfigVersion != service.Definition.ConfigVersion && copy.Record.IsStopping && service.Record.CanaryBase is null)
+        {
+            service.Progress = service.Progress with { At = table.Now };
+        }
+
+        var hasReachedAgent = copy.Record.HasReachedAgent || state is TaskState.Failed or TaskState.Finished;
+        table.Put(copy, copy.Record with { Task = task, IsStopping = false, UnreachableSince = null, HasReachedAgent = hasReachedAgent });
+        table.Raise(ServiceEventType.StatusUpdate, copy);
+        // An agent that a constraint ruled out may fit now.
+        table.Turn.Revive |= service.Demands.Count > 0;
+        ForgetUnlessResident(copy);
+    }
+
+    private void ForgetUnlessResident(CopyState copy)
+    {
+        if (copy.Task.VolumeIds.IsEmpty || copy.Record.IsWiped)
+        {
+            releases.Add(copy.Task);
+            table.Remove(copy);
+        }
+    }
+
+    private void RecordFailure(CopyState copy, ServiceTask task)
+    {
+        var (service, definition) = (copy.Service, copy.Definition);
+        var isRecent = service.Backoffs.TryGetValue(task.ConfigVersion, out var last)
+            && table.Now < last.Until + Seconds.Of(definition.MaxLaunchDelaySeconds);
+        var delay =
+            Math.Min(isRecent ? last.Seconds * definition.BackoffFactor : definition.BackoffSeconds, definition.MaxLaunchDelaySeconds);
+        service.Backoffs[task.ConfigVersion] = (delay, table.Now + Seconds.Of(delay));
+        table.Put(service, service.Record with { LastFailure = new() { Task = task, At = table.Now } });
+    }
+}

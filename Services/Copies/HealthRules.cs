@@ -1,0 +1,174 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Health and readiness. A task can have only one health check on its agent, so the scheduler makes the other checks.</summary>
+internal sealed class HealthRules(ServiceTable table, CopyRules copies)
+{
+    private const int Readiness = -1;
+    private const double FirstCheckSeconds = 5, MinIntervalSeconds = 0.1;
+
+    /// <summary>The checks that are due. Each must be answered by <see cref="Probed"/>.</summary>
+    public List<Probe> Probes { get; } = [];
+
+    public static HealthCheck? AgentCheck(ServiceDefinition service, ServiceTask task)
+    {
+        if (service.HealthChecks.IsEmpty)
+        {
+            return null;
+        }
+
+        var check = service.HealthChecks[AgentCheckIndex(service)];
+        var port = (uint)(check.Port ?? PortAt(service, task, check.PortIndex ?? 0)?.Inside ?? 0);
+        var common = new HealthCheck
+        {
+            DelaySeconds = NeedsAgent(check) ? check.DelaySeconds : FirstDelay(check),
+            IntervalSeconds = check.IntervalSeconds,
+            TimeoutSeconds = check.TimeoutSeconds,
+            GracePeriodSeconds = check.GracePeriodSeconds,
+            Failures = check.MaxConsecutiveFailures > 0 ? (uint)check.MaxConsecutiveFailures : int.MaxValue,
+        };
+        var scheme = check.Protocol == ProbeProtocol.Https ? "https" : "http";
+        return check.Protocol switch
+        {
+            ProbeProtocol.Command => common with { Type = HealthCheckType.Command, Command = new() { Value = check.Command ?? "" } },
+            ProbeProtocol.Tcp => common with { Type = HealthCheckType.Tcp, Tcp = new() { Port = port, Protocol = check.IpProtocol } },
+            _ => common with
+            {
+                Type = HealthCheckType.Http,
+                Http = new() { Port = port, Path = Rooted(check.Path), Scheme = scheme, Protocol = check.IpProtocol },
+            },
+        };
+    }
+
+    public void Update(CopyState copy, TaskStatus status)
+    {
+        if (status.Healthy is not { } isAlive || copy.HasEnded || copy.Definition.HealthChecks.IsEmpty)
+        {
+            return;
+        }
+
+        var index = AgentCheckIndex(copy.Definition);
+        var isFromMaster = status.IsReconciliation || status.Source == TaskStatusSource.Master;
+        if (isFromMaster ? ResultOf(copy, index)?.Alive != isAlive : status.Timestamp >= copy.Record.HealthTimestamp)
+        {
+            table.Put(copy, isFromMaster ? copy.Record : copy.Record with { HealthTimestamp = status.Timestamp });
+            Record(copy, index, isAlive ? null : status.Message ?? "The health check failed.");
+        }
+    }
+
+    public void Tend(CopyState copy)
+    {
+        if (copy is not { IsLive: true, Task: { State: TaskState.Running, StartedAt: { } started }, Definition: var service })
+        {
+            return;
+        }
+
+        foreach (var (index, check) in service.HealthChecks.Index().Where(one => one.Index != AgentCheckIndex(service)))
+        {
+            if (Begins(copy, index, started + Seconds.Of(FirstDelay(check))))
+            {
+                var (host, port) = Address(copy, check.PortIndex ?? 0, check.Port);
+                Probes.Add(new(copy.Task.Id, index, check.Protocol, host, port, Rooted(check.Path), check.TimeoutSeconds, []));
+            }
+        }
+
+        if (copy.Task.Ready == false && service.ReadinessCheck is { } ready && Begins(copy, Readiness, started))
+        {
+            var (host, port) = Address(copy, service.Task.Ports.Select(one => one.Name).ToList().IndexOf(ready.PortName), null);
+            var protocol = ready.Https ? ProbeProtocol.Https : ProbeProtocol.Http;
+            Probes.Add(new(copy.Task.Id, Readiness, protocol, host, port, Rooted(ready.Path), ready.TimeoutSeconds, ready.Statuses));
+        }
+    }
+
+    /// <summary>A null problem means that the check passed.</summary>
+    public void Probed(Probe probe, string? problem)
+    {
+        if (table.FindTask(probe.TaskId) is not { IsLive: true } copy)
+        {
+            return;
+        }
+
+        var check = probe.Check == Readiness ? null : copy.Definition.HealthChecks[probe.Check];
+        var interval = Math.Max(MinIntervalSeconds, check?.IntervalSeconds ?? copy.Definition.ReadinessCheck!.IntervalSeconds);
+        table.IsDue(copy.Service, copy.ProbeAt[probe.Check] = table.Now + Seconds.Of(interval));
+        if (check is not null)
+        {
+            Judge(copy, probe.Check, check, problem);
+        }
+        else if (problem is null)
+        {
+            table.Put(copy, copy.Record with { Task = copy.Task with { Ready = true } });
+            table.Raise(ServiceEventType.StatusUpdate, copy);
+        }
+    }
+
+    private void Judge(CopyState copy, int index, ServiceHealthCheck check, string? problem)
+    {
+        var last = ResultOf(copy, index);
+        var isInGrace = last is null && table.Now < copy.Task.StartedAt + Seconds.Of(check.GracePeriodSeconds);
+        if (copy.Task.State != TaskState.Running || (problem is null ? last is { Alive: true } : isInGrace))
+        {
+            return;
+        }
+
+        Record(copy, index, problem);
+        if (check.MaxConsecutiveFailures > 0 && ResultOf(copy, index)!.ConsecutiveFailures >= check.MaxConsecutiveFailures)
+        {
+            copies.Fail(copy, $"Health check failed {check.MaxConsecutiveFailures} times in a row: {problem}");
+        }
+    }
+
+    private void Record(CopyState copy, int index, string? problem)
+    {
+        var (last, wasHealthy) = (ResultOf(copy, index) ?? new() { Check = index }, copy.Task.Healthy);
+        var failures = last.ConsecutiveFailures + 1;
+        var result = problem is null
+            ? last with { Alive = true, ConsecutiveFailures = 0, FirstSuccess = last.FirstSuccess ?? table.Now, LastSuccess = table.Now }
+            : last with { Alive = false, ConsecutiveFailures = failures, LastFailure = table.Now, LastFailureCause = problem };
+        ImmutableArray<HealthResult> all = [.. copy.Task.Health.Where(one => one.Check != index).Append(result).OrderBy(one => one.Check)];
+        bool? isHealthy = all.Any(one => !one.Alive) ? false : all.Length == copy.Definition.HealthChecks.Length ? true : null;
+        table.Put(copy, copy.Record with { Task = copy.Task with { Health = all, Healthy = isHealthy } });
+        if (problem is not null)
+        {
+            table.Raise(ServiceEventType.HealthCheckFailed, copy);
+        }
+
+        if (isHealthy != wasHealthy)
+        {
+            table.Raise(ServiceEventType.HealthChanged, copy);
+        }
+    }
+
+    private bool Begins(CopyState copy, int check, DateTimeOffset first)
+    {
+        var at = copy.ProbeAt.GetValueOrDefault(check, first);
+        var begins = at != DateTimeOffset.MaxValue && table.IsDue(copy.Service, at);
+        copy.ProbeAt[check] = begins ? DateTimeOffset.MaxValue : at;
+        return begins;
+    }
+
+    private static (string Host, int Port) Address(CopyState copy, int index, int? number)
+    {
+        var (agent, port) = (copy.Record.AgentIp ?? copy.Task.Host, PortAt(copy.Definition, copy.Task, index));
+        return (port?.Host is null ? copy.Task.IpAddresses.FirstOrDefault(agent) : agent, number ?? port?.Outside ?? 0);
+    }
+
+    private static BoundPort? PortAt(ServiceDefinition service, ServiceTask task, int index) =>
+        service.Task.Ports.ElementAtOrDefault(index) is { } port
+            ? new(port, port.HostPort is null ? null : task.Ports[service.Task.Ports.Take(index).Count(one => one.HostPort is not null)])
+            : null;
+
+    private static HealthResult? ResultOf(CopyState copy, int check) => copy.Task.Health.FirstOrDefault(result => result.Check == check);
+
+    private static bool NeedsAgent(ServiceHealthCheck check) => check.OnAgent || check.Protocol == ProbeProtocol.Command;
+
+    private static int AgentCheckIndex(ServiceDefinition service) =>
+        service.HealthChecks.Index().FirstOrDefault(check => NeedsAgent(check.Item)).Index;
+
+    private static double FirstDelay(ServiceHealthCheck check) =>
+        Math.Min(check.DelaySeconds, Math.Min(check.IntervalSeconds, FirstCheckSeconds));
+
+    private static string Rooted(string? path) => path is ['/', ..] ? path : "/" + path;
+}

@@ -1,0 +1,43 @@
+using System.Globalization;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Gives a copy the IDs, name and variables that Marathon would.</summary>
+internal static class ServiceTaskBuilder
+{
+    private const int LabelMax = 512;
+
+    /// <summary>Task IDs and volume IDs become file names.</summary>
+    private const int PrefixMax = 150;
+
+    public static string NewInstanceId(ServiceDefinition service) =>
+        $"{service.Id[1..Math.Min(service.Id.Length, PrefixMax)].Replace('/', '_')}.instance-{Guid.NewGuid()}";
+
+    public static TaskInfo Build(ServiceDefinition service, ServiceTask copy, Placement placement, string defaultUser)
+    {
+        var name = string.Join('.', Enumerable.Reverse(service.Id[1..].Split('/')));
+        var task = TaskBuilder.Build(service.Task, placement, new(copy.Id), name, defaultUser, Variables(service));
+        return task with { Labels = DrainPolicy.TaskLabels(service), HealthCheck = HealthRules.AgentCheck(service, copy) };
+    }
+
+    private static List<EnvironmentVariable> Variables(ServiceDefinition service)
+    {
+        var task = service.Task;
+        var labels = task.Labels.Where(label => label.Key.Length < LabelMax && !(label.Value?.Length >= LabelMax))
+            .Select(label => (Name: TaskBuilder.VariableName(label.Key), Value: label.Value ?? "")).ToList();
+        (string Name, string? Value)[] all =
+        [
+            ("ID", service.Id),
+            ("VERSION", service.Version.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)),
+            ("DOCKER_IMAGE", TaskBuilder.ImageOf(task)),
+            ("RESOURCE_CPUS", Number(task.Cpus)), ("RESOURCE_MEM", Number(task.Mem)), ("RESOURCE_DISK", Number(task.Disk)),
+            ("RESOURCE_GPUS", $"{task.Gpus}"),
+            ("LABELS", string.Join(' ', labels.Select(label => label.Name))),
+            .. labels.Select(label => ("LABEL_" + label.Name, (string?)label.Value)),
+        ];
+        return [.. all.Where(one => one.Value is not null).Select(one => new EnvironmentVariable("MARATHON_APP_" + one.Name, one.Value!))];
+    }
+
+    private static string Number(double value) => value.ToString("0.0##", CultureInfo.InvariantCulture);
+}

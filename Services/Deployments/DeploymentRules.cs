@@ -1,0 +1,277 @@
+using System.Globalization;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Starts deployments, takes them through their steps, and ends them.</summary>
+internal sealed class DeploymentRules
+{
+    private const int EndedKept = 1000;
+
+    private readonly ServiceTable _table;
+    private readonly Queue<string> _ended;
+    private readonly HashSet<RunningDeployment> _touched = [];
+
+    public DeploymentRules(ServiceTable table)
+    {
+        _table = table;
+        var stored = table.Draft.Deployments.Values.OrderBy(one => one.EndedAt).ToLookup(one => one.EndedAt is null);
+        _ended = new(stored[false].Select(one => one.Id));
+        foreach (var record in stored[true])
+        {
+            Run(record);
+        }
+    }
+
+    public Dictionary<string, RunningDeployment> Running { get; } = [];
+
+    public ServiceResult Start(ChangePlan plan)
+    {
+        var result = plan.Result();
+        if (result.Deployment is not { } record || plan.Change.DryRun)
+        {
+            return result;
+        }
+
+        foreach (var other in plan.Locks.Where(other => other.Record.Id != plan.Reverts))
+        {
+            End(other, DeploymentState.Cancelled, $"Deployment {record.Id} took its place.");
+        }
+
+        StoreGroups(plan);
+        foreach (var edit in plan.Edits.Where(edit => edit.Action is not null))
+        {
+            Store(edit, plan);
+        }
+
+        var deployment = Run(record);
+        if (record.Actions.IsEmpty)
+        {
+            End(deployment, DeploymentState.Succeeded, null);
+        }
+
+        return result with { Deployment = deployment.Record };
+    }
+
+    /// <summary>Plans to give services earlier versions, or to delete those that had none.</summary>
+    public ChangePlan PlanRevert(RunningDeployment deployment, IEnumerable<(string Id, DateTimeOffset? Version)> targets, string? principal)
+    {
+        var edits =
+            targets.Select(target => new ServiceEdit { Id = target.Id, Definition = _table.Services[target.Id].Find(target.Version) });
+        return new(_table, new() { Edits = [.. edits], Force = true, Principal = principal }, deployment.Record.Id);
+    }
+
+    public void Promote(RunningDeployment deployment, IEnumerable<ServiceState> services)
+    {
+        foreach (var service in services.ToList())
+        {
+            _table.Put(service, service.Record with { CanaryBase = null });
+            service.Progress = service.Progress with { At = _table.Now };
+            deployment.Promotable.Remove(service);
+        }
+
+        Put(deployment, deployment.Record with { Promoted = true, AwaitsPromotion = false });
+    }
+
+    public void Report(ServiceState service, RolloutProgress progress)
+    {
+        if (service.Lock is not var (deployment, _) || !deployment.Pending.Contains(service))
+        {
+            return;
+        }
+
+        _touched.Add(deployment);
+        if (deployment.Promotable.Remove(service) || progress.Available > service.Progress.Available)
+        {
+            service.Progress = (Math.Max(progress.Available, service.Progress.Available), _table.Now);
+        }
+
+        if (!progress.IsDone)
+        {
+            if (DeadlineOf(service) is { } deadline && _table.IsDue(service, deadline))
+            {
+                Fail(deployment, service, progress);
+            }
+        }
+        else if (service.Record is { CanaryBase: null } or { IsDeleted: true })
+        {
+            deployment.Pending.Remove(service);
+        }
+        else if (service.Definition.Update.AutoPromote)
+        {
+            Promote(deployment, [service]);
+        }
+        else
+        {
+            deployment.Promotable.Add(service);
+        }
+    }
+
+    /// <summary>Call this after a round of <see cref="Report"/>.</summary>
+    public void Advance()
+    {
+        foreach (var deployment in _touched.Where(one => one.Record.EndedAt is null))
+        {
+            var record = deployment.Record;
+            if (deployment.Pending.Count > 0)
+            {
+                // These two are not stored, because a new scheduler works them out again.
+                Show(deployment, record with
+                {
+                    AwaitsPromotion = deployment.Promotable.Count == deployment.Pending.Count,
+                    Deadline = deployment.Pending.Except(deployment.Promotable).Min(DeadlineOf),
+                });
+                continue;
+            }
+
+            _table.Raise(new() { Type = ServiceEventType.DeploymentStepSucceeded, Deployment = record });
+            if (record.CurrentStep < record.TotalSteps)
+            {
+                BeginStep(deployment, record.CurrentStep + 1);
+            }
+            else
+            {
+                End(deployment, DeploymentState.Succeeded, null);
+            }
+        }
+
+        _touched.Clear();
+    }
+
+    public void End(RunningDeployment deployment, DeploymentState state, string? message, string? revertedBy = null)
+    {
+        Put(deployment, deployment.Record with
+        {
+            State = state,
+            Message = message,
+            RevertedBy = revertedBy,
+            EndedAt = _table.Now,
+            Deadline = null,
+            AwaitsPromotion = false,
+        });
+        var succeeded = state == DeploymentState.Succeeded;
+        foreach (var service in ServicesOf(deployment).Where(service => service.Lock?.Deployment == deployment))
+        {
+            var isDeployed =
+                succeeded || (service.Lock?.Action.Step <= deployment.Record.CurrentStep && !deployment.Pending.Contains(service));
+            service.Lock = null;
+            _table.Put(service, isDeployed ? service.Record with { StableVersion = service.Definition.Version } : service.Record);
+        }
+
+        var type = succeeded ? ServiceEventType.DeploymentSucceeded : ServiceEventType.DeploymentFailed;
+        _table.Raise(new() { Type = type, Deployment = deployment.Record });
+        Running.Remove(deployment.Record.Id);
+        _ended.Enqueue(deployment.Record.Id);
+        while (_ended.Count > EndedKept && _ended.TryDequeue(out var id))
+        {
+            _table.Turn.Delete(ServiceRecords.Deployment, id);
+            _table.Draft = _table.Draft with { Deployments = _table.Draft.Deployments.Remove(id) };
+        }
+    }
+
+    public IEnumerable<ServiceState> ServicesOf(RunningDeployment deployment) =>
+        deployment.Record.Actions.Select(action => _table.Services[action.ServiceId]);
+
+    private static DateTimeOffset? DeadlineOf(ServiceState service) =>
+        service is { Record.IsDeleted: false, Definition.Update.DeadlineSeconds: { } seconds }
+            ? service.Progress.At + Seconds.Of(seconds) : null;
+
+    private void Fail(RunningDeployment deployment, ServiceState late, RolloutProgress progress)
+    {
+        var message =
+            string.Create(CultureInfo.InvariantCulture, $"{late.Id} made no progress for {late.Definition.Update.DeadlineSeconds} s")
+            + $": {progress.Available} of {progress.Wanted} copies are healthy."
+            + (late.Record.LastFailure is { } failure && failure.At >= deployment.Record.Version ? $" Last failure: {failure.Task.Message}"
+                : late.Queue is { } queue ? $" No offer fits {queue.Count} of them."
+                : "");
+        // A deletion that has not begun is called off too, because it was meant to follow the other changes.
+        var targets = ServicesOf(deployment)
+            .Where(service => service.Definition.Update.AutoRevert && service.Find(service.Record.StableVersion) is { } stable
+                && (service.Record.IsDeleted || stable.ConfigVersion != service.Definition.ConfigVersion))
+            .Select(service => (service.Id, service.Record.StableVersion)).ToList();
+        var revert = targets.Count > 0 && deployment.Record.Reverts is null
+            ? Start(PlanRevert(deployment, targets, deployment.Record.Principal))
+            : null;
+        message += revert?.Message is { } refusal ? $" It cannot go back: {refusal}" : "";
+        End(deployment, DeploymentState.Failed, message, revert?.Deployment?.Id);
+    }
+
+    private void StoreGroups(ChangePlan plan)
+    {
+        _table.Draft = _table.Draft with { Groups = plan.Groups, Version = plan.Version };
+        foreach (var id in plan.DeletedGroups)
+        {
+            _table.Turn.Delete(ServiceRecords.Group, id);
+        }
+
+        foreach (var group in plan.Change.PutGroups)
+        {
+            _table.Turn.Put(ServiceRecords.Group, group.Id, plan.Groups[group.Id]);
+        }
+    }
+
+    private void Store(PlannedEdit edit, ChangePlan plan)
+    {
+        if (edit.After is not { } after)
+        {
+            _table.Put(_table.Services[edit.Id], _table.Services[edit.Id].Record with { IsDeleted = true });
+            _table.Raise(new() { Type = ServiceEventType.ServiceTerminated, Service = edit.Before });
+            return;
+        }
+
+        var service = _table.Add(after);
+        var running = service.Find(service.Record.CanaryBase) ?? edit.Before;
+        var goesBack = plan.Reverts is not null || (edit.Action == DeploymentActionType.Restart && after.ConfigVersion != after.Version);
+        var hasCanaries = after is { Update.Canaries: > 0, Instances: > 0 } && !goesBack && running?.ConfigVersion != after.ConfigVersion
+            && service.Copies.Any(copy => copy.IsLive);
+        service.Backoffs.Clear();
+        service.Queue = null;
+        _table.Put(service, edit.Before is null ? new() : service.Record with { CanaryBase = hasCanaries ? running!.Version : null });
+        _table.Raise(
+            new() { Type = ServiceEventType.DefinitionChanged, Service = after, ClientIp = plan.Change.ClientIp, Uri = plan.Change.Uri });
+        if (edit.Before is null && plan.Reverts is null)
+        {
+            // A new service must not inherit the volumes of a deleted one with the same ID.
+            foreach (var copy in service.Copies)
+            {
+                _table.Put(copy, copy.Record with { IsWiped = true });
+            }
+        }
+    }
+
+    private RunningDeployment Run(Deployment record)
+    {
+        var deployment = Running[record.Id] = new(record);
+        foreach (var action in record.Actions)
+        {
+            _table.Services[action.ServiceId].Lock = (deployment, action);
+        }
+
+        if (!record.Actions.IsEmpty)
+        {
+            BeginStep(deployment, record.CurrentStep);
+        }
+
+        return deployment;
+    }
+
+    private void BeginStep(RunningDeployment deployment, int step)
+    {
+        Put(deployment, deployment.Record with { CurrentStep = step });
+        _table.Raise(new() { Type = ServiceEventType.DeploymentStepStarted, Deployment = deployment.Record });
+        foreach (var service in ServicesOf(deployment).Where(service => service.Lock?.Action.Step == step))
+        {
+            deployment.Pending.Add(service);
+            service.Progress = (0, _table.Now);
+            _table.Touch(service);
+        }
+    }
+
+    private void Put(RunningDeployment deployment, Deployment record)
+    {
+        _table.Turn.Put(ServiceRecords.Deployment, record.Id, record);
+        Show(deployment, record);
+    }
+
+    private void Show(RunningDeployment deployment, Deployment record) =>
+        _table.Draft = _table.Draft with { Deployments = _table.Draft.Deployments.SetItem(record.Id, deployment.Record = record) };
+}

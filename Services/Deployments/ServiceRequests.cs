@@ -1,0 +1,102 @@
+namespace MesosOrleans.Services;
+
+/// <summary>Checks the rights of users' requests, and carries them out.</summary>
+internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deployments, CopyRules copies, IServiceAccess access)
+{
+    public ServiceResult Change(ServiceChange change) => Start(new(table, change));
+
+    public ServiceResult Kill(ServiceKill kill)
+    {
+        if (kill.TaskIds.FirstOrDefault(id => Find(id) is null) is { } unknown)
+        {
+            return Refusals.Of(ServiceRefusal.NotFound, $"Task '{unknown}' does not exist");
+        }
+
+        var victims = kill.TaskIds.Select(id => Find(id)!).Distinct().ToList();
+        var result = Forbidden(kill.Principal, victims.SelectMany(copy => new[] { copy.Definition, copy.Service.Definition }))
+            ?? (kill.Scale ? ScaleDown(victims, kill) : new());
+        if (result.Refusal is not null)
+        {
+            return result;
+        }
+
+        victims.ForEach(copy => copies.Stop(copy, kill.Wipe));
+        return result with { Tasks = [.. victims.Select(copy => copy.Task)] };
+    }
+
+    public ServiceResult Promote(string id, string? principal) => Steer(id, principal, deployment =>
+    {
+        if (deployment.Promotable.Count == 0)
+        {
+            return Refusals.Invalid("/", deployments.ServicesOf(deployment).Any(service => service.Record.CanaryBase is not null)
+                ? $"The canaries of deployment {id} are not healthy yet."
+                : $"Deployment {id} has no canaries to promote.");
+        }
+
+        deployments.Promote(deployment, deployment.Promotable);
+        return new() { Deployment = deployment.Record };
+    });
+
+    public ServiceResult Cancel(string id, bool revert, string? principal) => Steer(id, principal, deployment =>
+    {
+        var targets = deployment.Record.Actions.Select(action => (action.ServiceId, action.Type == DeploymentActionType.Stop
+            ? action.From
+            : table.Services[action.ServiceId].Record.CanaryBase ?? action.From));
+        var result = revert ? Start(deployments.PlanRevert(deployment, targets, principal)) : null;
+        if (result?.Refusal is null)
+        {
+            deployments.End(deployment, DeploymentState.Cancelled, $"Cancelled by {principal ?? "a user"}.", result?.Deployment?.Id);
+        }
+
+        return result ?? new() { Deployment = deployment.Record };
+    });
+
+    public ServiceResult ResetDelay(string id, string? principal)
+    {
+        var service = table.Find(id);
+        if ((service is null ? Refusals.UnknownService(id) : Forbidden(principal, [service.Definition])) is { } refusal)
+        {
+            return refusal;
+        }
+
+        service!.Backoffs.Clear();
+        table.Touch(service);
+        return new();
+    }
+
+    private CopyState? Find(string id) =>
+        (table.FindTask(id) ?? table.Copies.GetValueOrDefault(id)) is { Service.Record.IsDeleted: false } copy ? copy : null;
+
+    private ServiceResult ScaleDown(List<CopyState> victims, ServiceKill kill)
+    {
+        var edits = victims.Where(copy => copy.IsLive).CountBy(copy => copy.Service).Select(killed => new ServiceEdit
+        {
+            Id = killed.Key.Id,
+            Definition = killed.Key.Definition with { Instances = Math.Max(0, killed.Key.Definition.Instances - killed.Value) },
+        });
+        return victims.Find(copy => copy.Service.Definition.EveryAgent) is { Service.Id: var id }
+            ? Refusals.Invalid("/instances", $"{id} runs on every agent. Change its constraints to run fewer copies.")
+            : Change(new() { Edits = [.. edits], Force = kill.Force, Principal = kill.Principal });
+    }
+
+    private ServiceResult Steer(string id, string? principal, Func<RunningDeployment, ServiceResult> act) =>
+        deployments.Running.TryGetValue(id, out var deployment)
+            ? Forbidden(principal, deployments.ServicesOf(deployment).SelectMany(InUse)) ?? act(deployment)
+            : Refusals.UnknownDeployment(id);
+
+    private ServiceResult Start(ChangePlan plan)
+    {
+        var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
+            .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
+        return Forbidden(plan.Change.Principal, plan.Edits.Select(edit => edit.After).Concat(touched.SelectMany(InUse)))
+            ?? deployments.Start(plan);
+    }
+
+    /// <summary>The versions that a change may stop, or start by failing.</summary>
+    private static IEnumerable<ServiceDefinition?> InUse(ServiceState service) =>
+        [service.Definition, service.Find(service.Record.StableVersion), service.Find(service.Record.CanaryBase)];
+
+    private ServiceResult? Forbidden(string? principal, IEnumerable<ServiceDefinition?> definitions) =>
+        definitions.OfType<ServiceDefinition>().Select(one => access.Refusal(principal, one.Task, !one.Volumes.IsEmpty))
+            .FirstOrDefault(refusal => refusal is not null) is { } message ? Refusals.Of(ServiceRefusal.Forbidden, message) : null;
+}

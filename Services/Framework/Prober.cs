@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Net.Sockets;
+
+namespace MesosOrleans.Services;
+
+/// <summary>A check over the network. Without statuses, an HTTP check passes with 200 to 399.</summary>
+internal sealed record Probe(
+    string TaskId, int Check, ProbeProtocol Protocol, string Host, int Port, string Path, double TimeoutSeconds,
+    ImmutableArray<int> Statuses);
+
+internal static class Prober
+{
+    private const double TimeoutMaxSeconds = 3600;
+
+    /// <summary>Checks that hang must not use up the silo's sockets.</summary>
+    private static readonly SemaphoreSlim Slots = new(256);
+
+    // Following a redirect would let a task send the silo to any address.
+    [SuppressMessage("Security", "CA5359", Justification = "A check sends no secret, and certificates do not name a task's address.")]
+    private static readonly HttpMessageInvoker Http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        UseCookies = false,
+        PooledConnectionLifetime = TimeSpan.Zero,
+        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
+    });
+
+    /// <summary>Returns what is wrong, or null.</summary>
+    public static async Task<string?> Run(Probe probe, TimeProvider time)
+    {
+        await Slots.WaitAsync();
+        using var limit = new CancellationTokenSource(Seconds.Of(Math.Min(probe.TimeoutSeconds, TimeoutMaxSeconds)), time);
+        try
+        {
+            if (probe.Protocol == ProbeProtocol.Tcp)
+            {
+                using var client = new TcpClient();
+                await client.ConnectAsync(probe.Host, probe.Port, limit.Token);
+                return null;
+            }
+
+            var origin = new UriBuilder(probe.Protocol == ProbeProtocol.Https ? "https" : "http", probe.Host, probe.Port).Uri;
+            using var request = new HttpRequestMessage(HttpMethod.Get, origin.AbsoluteUri + probe.Path[1..]);
+            using var response = await Http.SendAsync(request, limit.Token);
+            var status = (int)response.StatusCode;
+            return (probe.Statuses.IsEmpty ? status is >= 200 and < 400 : probe.Statuses.Contains(status)) ? null : $"HTTP status {status}";
+        }
+        catch (Exception e)
+        {
+            // The message of a malformed answer quotes it, and the port need not be the task's.
+            return limit.IsCancellationRequested ? "no answer in time"
+                : (e as SocketException ?? e.InnerException as SocketException)?.Message ?? "no valid answer";
+        }
+        finally
+        {
+            Slots.Release();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// Places a copy with persistent volumes. All its resources are reserved, so that it can always start again beside its data.
+/// </summary>
+internal static class VolumeMatcher
+{
+    private const string OwnerLabel = "service_instance";
+
+    public static ImmutableArray<string> VolumeIds(ServiceDefinition service, string instance) =>
+        [.. service.Volumes.Select((_, index) => $"{instance}#{index}")];
+
+    /// <summary>The instance ID in a volume's ID or in a reservation's label.</summary>
+    public static string? OwnerOf(Resource entry) => entry.Disk?.Persistence?.Id.Split('#')[0] ?? ReservedFor(entry);
+
+    public static string? ReservedFor(Resource entry) =>
+        entry.Reservations is [.., { Labels: [{ Key: OwnerLabel, Value: var instance }] }] ? instance : null;
+
+    /// <summary>
+    /// On success, adds the operations that bring the reservation to the size of this version and create missing volumes.
+    /// </summary>
+    public static Placement? Match(
+        ServiceDefinition service, string instance, bool mayCreate, OfferPool pool, string principal, out OfferMismatch why)
+    {
+        var (own, free) = (pool.Left.Where(entry => OwnerOf(entry) == instance), OfferMatcher.Usable(service.Task, pool));
+        free = free.Where(entry => entry.Role == Resource.AnyRole || entry.Role == service.Task.Role);
+        var (ids, disks) = (VolumeIds(service, instance), new List<Resource>());
+        foreach (var (volume, id) in service.Volumes.Zip(ids))
+        {
+            if ((own.List.FirstOrDefault(entry => entry.Disk?.Persistence?.Id == id)
+                ?? (mayCreate ? FindDisk(volume, own) ?? FindDisk(volume, free) : null)) is not { } disk)
+            {
+                why = mayCreate ? OfferMismatch.InsufficientDisk : OfferMismatch.NoCorrespondingReservationFound;
+                return null;
+            }
+
+            disks.Add(disk);
+            (own, free) = OwnerOf(disk) == instance ? (own - Resources.Of(disk), free) : (own, free - Resources.Of(disk));
+        }
+
+        own = own.Where(entry => entry.Disk is null);
+        if (OfferMatcher.Pick(service.Task, pool.Offer, own, free, out why) is not { } placement)
+        {
+            return null;
+        }
+
+        var reservation = new Reservation(service.Task.Role, principal) { Labels = [new(OwnerLabel, instance)] };
+        Resource Reserved(Resource entry) => entry.Role == Resource.AnyRole ? entry.Reserve(reservation) : entry;
+        var (added, surplus) = ((placement.Resources + Resources.Of([.. disks])).Unreserved, own - own.Intersect(placement.Resources));
+        pool.Apply(OfferOperation.Unreserve(surplus), surplus, Resources.Empty);
+        pool.Apply(OfferOperation.Reserve(added.Select(Reserved)), added, added.Select(Reserved));
+        var resources = placement.Resources.Select(Reserved);
+        foreach (var (volume, id, disk) in service.Volumes.Zip(ids, disks.Select(Reserved)))
+        {
+            var created = disk.IsVolume ? disk : disk.AsVolume(id, volume.ContainerPath, principal);
+            pool.Apply(OfferOperation.Create(created), disk.IsVolume ? Resources.Empty : Resources.Of(disk), Resources.Of(created));
+            resources += Resources.Of(created.MountedAt(volume.ContainerPath, volume.Mode));
+        }
+
+        return placement with { Resources = resources };
+    }
+
+    public static Resource? FindDisk(PersistentVolume volume, Resources resources)
+    {
+        var size = OfferMatcher.Milli(volume.Size);
+        var disk = resources.List.Where(entry => entry is { Name: "disk", IsVolume: false } && entry.Milli >= size && volume.Type switch
+        {
+            PersistentVolumeType.Mount => entry.Disk?.Source?.Type == DiskSourceType.Mount && !(entry.Milli > volume.MaxSize * 1000),
+            PersistentVolumeType.Path => entry.Disk?.Source?.Type == DiskSourceType.Path,
+            _ => entry.Disk?.Source is null,
+        }).MinBy(entry => entry.Milli);
+        return disk is { IsDivisible: true } ? disk.WithMilli(size) : disk;
+    }
+}

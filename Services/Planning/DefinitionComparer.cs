@@ -1,0 +1,35 @@
+using System.Collections;
+using System.Reflection;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Compares definitions by value. Records alone would compare their arrays by reference.</summary>
+internal static class DefinitionComparer
+{
+    /// <summary>True if the copies of one definition can serve as copies of the other.</summary>
+    public static bool HasSameConfig(ServiceDefinition left, ServiceDefinition right) => AreEqual(Config(left), Config(right));
+
+    private static ServiceDefinition Config(ServiceDefinition service) => service with
+    {
+        Task = service.Task with
+        {
+            Env = [.. service.Task.Env.OrderBy(variable => variable.Name, StringComparer.Ordinal)],
+            Labels = [.. service.Task.Labels.OrderBy(label => label.Key, StringComparer.Ordinal)],
+        },
+        Instances = 0,
+        Verbatim = null,
+        Version = default,
+        ConfigVersion = default,
+        LastScalingAt = default,
+        Principal = null,
+    };
+
+    private static bool AreEqual(object? left, object? right) => Equals(left, right) || (left, right) switch
+    {
+        (null or string, _) or (_, null) => false,
+        (IList these, IList those) => these.Count == those.Count && Enumerable.Range(0, these.Count).All(i => AreEqual(these[i], those[i])),
+        (ValueType, _) => false,
+        _ => left.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .All(property => !property.CanWrite || AreEqual(property.GetValue(left), property.GetValue(right))),
+    };
+}

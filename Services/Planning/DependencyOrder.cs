@@ -1,0 +1,28 @@
+namespace MesosOrleans.Services;
+
+/// <summary>Orders the services of a change, so that each comes after all changed services that it depends on, directly or not.</summary>
+internal sealed class DependencyOrder(Func<string, IEnumerable<string>> dependenciesOf, Func<string, bool> isChanged)
+{
+    private const int DepthMax = 100;
+
+    private readonly Dictionary<string, int> _levels = [];
+    private readonly List<string> _path = [];
+
+    public string? Error { get; private set; }
+
+    public int LevelOf(string id)
+    {
+        if (_levels.TryGetValue(id, out var level) || Error is not null)
+        {
+            return level;
+        }
+
+        Error = _path.IndexOf(id) is >= 0 and var start ? $"The dependencies form a cycle: {string.Join(" -> ", _path[start..])} -> {id}."
+            : _path.Count > DepthMax ? $"The dependencies of {_path[0]} are more than {DepthMax} deep."
+            : null;
+        _path.Add(id);
+        level = dependenciesOf(id).Select(other => LevelOf(other) + (isChanged(other) ? 1 : 0)).DefaultIfEmpty().Max();
+        _path.RemoveAt(_path.Count - 1);
+        return _levels[id] = level;
+    }
+}

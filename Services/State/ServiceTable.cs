@@ -1,0 +1,208 @@
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// All services. A change through this class is written in the current turn, and has its service planned and published again.
+/// </summary>
+internal sealed class ServiceTable
+{
+    private const int VersionsKept = 50;
+
+    private readonly HashSet<ServiceState> _unpublished = [];
+    private readonly List<ServiceEvent> _events = [];
+    private readonly PriorityQueue<ServiceState, DateTimeOffset> _timers = new();
+
+    public ServiceTable(IStoredRecords stored, Turn turn)
+    {
+        Turn = turn;
+        var versions = stored.All(ServiceRecords.Version).Values.OrderByDescending(one => one.Version).ToLookup(one => one.Id);
+        foreach (var (id, record) in stored.All(ServiceRecords.Service))
+        {
+            Touch(Services[id] = new(id) { Record = record, Versions = [.. versions[id]] });
+            Ids.Add(id);
+            CountPorts(Services[id].Definition, 1);
+            Roles.UnionWith(versions[id].Select(version => version.Task.Role));
+        }
+
+        foreach (var record in stored.All(ServiceRecords.Copy).Values)
+        {
+            Index(record);
+        }
+
+        var deployments = stored.All(ServiceRecords.Deployment);
+        Draft = Draft with
+        {
+            Groups = Draft.Groups.AddRange(stored.All(ServiceRecords.Group)),
+            Deployments = Draft.Deployments.AddRange(deployments),
+            Version = deployments.Values.Select(one => one.Version).Append(Draft.Version).Max(),
+        };
+    }
+
+    public Turn Turn { get; set; }
+
+    public DateTimeOffset Now => Turn.Now;
+
+    public Dictionary<string, ServiceState> Services { get; } = [];
+
+    public SortedSet<string> Ids { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>By instance ID.</summary>
+    public Dictionary<string, CopyState> Copies { get; } = [];
+
+    public HashSet<string> Roles { get; } = [];
+
+    /// <summary>How many services have each service port.</summary>
+    public Dictionary<int, int> Ports { get; } = [];
+
+    public HashSet<ServiceState> Unplanned { get; } = [];
+
+    /// <summary>The services with something to launch now.</summary>
+    public HashSet<ServiceState> Waiting { get; } = [];
+
+    /// <summary>The next snapshot, whose services and events are filled in by <see cref="Publish"/>.</summary>
+    public ServiceSnapshot Draft { get; set; } = new();
+
+    public DateTimeOffset? NextWake => _timers.TryPeek(out _, out var at) ? at : null;
+
+    public ServiceState? Find(string id) => Services.GetValueOrDefault(id) is { Record.IsDeleted: false } service ? service : null;
+
+    public CopyState? FindTask(string id) => id.LastIndexOf("._app.", StringComparison.Ordinal) is > 0 and var end
+        && Copies.GetValueOrDefault(id[..end]) is { } copy && copy.Task.Id == id ? copy : null;
+
+    public void Touch(ServiceState service)
+    {
+        Unplanned.Add(service);
+        Show(service);
+    }
+
+    public void Show(ServiceState service) => _unpublished.Add(service);
+
+    /// <summary>If the time has not come, has the service planned again then.</summary>
+    public bool IsDue(ServiceState service, DateTimeOffset at)
+    {
+        if (at > Now && !(service.WakeAt <= at))
+        {
+            service.WakeAt = at;
+            _timers.Enqueue(service, at);
+        }
+
+        return at <= Now;
+    }
+
+    public void FireTimers()
+    {
+        while (NextWake <= Now && _timers.TryDequeue(out var service, out var at))
+        {
+            if (service.WakeAt == at)
+            {
+                service.WakeAt = null;
+                Touch(service);
+            }
+        }
+    }
+
+    public ServiceState Add(ServiceDefinition version)
+    {
+        if (Services.TryGetValue(version.Id, out var service))
+        {
+            CountPorts(service.Definition, -1);
+        }
+
+        service ??= Services[version.Id] = new(version.Id);
+        var used = service.Copies.Select(copy => (DateTimeOffset?)copy.Task.Version)
+            .Concat([service.Record.StableVersion, service.Record.CanaryBase]).ToHashSet();
+        Forget(service, [.. service.Versions.Skip(VersionsKept - 1).Where(old => !used.Contains(old.Version))]);
+        service.Versions = [version, .. service.Versions];
+        Turn.Put(ServiceRecords.Version, ServiceRecords.KeyOf(version), version);
+        Ids.Add(version.Id);
+        Roles.Add(version.Task.Role);
+        CountPorts(version, 1);
+        return service;
+    }
+
+    public void Put(ServiceState service, ServiceRecord record)
+    {
+        Turn.Put(ServiceRecords.Service, service.Id, service.Record = record);
+        Touch(service);
+    }
+
+    public void Remove(ServiceState service)
+    {
+        CountPorts(service.Definition, -1);
+        Forget(service, [.. service.Versions]);
+        Turn.Delete(ServiceRecords.Service, service.Id);
+        Services.Remove(service.Id);
+        Ids.Remove(service.Id);
+        Unplanned.Remove(service);
+        service.WakeAt = null;
+    }
+
+    public CopyState Add(CopyRecord record)
+    {
+        var copy = Index(record);
+        Turn.Put(ServiceRecords.Copy, record.Task.InstanceId, record);
+        Touch(copy.Service);
+        return copy;
+    }
+
+    public void Put(CopyState copy, CopyRecord record)
+    {
+        var isHealthy = record.Task is { State: TaskState.Running, Ready: not false }
+            && (record.Task.Healthy ?? copy.Definition.HealthChecks.IsEmpty);
+        record = record with { HealthySince = isHealthy ? record.HealthySince ?? Now : null };
+        if (record != copy.Record)
+        {
+            Turn.Put(ServiceRecords.Copy, record.Task.InstanceId, copy.Record = record);
+            Touch(copy.Service);
+        }
+    }
+
+    public void Remove(CopyState copy)
+    {
+        Turn.Delete(ServiceRecords.Copy, copy.Task.InstanceId);
+        Copies.Remove(copy.Task.InstanceId);
+        copy.Service.Copies.Remove(copy);
+        Touch(copy.Service);
+    }
+
+    public void Raise(ServiceEvent happening) => _events.Add(happening with { At = Now });
+
+    public void Raise(ServiceEventType type, CopyState copy) => Raise(new()
+    {
+        Type = type,
+        Service = copy.Definition,
+        Task = copy.Record.IsStopping ? copy.Task with { State = TaskState.Killing } : copy.Task,
+    });
+
+    public ServiceSnapshot Publish()
+    {
+        var services = _unpublished.Aggregate(Draft.Services, (all, changed) =>
+            Find(changed.Id) is { } service ? all.SetItem(service.Id, (service.Status(), service.Versions)) : all.Remove(changed.Id));
+        Draft = Draft.With(_events) with { Services = services };
+        _unpublished.Clear();
+        _events.Clear();
+        return Draft;
+    }
+
+    private CopyState Index(CopyRecord record)
+    {
+        var copy = Copies[record.Task.InstanceId] = new(Services[record.Task.ServiceId], record);
+        copy.Service.Copies.Add(copy);
+        return copy;
+    }
+
+    private void Forget(ServiceState service, List<ServiceDefinition> versions)
+    {
+        versions.ForEach(version => Turn.Delete(ServiceRecords.Version, ServiceRecords.KeyOf(version)));
+        service.Versions = service.Versions.RemoveRange(versions);
+    }
+
+    private void CountPorts(ServiceDefinition definition, int change)
+    {
+        foreach (var port in definition.Task.Ports)
+        {
+            Ports[port.Port] = Ports.GetValueOrDefault(port.Port) + change;
+        }
+    }
+}

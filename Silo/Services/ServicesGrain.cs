@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using MesosOrleans.Registrar;
+using MesosOrleans.Services;
+using MesosOrleans.Silo.Http;
+using Orleans.Concurrency;
+using Orleans.Serialization;
+
+namespace MesosOrleans.Silo.Services;
+
+/// <summary>Hosts the cluster's one <see cref="ServiceScheduler"/>, and starts it again when it ends.</summary>
+[GrainType("services"), Reentrant, KeepAlive]
+internal sealed class ServicesGrain(
+    RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
+    ServiceInstruments instruments, ILogger<ServicesGrain> log) : Grain, IServicesGrain, IDisposable
+{
+    private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(500);
+
+    private readonly CancellationTokenSource _stop = new();
+    private volatile ServiceScheduler _scheduler = null!;
+
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        var stop = _stop.Token;
+        _scheduler = NewScheduler();
+        // The SDK is a client of Orleans, so it must run outside any grain.
+        using (ExecutionContext.SuppressFlow())
+        {
+            Task.Run(() => Task.WhenAll(Run(stop), WatchSilos(stop)), stop).Ignore();
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) => _stop.CancelAsync();
+
+    public void Dispose() => _stop.Dispose();
+
+    public async Task<ServicesView> Read(string? serviceId) => (await _scheduler.Read()).View(serviceId);
+
+    public async Task<ImmutableArray<ServiceDefinition>> Versions(string serviceId) =>
+        (await _scheduler.Read()).Services.TryGetValue(serviceId, out var service) ? service.Versions : [];
+
+    public async Task<ImmutableArray<Deployment>> Deployments(string? serviceId) => (await _scheduler.Read()).History(serviceId);
+
+    public async Task<Deployment?> FindDeployment(string id) => (await _scheduler.Read()).Deployments.GetValueOrDefault(id);
+
+    public Task<ServiceEvents> Events(long? after) => _scheduler.Events(after);
+
+    public Task<ServiceResult> Change(ServiceChange change) => Ask(requests => requests.Change(change));
+
+    public Task<ServiceResult> Kill(ServiceKill kill) => Ask(requests => requests.Kill(kill));
+
+    public Task<ServiceResult> Promote(string deploymentId, string? principal) =>
+        Ask(requests => requests.Promote(deploymentId, principal));
+
+    public Task<ServiceResult> Cancel(string deploymentId, bool revert, string? principal) =>
+        Ask(requests => requests.Cancel(deploymentId, revert, principal));
+
+    public Task<ServiceResult> ResetDelay(string serviceId, string? principal) =>
+        Ask(requests => requests.ResetDelay(serviceId, principal));
+
+    private Task<ServiceResult> Ask(Func<ServiceRequests, ServiceResult> request) =>
+        _scheduler.Ask<ServiceBook, ServiceResult>((book, _) => request(book.Requests));
+
+    private ServiceScheduler NewScheduler()
+    {
+        var store = new RegistryServiceStore(registry, serializer, ServiceRecords.Names, TimeProvider.System);
+        return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log);
+    }
+
+    private async Task Run(CancellationToken stop)
+    {
+        while (true)
+        {
+            await _scheduler.Run(stop);
+            await Task.Delay(RestartPause, stop);
+            _scheduler = NewScheduler();
+        }
+    }
+
+    private async Task WatchSilos(CancellationToken stop)
+    {
+        while (true)
+        {
+            await silos.Changed.WaitAsync(stop);
+            cluster.Connection.RaiseChanged();
+            _scheduler.ExcuseOutage();
+        }
+    }
+}

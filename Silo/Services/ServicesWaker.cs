@@ -1,0 +1,26 @@
+using MesosOrleans.Registrar;
+using MesosOrleans.Services;
+using MesosOrleans.Silo.Http;
+
+namespace MesosOrleans.Silo.Services;
+
+/// <summary>Starts the scheduler after its silo was lost. A cluster without services pays one read whenever its silos change.</summary>
+internal sealed class ServicesWaker(IGrainFactory grains, RegistryRecordsClient registry, ISiloGateways silos)
+{
+    private string? _checkedSilos;
+    private bool _isUsed;
+
+    public async Task Wake()
+    {
+        if (!_isUsed && silos.Version is var version && version != _checkedSilos)
+        {
+            _isUsed = await registry.Read((RegistryServiceStore.WriterKind, "")) is { Count: > 0 };
+            _checkedSilos = version;
+        }
+
+        if (_isUsed)
+        {
+            await grains.Services().Events(after: null);
+        }
+    }
+}
