@@ -144,6 +144,7 @@ internal static class AgentHosting
         app.MapState(agent, executors);
         app.MapMetrics(agent, executors, later);
         app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
+        app.MapTaskCommand(executors);
         app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>());
         app.MapPrometheusScrapingEndpoint("/metrics").WithHelp("/metrics", "The instruments of this agent in the text format of Prometheus.");
         var about = new AboutProcess(identity.Flags, identity.BuiltAt);

@@ -28,12 +28,12 @@ internal sealed class AgentFiles(HttpClient http, string scheme, AgentPasses pas
     public async Task<long> Size(SlaveInfo slave, string? reader, string path, CancellationToken cancelled) => (await Page(slave, reader, path, -1, cancelled)).Offset;
 
     /// <summary>At most 64 KB of a file.</summary>
-    /// <returns>The bytes; at its end none, and then its size.</returns>
+    /// <returns>The bytes; at its end none.</returns>
     /// <exception cref="IOException">It cannot be had; the message says why.</exception>
-    public async Task<(byte[] Bytes, long Size)> Read(SlaveInfo slave, string? reader, string path, long offset, CancellationToken cancelled)
+    public async Task<byte[]> Read(SlaveInfo slave, string? reader, string path, long offset, CancellationToken cancelled)
     {
         var page = await Page(slave, reader, path, offset, cancelled);
-        return (Encoding.Latin1.GetBytes(page.Data), page.Offset);
+        return Encoding.Latin1.GetBytes(page.Data);
     }
 
     /// <summary>A whole file as it comes, for who saves it.</summary>

@@ -50,8 +50,12 @@ internal static class WebHosting
         services.AddSingleton<SilosFeed>();
         services.AddSingleton<HistoryService>();
         services.AddHostedService(provider => provider.GetRequiredService<HistoryService>());
-        services.AddSingleton(provider => new AgentFiles(
-            new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = AgentPatience }, provider.GetRequiredService<SiloFacts>().Scheme, provider.GetRequiredService<AgentPasses>()));
+        services.AddSingleton(AgentClient<AgentFiles>);
+        services.AddSingleton(AgentClient<AgentTasks>);
+
+        T AgentClient<T>(IServiceProvider provider) => ActivatorUtilities.CreateInstance<T>(
+            provider, new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = AgentPatience },
+            provider.GetRequiredService<SiloFacts>().Scheme);
     }
 
     /// <summary>After routing, before the endpoints.</summary>

@@ -17,6 +17,7 @@ internal static class AgentRoutes
         ["/slave(1)/state"] = HttpAccess.Read,
         ["/slave(1)/flags"] = HttpAccess.Read,
         ["/slave(1)/containers"] = HttpAccess.Read,
+        [TaskCommandEndpoint.Route] = HttpAccess.Read,
         [ContainerizerDebugEndpoint.Route] = HttpAccess.Read,
         ["/slave(1)/access.json"] = HttpAccess.Read,
         ["/slave(1)/stats.json"] = HttpAccess.Read,

@@ -72,7 +72,7 @@ public static class ClusterEvents
         foreach (var row in after.Tasks)
         {
             // A task that has not changed is the same object, where silo and framework share a process; else its states say it.
-            if (before.Task(row.Task.FrameworkId.Value, row.Task.TaskId.Value) is { } former
+            if (before.Task(row.Task.FrameworkId.Value, row.Task.TaskId.Value) is { } former && former.IsUnhealthy == row.IsUnhealthy
                 && (ReferenceEquals(former.Task, row.Task) || (former.Task.State == row.Task.State && former.Task.Statuses.Length == row.Task.Statuses.Length)))
             {
                 continue;
@@ -92,7 +92,8 @@ public static class ClusterEvents
 
             var at = row.Task.Statuses.IsEmpty ? after.At : ResourceText.At(row.Since);
             told.Add(new ClusterEvent(
-                at, ClusterEventKind.Task, $"{row.Task.FrameworkId}/{row.Task.TaskId}", row.Task.Name, row.Task.State.WireName(), row.Task.State is TaskState.Failed or TaskState.Lost));
+                at, ClusterEventKind.Task, $"{row.Task.FrameworkId}/{row.Task.TaskId}", row.Task.Name, row.IsUnhealthy ? "unhealthy" : row.Task.State.WireName(),
+                row.IsUnhealthy || row.Task.State is TaskState.Failed or TaskState.Lost));
         }
 
         if (more > 0)

@@ -47,6 +47,9 @@ public sealed class ClusterModel
     /// <summary>How many of <see cref="Tasks"/> are in each state.</summary>
     public required IReadOnlyDictionary<TaskState, int> States { get; init; }
 
+    /// <summary>How many of the running tasks fail their health checks.</summary>
+    public required int Unhealthy { get; init; }
+
     /// <summary>Those that were not answered yet.</summary>
     public required ImmutableArray<OfferRow> Offers { get; init; }
 
@@ -98,6 +101,7 @@ public sealed class ClusterModel
             Frameworks = frameworks,
             Tasks = tasks,
             States = states,
+            Unhealthy = tasks.Count(row => row.IsUnhealthy),
             Offers = [.. view.Frameworks.SelectMany(framework => framework.Offers.Select(offer => new OfferRow(offer, framework.Info.Name)))],
             Roles = RolesOf(frameworks, roles, total, usage?.Roles ?? []),
         };

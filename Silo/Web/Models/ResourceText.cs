@@ -68,6 +68,9 @@ public static class ResourceText
     /// <summary>An agent's clock may say anything; what no calendar has is 1970.</summary>
     public static DateTimeOffset At(double seconds) => DateTimeOffset.UnixEpoch.AddSeconds(seconds is > 0 and < 253_402_300_799 ? seconds : 0);
 
+    /// <summary>A number with its noun: <c>1 copy</c>, <c>1,200 copies</c>.</summary>
+    public static string Count(long count, string one, string many) => $"{Number(count)} {(count == 1 ? one : many)}";
+
     /// <summary>A share as a percentage.</summary>
     public static string Percent(double fraction) => string.Create(CultureInfo.InvariantCulture, $"{fraction * 100:0.#} %");
 

@@ -16,6 +16,9 @@ public readonly record struct TaskRow(TaskSummary Task, string Framework, string
 {
     /// <summary>When it came into its state, in seconds since 1970; a task without a status was just accepted, so it is the newest.</summary>
     public double Since => Task.Statuses.IsEmpty ? double.MaxValue : Task.Statuses[^1].Timestamp;
+
+    /// <summary>The task runs and fails its health check. Pages count it apart from the running ones.</summary>
+    public bool IsUnhealthy => Task is { State: TaskState.Running, Statuses: [.., { Healthy: false }] };
 }
 
 /// <summary>A framework in a table.</summary>

@@ -11,6 +11,9 @@ public sealed record TaskQuery
     /// <summary>Only those in this state.</summary>
     public TaskState? State { get; init; }
 
+    /// <summary>Only unhealthy tasks, which <see cref="State"/> leaves out.</summary>
+    public bool Unhealthy { get; init; }
+
     /// <summary>Only those of the framework of this ID.</summary>
     public string? Framework { get; init; }
 
@@ -34,7 +37,7 @@ public static class TaskTable
     [
         new("task", "Task", static (one, other) => NaturalOrder.Compare(one.Task.TaskId.Value, other.Task.TaskId.Value)),
         new("name", "Name", static (one, other) => NaturalOrder.Compare(one.Task.Name, other.Task.Name), IsMinor: true),
-        new("state", "State", static (one, other) => one.Task.State.CompareTo(other.Task.State)),
+        new("state", "State", static (one, other) => (one.Task.State, one.IsUnhealthy).CompareTo((other.Task.State, other.IsUnhealthy))),
         new("framework", "Framework", static (one, other) => string.CompareOrdinal(one.Framework, other.Framework), IsMinor: true),
         new("host", "Host", static (one, other) => NaturalOrder.Compare(one.Host, other.Host), IsMinor: true),
         new("cpus", "CPUs", static (one, other) => one.Task.Resources.Milli("cpus").CompareTo(other.Task.Resources.Milli("cpus")), IsNumber: true, IsMinor: true),
@@ -48,8 +51,12 @@ public static class TaskTable
         ArgumentNullException.ThrowIfNull(query);
         var filter = new Filter(query);
         return TableRows.Select(
-            rows, filter.KeepsAll && query.State is null ? null : row => (query.State is not { } state || row.Task.State == state) && filter.Keeps(row), Columns,
+            rows, filter.KeepsAll && query is { State: null, Unhealthy: false } ? null : row => HasState(row) && filter.Keeps(row), Columns,
             query.Sorting.Key is null ? NewestFirst : query.Sorting);
+
+        bool HasState(TaskRow row) => row.IsUnhealthy
+            ? query.State is null
+            : !query.Unhealthy && (query.State is null || row.Task.State == query.State);
     }
 
     /// <summary>How many of the rows would be shown for each state, whichever state is asked for.</summary>
@@ -61,7 +68,7 @@ public static class TaskTable
         var counts = new Dictionary<TaskState, int>();
         for (var i = 0; i < rows.Count; i++)
         {
-            if (filter.Keeps(rows[i]))
+            if (!rows[i].IsUnhealthy && filter.Keeps(rows[i]))
             {
                 System.Runtime.InteropServices.CollectionsMarshal.GetValueRefOrAddDefault(counts, rows[i].Task.State, out _)++;
             }

@@ -1,0 +1,35 @@
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Protocol;
+using MesosOrleans.Web;
+
+namespace MesosOrleans.AgentHost.Http;
+
+/// <summary>Answers one task's command for the web UI. The masters do not keep commands.</summary>
+internal static class TaskCommandEndpoint
+{
+    public const string Route = "/slave(1)/command";
+
+    public static void MapTaskCommand(this IEndpointRouteBuilder app, ExecutorService executors) =>
+        app.Map(Route, IResult (HttpRequest request) =>
+        {
+            if (request.Query["framework_id"] is not [{ } framework] || request.Query["task_id"] is not [{ } task])
+            {
+                return TypedResults.Text("Give one framework_id and one task_id.\n", statusCode: StatusCodes.Status400BadRequest);
+            }
+
+            return executors.Read(machine => Find(machine, new(framework), new(task))) is { } found
+                ? JsonResult.Of(new(found.Value, found.Shell, found.Arguments), TaskCommandJson.Default.TaskCommandDocument, jsonp: null)
+                : TypedResults.Text($"This agent knows no task {framework}/{task}.\n", statusCode: StatusCodes.Status404NotFound);
+        }).WithHelp(Route, "The command of a task, or else of its executor.", "framework_id=ID and task_id=ID are required.");
+
+    // An ID may be reused, so the live task comes first, and then the one that ended last.
+    private static CommandInfo? Find(AgentMachine machine, FrameworkId framework, TaskId id)
+    {
+        var owners = machine.CompletedFrameworks.Concat(machine.Frameworks).Where(one => one.Id == framework).ToList();
+        var task = owners.LastOrDefault()?.Holders.GetValueOrDefault(id)?.Find(id) ?? owners
+            .SelectMany(one => one.Completed.Concat(one.Executors.Values))
+            .SelectMany(executor => executor.Completed)
+            .LastOrDefault(one => one.Id == id);
+        return task?.Info.Command ?? task?.Info.Executor?.Command;
+    }
+}
