@@ -10,6 +10,8 @@ internal sealed partial class FrameworkSession(
     IServiceCluster cluster, ServiceBook services, IReadOnlyList<IWorkload> workloads, Action<Action<Turn>> post, ILogger log)
     : IAsyncDisposable
 {
+    public const string FrameworkName = "services";
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1), RevivePause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ReconcileInterval = TimeSpan.FromMinutes(10), FailoverTimeout = TimeSpan.FromDays(3650);
 
@@ -83,7 +85,7 @@ internal sealed partial class FrameworkSession(
         var info = new FrameworkInfo
         {
             Id = new(FrameworkId!),
-            Name = "services",
+            Name = FrameworkName,
             Principal = cluster.Principal,
             Role = _roles.First(),
             Roles = [.. _roles],

@@ -6,7 +6,8 @@ using MesosOrleans.Silo.Http;
 namespace MesosOrleans.Silo.Web.Feeds;
 
 /// <summary>The cluster for all who look at it from this silo, and what has changed in it while they did.</summary>
-internal sealed class ClusterFeed(ClusterReader cluster, MasterSettings settings, TimeProvider time, ILogger<ClusterFeed> log)
+internal sealed class ClusterFeed(
+    ClusterReader cluster, ServiceHealthReader health, MasterSettings settings, TimeProvider time, ILogger<ClusterFeed> log)
     : Feed<ClusterModel>(time, log)
 {
     private const int EventsMax = 200;
@@ -17,10 +18,13 @@ internal sealed class ClusterFeed(ClusterReader cluster, MasterSettings settings
     /// <summary>The newest first.</summary>
     public ImmutableArray<ClusterEvent> Events { get; private set; } = [];
 
-    protected override async Task<ClusterModel> Read(CancellationToken cancelled) =>
-        ClusterModel.Of(
-            await cluster.Read(cancelled, _ends), await cluster.ReadWeights(cancelled), _time.GetUtcNow(),
-            usage: await cluster.ReadUsage(cancelled), settings.History);
+    protected override async Task<ClusterModel> Read(CancellationToken cancelled)
+    {
+        var view = await cluster.Read(cancelled, _ends);
+        return ClusterModel.Of(
+            view, await cluster.ReadWeights(cancelled), _time.GetUtcNow(),
+            usage: await cluster.ReadUsage(cancelled), settings.History, await health.Read(view, cancelled));
+    }
 
     protected override void Took(ClusterModel? before, ClusterModel now)
     {

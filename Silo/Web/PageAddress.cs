@@ -20,6 +20,12 @@ internal static class PageAddress
 
     public static string Slave(string id) => $"ui/slaves/{Uri.EscapeDataString(id)}";
 
+    public static string Service(string id) => $"ui/services{string.Join('/', id.Split('/').Select(Uri.EscapeDataString))}";
+
+    public static string Deployment(string id) => $"ui/deployments/{Uri.EscapeDataString(id)}";
+
+    public static string Job(string id) => $"ui/jobs/{Uri.EscapeDataString(id)}";
+
     public static string Machine(string name) => $"ui/machines?name={Uri.EscapeDataString(name)}";
 
     public static string TasksIn(TaskState state) => $"ui/tasks?state={state.ToString().ToLowerInvariant()}";

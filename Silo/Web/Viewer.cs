@@ -1,5 +1,7 @@
+using System.Security.Claims;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Silo.Http.Access;
 using Microsoft.AspNetCore.Components.Authorization;
 
 namespace MesosOrleans.Silo.Web;
@@ -7,6 +9,8 @@ namespace MesosOrleans.Silo.Web;
 /// <summary>Who looks at a page: whom the cookie showed when the page, and then its circuit, was asked for.</summary>
 internal sealed class Viewer(AuthenticationStateProvider states, AuthenticationSettings settings, AuthorizationService authorization, WebOptions web)
 {
+    private const string OriginClaim = "origin";
+
     /// <summary>Null where nobody has to log in.</summary>
     public string? Principal => settings.Http && states.GetAuthenticationStateAsync() is { IsCompletedSuccessfully: true } state ? state.Result.User.Identity?.Name : null;
 
@@ -14,4 +18,19 @@ internal sealed class Viewer(AuthenticationStateProvider states, AuthenticationS
     public bool MayAct => settings.Http
         ? Principal is { } principal && authorization.WouldAllow(AclAction.ChangeEndpoints, principal, "/ui")
         : web.MayAct;
+
+    /// <summary>Whether the circuit was opened by one of this silo's pages. Browsers let any page open a WebSocket.</summary>
+    public bool HasOwnOrigin =>
+        states.GetAuthenticationStateAsync() is { IsCompletedSuccessfully: true } state && state.Result.User.HasClaim(OriginClaim, "own");
+
+    /// <summary>A circuit keeps only the user of its request, so this middleware notes the origin there.</summary>
+    public static Task NoteOrigin(HttpContext http, RequestDelegate next)
+    {
+        if (http.Request.Path.StartsWithSegments("/_blazor") && !ChangeOrigin.IsForeign(http))
+        {
+            http.User.AddIdentity(new ClaimsIdentity([new Claim(OriginClaim, "own")]));
+        }
+
+        return next(http);
+    }
 }

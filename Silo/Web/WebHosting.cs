@@ -46,6 +46,12 @@ internal static class WebHosting
         services.AddScoped<MachineButtons>();
         services.AddSingleton<MachinesFeed>();
         services.AddSingleton<OutagesFeed>();
+        services.AddScoped<SchedulerRequests>();
+        services.AddScoped<ServiceActions>();
+        services.AddScoped<JobActions>();
+        services.AddSingleton<ServicesFeed>();
+        services.AddSingleton<JobsFeed>();
+        services.AddSingleton<ServiceHealthReader>();
         services.AddSingleton<LogFeed>();
         services.AddSingleton<SilosFeed>();
         services.AddSingleton<HistoryService>();
@@ -74,6 +80,7 @@ internal static class WebHosting
             return next(http);
         });
         app.UseCircuitEnd();
+        app.Use(Viewer.NoteOrigin);
         app.MapStaticAssets();
         app.MapLogin();
         app.MapDownload();

@@ -63,7 +63,8 @@ public sealed class LoginTests(WatchedCluster watched) : IAsyncLifetime
         await Window.SeesNo(Kill(reader));
         // The silo reads the sandbox with a pass that it makes for who looks.
         await reader.Go($"{TaskPage}?view=file&path=stdout");
-        await reader.Reads("hello from web");
+        await reader.ReadsInFile("hello from web");
+        await reader.Reads("exec sleep 1000");
 
         await using var refused = await LogIn("eve", "e-s3cret");
         await AskToKill(refused);

@@ -15,6 +15,9 @@ public sealed class PageTests(WatchedCluster watched)
     public static TheoryData<string, string, string, string> Pages => new()
     {
         { "", "Overview", "1 connected", "This cluster has no slaves yet" },
+        { "/services", "Services", "No services yet.", "mesos service run" },
+        { "/deployments", "Deployments", "No recent deployments.", "No recent deployments." },
+        { "/jobs", "Jobs", "No jobs yet.", "mesos job run" },
         { "/frameworks", "Frameworks", "shop", "No frameworks yet." },
         { "/slaves", "Slaves", "Connected", "No slaves yet." },
         { "/machines", "Machines", "localhost", "No machines yet." },
@@ -98,6 +101,9 @@ public sealed class PageTests(WatchedCluster watched)
     [InlineData("/ui/nowhere", "There is no such page", "Nothing is at this address")]
     [InlineData("/ui/tasks/F/no-such", "Task", "The masters know no task no-such of framework F")]
     [InlineData("/ui/frameworks/F", "Framework", "The masters know no framework F")]
+    [InlineData("/ui/services/a/b.c", "/a/b.c", "There is no service /a/b.c")]
+    [InlineData("/ui/deployments/D", "Deployment", "There is no recent deployment D")]
+    [InlineData("/ui/jobs/j", "j", "There is no job j")]
     [InlineData("/ui/slaves/S", "Slave", "No slave S is part of the cluster")]
     public async Task What_is_not_there_is_said(string page, string title, string words)
     {

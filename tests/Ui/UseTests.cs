@@ -65,12 +65,12 @@ public sealed class UseTests(WatchedCluster watched)
         var window = await watched.Tour(watched.Full);
         await window.Turn($"/ui/tasks/{Framework}/writer", "writer");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "stdout" }).ClickAsync();
-        await window.Reads("first line");
+        await window.ReadsInFile("first line");
         Assert.DoesNotContain("second", await window.Page.Locator("pre.file").InnerTextAsync());
 
         await File.WriteAllTextAsync(go, "");
 
-        await window.Reads("second line ünd ☃");
+        await window.ReadsInFile("second line ünd ☃");
         await window.Picture("task-stdout");
     }
 
@@ -80,13 +80,13 @@ public sealed class UseTests(WatchedCluster watched)
         var window = await watched.Tour(watched.Full);
         await window.Turn($"/ui/tasks/{Framework}/web-1", "web-1");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "stderr" }).ClickAsync();
-        await window.Reads("trouble");
+        await window.ReadsInFile("trouble");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "Sandbox" }).ClickAsync();
         await Window.Sees(window.Page.GetByRole(AriaRole.Link, new() { Name = "stdout", Exact = true }));
         await window.Picture("task-sandbox");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "logs" }).ClickAsync();
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "deep.txt", Exact = true }).ClickAsync();
-        await window.Reads("deep");
+        await window.ReadsInFile("deep");
         var saved = await window.Page.RunAndWaitForDownloadAsync(() => window.Page.GetByRole(AriaRole.Link, new() { Name = "Download" }).ClickAsync());
         Assert.Equal("deep.txt", saved.SuggestedFilename);
         await using var content = await saved.CreateReadStreamAsync();

@@ -58,6 +58,13 @@ public sealed class Window : IAsyncDisposable
     /// <summary>Waits until this text is seen.</summary>
     public Task Reads(string text) => Sees(Page.Locator("main").GetByText(text));
 
+    /// <summary>Looks only at the followed file, because the page also shows the command that wrote it.</summary>
+    public Task ReadsInFile(string text) => Assertions.Expect(Page.Locator("pre.file")).ToContainTextAsync(text);
+
+    public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    public ILocator Link(string name) => Page.Locator("main").GetByRole(AriaRole.Link, new() { Name = name, Exact = true });
+
     /// <summary>Waits until this is seen no more.</summary>
     public static Task SeesNo(ILocator what) => Assertions.Expect(what).ToHaveCountAsync(0);
 
@@ -65,6 +72,21 @@ public sealed class Window : IAsyncDisposable
     public Task<string> Background() => Page.EvaluateAsync<string>("getComputedStyle(document.body).backgroundColor");
 
     public Task Picture(string name) => Page.ScreenshotAsync(new() { Path = Path.Combine(_screenshots, $"{name}.png"), Animations = ScreenshotAnimations.Disabled });
+
+    /// <summary>Takes a picture, and a dark one at a phone's width, which the page must fit.</summary>
+    public async Task Pictures(string name)
+    {
+        var size = Page.ViewportSize!;
+        await Picture(name);
+        await Page.SetViewportSizeAsync(390, 844);
+        await Sees(Page.Locator(".mud-drawer-close-responsive-md-left"));
+        await Button("Dark colours").ClickAsync();
+        await Sees(Button("Light colours"));
+        await Picture($"{name}-phone-dark");
+        await IsNoWiderThanItsWindow();
+        await Button("Light colours").ClickAsync();
+        await Page.SetViewportSizeAsync(size.Width, size.Height);
+    }
 
     public async Task IsNoWiderThanItsWindow()
     {

@@ -1,8 +1,8 @@
-using System.Net;
 using System.Security.Claims;
 using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Web;
 
@@ -76,12 +76,6 @@ internal static class MarathonEndpoints
             http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, name)], "mesos"));
         }
 
-        // A site can point its own name at a silo (DNS rebinding). Its page then looks like ours, but has no login.
-        var host = http.Request.Host;
-        var isOwnName = IPAddress.TryParse(host.Host, out _) || host.Host == "localhost"
-            || host.Host == request.Service<SiloFacts>().Hostname;
-        var isForeign = ForeignPage.Sent(host.Value, headers.Origin, headers["Sec-Fetch-Site"], mode: null, changes: true)
-            || (headers.Origin.Count > 0 && request.Principal is null && !isOwnName);
-        return isForeign ? throw new MarathonException(403, "The request was made by a page of another site") : true;
+        return ChangeOrigin.IsForeign(http) ? throw new MarathonException(403, "The request was made by a page of another site") : true;
     }
 }

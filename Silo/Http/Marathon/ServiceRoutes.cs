@@ -49,9 +49,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
     private async Task<ServiceResult> RollBack(string id)
     {
         var version = request.Value("version");
-        // Undoing any other deployment would delete a new service, change other services, or return to a failed version.
-        if (version is null && (await _scheduler.Read(id)).Deployments is
-            [{ Reverts: null, Actions: [{ Type: DeploymentActionType.Restart or DeploymentActionType.Scale }] } running])
+        if (version is null && (await _scheduler.Read(id)).Deployments is [var running] && ServiceRollback.Undoes(running))
         {
             return await _scheduler.Command(grain => grain.Cancel(running.Id, revert: true, request.Principal));
         }

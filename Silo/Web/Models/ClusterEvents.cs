@@ -91,8 +91,9 @@ public static class ClusterEvents
             }
 
             var at = row.Task.Statuses.IsEmpty ? after.At : ResourceText.At(row.Since);
+            var change = row.IsUnhealthy ? "unhealthy" : row.Task.State.WireName();
             told.Add(new ClusterEvent(
-                at, ClusterEventKind.Task, $"{row.Task.FrameworkId}/{row.Task.TaskId}", row.Task.Name, row.IsUnhealthy ? "unhealthy" : row.Task.State.WireName(),
+                at, ClusterEventKind.Task, $"{row.Task.FrameworkId}/{row.Task.TaskId}", row.Task.Name, change,
                 row.IsUnhealthy || row.Task.State is TaskState.Failed or TaskState.Lost));
         }
 

@@ -62,9 +62,10 @@ public sealed class ClusterModel
     /// <param name="now">When.</param>
     /// <param name="usage">The roles' quota and use, if the allocator told.</param>
     /// <param name="history">Limits the rows. <see cref="View"/> stays whole, because event streams need every end.</param>
+    /// <param name="health">Corrects the rows of services' tasks.</param>
     internal static ClusterModel Of(
         ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now, UsageReport? usage = null,
-        HistoryLimits? history = null)
+        HistoryLimits? history = null, ServiceHealth? health = null)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(roles);
@@ -83,6 +84,11 @@ public sealed class ClusterModel
         }
 
         var tasks = TaskRows.Of(view, out var states, out var bySlave);
+        for (var i = 0; health is not null && i < tasks.Length; i++)
+        {
+            tasks[i] = tasks[i] with { Task = health.Apply(tasks[i].Task) };
+        }
+
         ImmutableArray<FrameworkRow> frameworks =
         [
             .. view.Frameworks.OrderByDescending(one => one.RegisteredAt).Select(one => Row(one, one.Active ? FrameworkStanding.Active : FrameworkStanding.Disconnected, total)),

@@ -62,6 +62,8 @@ public static class ResourceText
         _ => $"{(int)past.TotalDays} d",
     };
 
+    public static string Duration(TimeSpan length) => length.TotalSeconds < 1 ? "< 1 s" : Ago(length);
+
     /// <summary>A moment in UTC, to the second.</summary>
     public static string Moment(DateTimeOffset time) => time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 

@@ -1,0 +1,24 @@
+using MesosOrleans.Services.Jobs;
+
+namespace MesosOrleans.Silo.Web;
+
+/// <summary>The buttons of a job's page. Each applies to the version that the page showed.</summary>
+internal sealed class JobActions(IGrainFactory grains, SchedulerRequests requests)
+{
+    public Task Run(JobDefinition job) => requests.Ask(
+        $"Run {job.Id}", "A run starts now, by the job's overlap policy. The schedule does not change.", "Start a run",
+        Sender(job, new(JobAction.StartRun, job.Id)));
+
+    public Task Stop(JobDefinition job, long run) => requests.Ask(
+        $"Stop run {run} of {job.Id}", "Its task is killed and is not retried.", "Stop the run",
+        Sender(job, new(JobAction.StopRun, job.Id) { RunId = run }));
+
+    public Task Toggle(JobDefinition job) => requests.Send(
+        $"{(job.Enabled ? "Pause" : "Resume")} {job.Id}",
+        Sender(job, new(JobAction.Put, job.Id) { Definition = job with { Enabled = !job.Enabled } }));
+
+    private Func<string?, Task<string?>> Sender(JobDefinition job, JobChange change) => async principal =>
+        await grains.Jobs().ChangeJob(change with { Principal = principal, ExpectedVersion = job.Version }) is { Refusal: { } why } result
+            ? result.Message ?? why.ToString()
+            : null;
+}

@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+
+namespace MesosOrleans.Pages;
+
+internal static class DeploymentText
+{
+    public static string Title(Deployment deployment) => deployment.Actions switch
+    {
+        [] => "No change",
+        [var only] => $"{(deployment.Reverts is null ? Verb(only) : "Roll back")} {only.ServiceId}",
+        var all => $"{(deployment.Reverts is null ? "Change" : "Roll back")} {all[0].ServiceId} and {all.Length - 1} more",
+    };
+
+    // Marathon's "restart" is every replacement of the copies.
+    public static string Verb(DeploymentAction action) => action.Type == DeploymentActionType.Restart ? "Update" : action.Type.ToString();
+
+    /// <summary>The fields that differ, as in <c>mesos service plan</c>, but without the environment's values.</summary>
+    public static IEnumerable<string> Differences(ServiceDefinition before, ServiceDefinition after) =>
+        from change in DeploymentWriter.Change(before, after, type: null)["fields"]!.AsArray()
+        let path = ((string)change!["path"]!).TrimStart('/')
+        select path.StartsWith("env", StringComparison.Ordinal) || (change["from"] ?? change["to"]) is not JsonValue
+            ? $"{path} changed"
+            : $"{path}: {change["from"] ?? "(none)"} → {change["to"] ?? "(none)"}";
+
+    public static string Detail(Deployment deployment, ServicesModel model)
+    {
+        if (deployment.State != DeploymentState.Running)
+        {
+            var cause = deployment.Reverts is null ? null : model.Deployment(deployment.Reverts)?.Message;
+            return ResourceText.Sentence(deployment.Message ?? (cause is null ? "" : $"it undid a deployment: {cause}"));
+        }
+
+        var services = deployment.Actions.Select(action => model.Service(action.ServiceId)).OfType<ServiceRow>().ToList();
+        return deployment.AwaitsPromotion ? "The canaries are healthy and wait for promotion."
+            : services.Count == 0 ? "The copies are stopping."
+            : $"{services.Sum(row => row.UpdatedAndReady)} of {services.Sum(row => (long)row.Status.Wanted)} copies are ready.";
+    }
+}

@@ -1,0 +1,25 @@
+using MesosOrleans.Silo.Web.Feeds;
+using Microsoft.AspNetCore.Components;
+
+namespace MesosOrleans.Silo.Web;
+
+/// <summary>A page of the service scheduler, which is drawn again after each reading of its feed.</summary>
+public abstract class SchedulerPage : ComponentBase, IDisposable
+{
+    private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(1.5);
+
+    private IDisposable? _watch;
+
+    public void Dispose()
+    {
+        _watch?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private protected Task Watch<T>(Feed<T> feed)
+        where T : class
+    {
+        _watch = feed.Watch(() => _ = InvokeAsync(StateHasChanged));
+        return feed.Fresh(FirstReadTimeout);
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Pages;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Web.Parts;
+using MudBlazor;
+
+namespace MesosOrleans.Silo.Web;
+
+/// <summary>The buttons of services and deployments. They use the API's rules for validation and for the choice of a version.</summary>
+internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialogs, SchedulerRequests requests)
+{
+    private IServicesGrain Scheduler => grains.Services();
+
+    public async Task Scale(ServiceDefinition shown)
+    {
+        var parameters = new DialogParameters<ScaleDialog>
+        {
+            { dialog => dialog.Current, shown.Instances },
+            { dialog => dialog.EveryAgent, shown.EveryAgent },
+        };
+        var question = await dialogs.ShowAsync<ScaleDialog>($"Scale {shown.Id}", parameters, SchedulerRequests.Dialog);
+        if (await question.Result is { Data: int count })
+        {
+            await Change($"Scale {shown.Id} to {count}", shown.Id, current =>
+            {
+                var errors = new FieldErrors();
+                var scaled = AppReader.Read(new JsonFields(AppUpdate.Merge(current, new JsonObject { ["instances"] = count }), "", errors));
+                errors.ThrowIfAny();
+                return AppUpdate.Edit(current, scaled);
+            });
+        }
+    }
+
+    public async Task Restart(string id)
+    {
+        if (await requests.Confirm($"Restart {id}?", "All copies are replaced, as in a rolling update.", "Restart the service"))
+        {
+            await Change($"Restart {id}", id, current => AppUpdate.Edit(current, current) with { Restart = true });
+        }
+    }
+
+    /// <summary>Undoes the running deployment, or else goes to the previous settings.</summary>
+    public async Task RollBack(string id)
+    {
+        try
+        {
+            var (versions, deployments) = (await Scheduler.Versions(id), await Scheduler.Deployments(id));
+            if (deployments.FirstOrDefault(ServiceRollback.Undoes) is { } running)
+            {
+                await Revert(running);
+            }
+            else if (versions is [var current, ..]
+                && ServiceRollback.Previous(current, ServiceRollback.WithoutFailed(versions, deployments)) is { } target)
+            {
+                await RollBack(current, target);
+            }
+            else
+            {
+                requests.Report($"Roll back {id}", "there is no earlier configuration to go back to");
+            }
+        }
+        catch (Exception e) when (MarathonEndpoints.IsOutage(e))
+        {
+            requests.Report($"Roll back {id}", $"its versions could not be read. {e.Message}");
+        }
+    }
+
+    /// <summary>The scheduler refuses this if the service has changed since the question listed the differences.</summary>
+    public async Task RollBack(ServiceDefinition shown, ServiceDefinition target)
+    {
+        var question = $"The version of {ResourceText.Moment(target.Version)} is deployed again. "
+            + string.Join(" · ", DeploymentText.Differences(shown, target));
+        if (await requests.Confirm($"Roll back {shown.Id}?", question, "Roll the service back"))
+        {
+            await Change($"Roll back {shown.Id}", shown.Id, _ => AppUpdate.Edit(shown, target));
+        }
+    }
+
+    public Task Promote(Deployment deployment) => Command(
+        "Promote", deployment, "The new version replaces all old copies.", principal => Scheduler.Promote(deployment.Id, principal));
+
+    public Task Revert(Deployment deployment) => Command(
+        "Undo", deployment,
+        "The deployment stops, and its services go back to their earlier versions."
+        + (deployment.Actions.Any(action => action.From is null) ? " The services that it created are deleted, with their volumes." : ""),
+        principal => Scheduler.Cancel(deployment.Id, revert: true, principal));
+
+    public Task Cancel(Deployment deployment) => Command(
+        "Stop", deployment, "The deployment ends where it is. Its services keep their new definitions.",
+        principal => Scheduler.Cancel(deployment.Id, revert: false, principal));
+
+    private static string? RefusalOf(ServiceResult result) => result.Refusal is { } refusal ? result.Message ?? refusal.ToString() : null;
+
+    private Task Command(string verb, Deployment deployment, string question, Func<string?, Task<ServiceResult>> send) => requests.Ask(
+        $"{verb} “{DeploymentText.Title(deployment)}”", question, $"{verb} the deployment", async by => RefusalOf(await send(by)));
+
+    private async Task Change(string what, string id, Func<ServiceDefinition, ServiceEdit> edit, bool force = false)
+    {
+        ServiceResult? result = null;
+        await requests.Send(what, async principal =>
+        {
+            if ((await Scheduler.Read(id)).Services is not [var service])
+            {
+                return "the service no longer exists";
+            }
+
+            try
+            {
+                result = await Scheduler.Change(new() { Edits = [edit(service.Definition)], Force = force, Principal = principal });
+                return result.Refusal == ServiceRefusal.Locked ? "another deployment is under way" : RefusalOf(result);
+            }
+            catch (MarathonException invalid) when (invalid.Body["details"] is JsonArray details)
+            {
+                return string.Join("; ", details.Select(detail => $"{detail!["path"]} {detail["errors"]![0]}"));
+            }
+        });
+        if (result?.Refusal == ServiceRefusal.Locked
+            && await requests.Confirm($"{what} anyway?", "This cancels the deployment that is under way.", "Replace the deployment"))
+        {
+            await Change(what, id, edit, force: true);
+        }
+    }
+}
