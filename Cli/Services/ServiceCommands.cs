@@ -28,7 +28,7 @@ internal static class ServiceCommands
     [
         Of("list", "Lists the services. This is the default.", List),
         Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML or Marathon's JSON.", Run,
-            [.. DefinitionFlags.Service.Flags, Force, DestroyVolumes, .. Waiting]),
+            [.. DefinitionFlags.Service.Flags, Force, .. Waiting]),
         Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags]),
         Of("status NAME", "Shows a service, its last deployment and its copies.", Status),
         Of("scale NAME COPIES", "Changes the number of copies.", Scale, [Force, .. Waiting]),
@@ -71,21 +71,13 @@ internal static class ServiceCommands
     private static async Task Plan(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        var changes = await DryRun(session, definition, locate);
+        var changes = (await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate)).Items("changes");
         session.Print(ServiceText.Plan(changes), ListingText.Json(changes));
     }
-
-    private static async Task<JsonElement[]> DryRun(ServiceSession session, JsonNode definition, Func<string, string> locate) =>
-        (await session.Send(HttpMethod.Post, "services?dryRun=true&force=true", definition, locate)).Items("changes");
 
     private static async Task Run(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        foreach (var removed in (await DryRun(session, definition, locate)).Where(change => change.Text("action") == "stop"))
-        {
-            ProtectVolumes(session, await session.Get($"services{removed.Cell("id")}"));
-        }
-
         var result = await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
         var changes = result.Items("changes");
         Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));

@@ -65,7 +65,6 @@ internal static class ServiceText
         "none" => "no change",
         "replace" => "replace all copies",
         "update" => "update, keeping its copies",
-        "stop" => "stop and remove",
         var other => other,
     };
 
@@ -79,7 +78,7 @@ internal static class ServiceText
         {
             yield return Join(", ", $"{one.Cell("id")}: {one.Count("healthy")} of {one.Count("wanted")} healthy",
                 Some(one.Count("started") - one.Count("healthy"), "starting"), Some(one.Count("old"), "old"))!;
-            if (one.Field("lastFailure") is { } failure && failure.Time("timestamp") >= deployment.Time("version"))
+            if (one.Field("lastFailure") is { } failure)
             {
                 yield return $"{one.Cell("id")}: {Failure(failure)}";
             }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Registrar;
 using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
 using MesosOrleans.Silo.Http;
 using Orleans.Concurrency;
 using Orleans.Serialization;
@@ -11,7 +12,7 @@ namespace MesosOrleans.Silo.Services;
 [GrainType("services"), Reentrant, KeepAlive]
 internal sealed class ServicesGrain(
     RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
-    ServiceInstruments instruments, ILogger<ServicesGrain> log) : Grain, IServicesGrain, IDisposable
+    ServiceInstruments instruments, ILogger<ServicesGrain> log) : Grain, IServicesGrain, IJobsGrain, IDisposable
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(500);
 
@@ -59,13 +60,24 @@ internal sealed class ServicesGrain(
     public Task<ServiceResult> ResetDelay(string serviceId, string? principal) =>
         Ask(requests => requests.ResetDelay(serviceId, principal));
 
+    public async Task<ImmutableArray<Job>> ReadJobs(string? id)
+    {
+        await _scheduler.Read(); // This fails if another scheduler has taken over.
+        return await _scheduler.Ask((JobBook jobs, Turn _) => jobs.Read(id));
+    }
+
+    public Task<JobResult> ChangeJob(JobChange change) => _scheduler.Ask((JobBook jobs, Turn turn) => jobs.Change(change, turn));
+
     private Task<ServiceResult> Ask(Func<ServiceRequests, ServiceResult> request) =>
         _scheduler.Ask<ServiceBook, ServiceResult>((book, _) => request(book.Requests));
 
     private ServiceScheduler NewScheduler()
     {
-        var store = new RegistryServiceStore(registry, serializer, ServiceRecords.Names, TimeProvider.System);
-        return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log);
+        var store = new RegistryServiceStore(registry, serializer, [.. ServiceRecords.Names, JobBook.Kind.Name], TimeProvider.System);
+        return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log)
+        {
+            OtherWorkloads = stored => [new JobBook(stored, access)],
+        };
     }
 
     private async Task Run(CancellationToken stop)

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Services.Marathon;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+
+namespace MesosOrleans.Services.Jobs;
+
+/// <summary>Reads, validates and writes jobs. The task's fields are those of an app.</summary>
+internal static class JobJson
+{
+    private const int MaxHistory = 100;
+
+    /// <summary>The definition may leave its ID to <paramref name="routeId"/>.</summary>
+    /// <exception cref="MarathonException">It lists every invalid field.</exception>
+    public static JobDefinition Read(JsonNode? body, string? routeId, DateTimeOffset now)
+    {
+        var errors = new FieldErrors();
+        var fields = new JsonFields(body, "", errors);
+        var id = (fields.Text("id") ?? routeId ?? fields.RequiredText("id")).TrimStart('/');
+        fields.Check(routeId is null || routeId == id, "id", $"is '{id}', but the route names '{routeId}'");
+        fields.Check(!id.Contains('/'), "id", "must not have slashes: use dots, as in db.backup");
+        if (ServiceIds.Validate(id) is { } error) fields.Error("id", error);
+
+        var job = new JobDefinition { Id = id, Task = TaskReader.Read(fields) };
+        job = job with
+        {
+            Cron = fields.Text("cron"),
+            TimeZone = fields.Text("timeZone") ?? job.TimeZone,
+            Enabled = fields.Bool("enabled") ?? job.Enabled,
+            Overlap = Choice(fields, "overlap", job.Overlap),
+            Missed = Choice(fields, "missed", job.Missed),
+            StartingDeadlineSeconds = fields.Number("startingDeadlineSeconds", min: 1) ?? job.StartingDeadlineSeconds,
+            Retries = fields.Integer("retries", max: 1000) ?? job.Retries,
+            RetryDelaySeconds = fields.Number("retryDelaySeconds") ?? job.RetryDelaySeconds,
+            TimeLimitSeconds = fields.Number("timeLimitSeconds", min: 1),
+            HistoryLimit = fields.Integer("historyLimit", 1, MaxHistory) ?? job.HistoryLimit,
+        };
+        ValidateSchedule(fields, job, now);
+        fields.Unsupported("run", "put cmd, cpus and the other fields of the task beside id");
+        fields.Unsupported("schedule", "use cron and timeZone");
+        fields.Unsupported("schedules", "use cron and timeZone");
+        fields.AllowReadOnly(
+            "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt");
+        fields.RefuseUnknown();
+        errors.ThrowIfAny();
+        return job;
+    }
+
+    public static JsonObject Write(Job job, int history = MaxHistory)
+    {
+        var definition = job.Definition;
+        var json = TaskWriter.Write(definition.Task);
+        json.Insert(0, "id", definition.Id);
+        return json.With(
+            ("cron", definition.Cron), ("timeZone", definition.TimeZone), ("enabled", definition.Enabled),
+            ("overlap", Lower(definition.Overlap)), ("missed", Lower(definition.Missed)),
+            ("startingDeadlineSeconds", definition.StartingDeadlineSeconds), ("timeLimitSeconds", definition.TimeLimitSeconds),
+            ("retries", definition.Retries), ("retryDelaySeconds", definition.RetryDelaySeconds), ("historyLimit", definition.HistoryLimit),
+            ("version", Time(definition.Version)), ("nextRunAt", Time(job.NextRunAt)), ("deleting", job.Deleting),
+            ("successCount", job.SuccessCount), ("lastSuccessAt", Time(job.LastSuccessAt)),
+            ("failureCount", job.FailureCount), ("lastFailureAt", Time(job.LastFailureAt)),
+            ("activeRuns", job.Active.ToJson(run => Write(job, run))),
+            ("history", job.History.Take(history).ToJson(run => Write(job, run))));
+    }
+
+    public static JsonObject Write(Job job, JobRun run) => Fields(
+        ("id", run.Id), ("jobId", job.Definition.Id), ("state", Lower(run.State)), ("manual", run.Manual), ("attempts", run.Attempts),
+        ("plannedAt", Time(run.PlannedAt)), ("launchedAt", Time(run.LaunchedAt)), ("endedAt", Time(run.EndedAt)),
+        ("retryAt", Time(run.RetryAt)), ("taskId", run.TaskId), ("agentId", run.AgentId), ("host", run.Host), ("message", run.Message));
+
+    private static T Choice<T>(JsonFields fields, string name, T otherwise)
+        where T : struct, Enum => fields.Choice(name, [.. Enum.GetValues<T>().Select(value => Lower(value))]) is { } word
+            ? Enum.Parse<T>(word, ignoreCase: true)
+            : otherwise;
+
+    private static void ValidateSchedule(JsonFields fields, JobDefinition job, DateTimeOffset now)
+    {
+        // .NET finds a zone in another letter case only once it is cached, and "localtime" differs between silos.
+        var isKnown = TimeZoneInfo.TryFindSystemTimeZoneById(job.TimeZone, out var zone)
+            && zone.Id == job.TimeZone && zone.Id != "localtime";
+        fields.Check(isKnown, "timeZone", $"is '{job.TimeZone}', but must be a name in the silos' tzdata, such as Europe/Berlin");
+        if (job.Cron is null)
+        {
+            var plain = new JobDefinition { Id = job.Id, Task = job.Task };
+            fields.Check(job.TimeZone == plain.TimeZone, "timeZone", "needs cron");
+            fields.Check(job.Enabled, "enabled", "needs cron");
+            fields.Check(job.Missed == plain.Missed, "missed", "needs cron");
+            fields.Check(job.StartingDeadlineSeconds == plain.StartingDeadlineSeconds, "startingDeadlineSeconds", "needs cron");
+            return;
+        }
+
+        try
+        {
+            var next = new CronSchedule(job.Cron, zone ?? TimeZoneInfo.Utc).Next(now);
+            fields.Check(next is not null, "cron", $"'{job.Cron}' never occurs: check its day and month");
+        }
+        catch (FormatException e)
+        {
+            fields.Error("cron", e.Message);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+
+namespace MesosOrleans.Services.Jobs;
+
+/// <summary>Decides when a job gets a run, and keeps its history.</summary>
+internal static class JobRules
+{
+    /// <summary>Bounds the record of a job whose runs overlap and never end.</summary>
+    public const int MaxActiveRuns = 100;
+
+    private static readonly TimeSpan ZoneRetryInterval = TimeSpan.FromHours(1);
+
+    public static Job Put(Job? old, JobDefinition definition, DateTimeOffset now)
+    {
+        var before = old?.Definition;
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds());
+        definition = definition with { Version = before is null || before.Version < time ? time : before.Version.AddMilliseconds(1) };
+        var keepsSchedule = (before?.Cron, before?.TimeZone, before?.Enabled) == (definition.Cron, definition.TimeZone, definition.Enabled);
+        return (old ?? new Job { Definition = definition }) with
+        {
+            Definition = definition,
+            NextRunAt = keepsSchedule ? old!.NextRunAt
+                : definition.Cron is null || !definition.Enabled ? null
+                : ScheduleOf(definition) is { } schedule ? schedule.Next(now)
+                : now,
+            History = [.. (old?.History ?? []).Take(definition.HistoryLimit)],
+        };
+    }
+
+    public static Job Delete(Job job, DateTimeOffset now) =>
+        WithRuns(job with { Deleting = true, NextRunAt = null }, job.Active.Select(run => RunRules.Stop(run, "The job was removed", now)));
+
+    /// <summary>The active run that prevents another, if there is one.</summary>
+    public static JobRun? BlockingRun(Job job) =>
+        job.Definition.Overlap == OverlapPolicy.Forbid || job.Active.Length >= MaxActiveRuns ? job.Active.FirstOrDefault() : null;
+
+    public static Job Start(Job job, DateTimeOffset plannedAt, bool manual, DateTimeOffset now)
+    {
+        var run = new JobRun { Id = job.LastRunId + 1, PlannedAt = plannedAt, Manual = manual };
+        var others = job.Active.Select(
+            other => job.Definition.Overlap == OverlapPolicy.Replace ? RunRules.Stop(other, $"Replaced by run {run.Id}", now) : other);
+        return WithRuns(job with { LastRunId = run.Id }, [.. others, run]);
+    }
+
+    /// <summary>The oldest run that may take an offer. A replacement waits until its predecessor has ended.</summary>
+    public static JobRun? NextToLaunch(Job job) => job.Definition.Overlap == OverlapPolicy.Allow || !job.Active.Any(run => run.HasTask)
+        ? job.Active.FirstOrDefault(run => run is { State: JobRunState.Waiting, RetryAt: null })
+        : null;
+
+    public static DateTimeOffset? NextWake(Job job) =>
+        job.Active.Select(run => RunRules.Deadline(job.Definition, run)).Append(job.NextRunAt).Min();
+
+    public static Job Advance(Job job, DateTimeOffset now)
+    {
+        job = WithRuns(job, job.Active.Select(run => RunRules.Advance(job.Definition, run, now)));
+        return job.NextRunAt is { } due && due <= now ? StartDue(job, due, now) : job;
+    }
+
+    public static Job WithRun(Job job, JobRun changed) => WithRuns(job, job.Active.Select(run => run.Id == changed.Id ? changed : run));
+
+    // Of several due times only the latest can run, so an outage is not followed by a burst.
+    private static Job StartDue(Job job, DateTimeOffset due, DateTimeOffset now)
+    {
+        var definition = job.Definition;
+        if (ScheduleOf(definition) is not { } schedule)
+        {
+            job = job with { NextRunAt = now + ZoneRetryInterval };
+            return Omit(due, JobRunState.Missed, $"The scheduler's silo lacks the time zone {definition.TimeZone}: install tzdata");
+        }
+
+        job = job with { NextRunAt = schedule.Next(now) };
+        if (schedule.Last(due.AddSeconds(-1), now) is not { } latest)
+        {
+            return job;
+        }
+
+        if (latest > due)
+        {
+            job = Omit(due, JobRunState.Missed, $"The scheduler was down: no run from this one until {latest:u} started");
+        }
+
+        return definition.Missed == MissedRunPolicy.Skip && (now - latest).TotalSeconds > definition.StartingDeadlineSeconds
+            ? Omit(latest, JobRunState.Missed, "The scheduler was down until after the starting deadline")
+            : BlockingRun(job) is { } active ? Omit(latest, JobRunState.Skipped, $"Run {active.Id} was still active")
+            : Start(job, latest, manual: false, now);
+
+        Job Omit(DateTimeOffset plannedAt, JobRunState state, string reason)
+        {
+            var run = new JobRun { Id = job.LastRunId + 1, PlannedAt = plannedAt, Message = reason };
+            return WithRuns(job with { LastRunId = run.Id }, [.. job.Active, RunRules.End(run, state, now)]);
+        }
+    }
+
+    private static CronSchedule? ScheduleOf(JobDefinition job) =>
+        TimeZoneInfo.TryFindSystemTimeZoneById(job.TimeZone, out var zone) ? new CronSchedule(job.Cron!, zone) : null;
+
+    private static Job WithRuns(Job job, IEnumerable<JobRun> changed)
+    {
+        ImmutableArray<JobRun> runs = [.. changed];
+        foreach (var run in runs.Where(run => run.EndedAt is not null))
+        {
+            job = job with { History = [.. job.History.Prepend(run).Take(job.Definition.HistoryLimit)] };
+            job = run.State switch
+            {
+                JobRunState.Succeeded => job with { SuccessCount = job.SuccessCount + 1, LastSuccessAt = run.EndedAt },
+                JobRunState.Failed => job with { FailureCount = job.FailureCount + 1, LastFailureAt = run.EndedAt },
+                _ => job,
+            };
+        }
+
+        return job with { Active = runs.RemoveAll(run => run.EndedAt is not null) };
+    }
+}

@@ -1,0 +1,92 @@
+using MesosOrleans.Flags;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services.Jobs;
+
+/// <summary>The life of one run: its attempts, their time limit, and its end.</summary>
+internal static class RunRules
+{
+    /// <summary>Doubling stops here.</summary>
+    private const double MaxRetryDelaySeconds = 3600;
+
+    /// <summary>The history is rewritten with each change of its job.</summary>
+    private const int MaxMessageLength = 400;
+
+    /// <summary>The planned time keeps the ID apart from those of a deleted job with the same name.</summary>
+    public static TaskId NextTaskId(JobDefinition job, JobRun run) =>
+        new($"{job.Id}.run-{run.Id}-{run.PlannedAt.ToUnixTimeMilliseconds()}._job.{run.Launches + 1}");
+
+    public static JobRun Launch(JobDefinition job, JobRun run, Offer offer, DateTimeOffset now) => run with
+    {
+        State = JobRunState.Starting,
+        Attempts = run.Attempts + 1,
+        Launches = run.Launches + 1,
+        TaskId = NextTaskId(job, run).Value,
+        AgentId = offer.SlaveId.Value,
+        Host = offer.Hostname,
+        Attributes = offer.Attributes,
+        LaunchedAt = now,
+        Message = null,
+        TimedOut = false,
+    };
+
+    public static JobRun Update(JobDefinition job, JobRun run, TaskStatus status, DateTimeOffset now) => (run.State, status.State) switch
+    {
+        (_, TaskState.Finished) => End(run with { Message = null }, JobRunState.Succeeded, now),
+        (JobRunState.Stopping, TaskState.Unreachable) => Abandon(run, now),
+        (JobRunState.Stopping, var state) when !state.IsTerminal() => run,
+        (JobRunState.Stopping, _) => run.TimedOut ? Fail(job, run, now) : End(run, JobRunState.Stopped, now),
+        (JobRunState.Starting, TaskState.Lost) when NeverArrived(status) =>
+            run with { State = JobRunState.Waiting, Attempts = run.Attempts - 1 },
+        (_, var state) when state.IsTerminal() => Fail(job, run with { Message = Describe(status) }, now),
+        (_, TaskState.Unreachable) => run with { State = JobRunState.Unreachable },
+        (JobRunState.Starting, TaskState.Staging) => run,
+        _ => run with { State = JobRunState.Running },
+    };
+
+    /// <summary>When <see cref="Advance"/> next changes the run.</summary>
+    public static DateTimeOffset? Deadline(JobDefinition job, JobRun run) =>
+        run is { HasTask: true, State: not JobRunState.Stopping } && job.TimeLimitSeconds is { } limit
+            ? run.LaunchedAt?.AddSeconds(limit)
+            : run.RetryAt;
+
+    public static JobRun Advance(JobDefinition job, JobRun run, DateTimeOffset now) =>
+        Deadline(job, run) is not { } deadline || deadline > now ? run
+        : run.State == JobRunState.Waiting ? run with { RetryAt = null }
+        : Stop(run, $"Exceeded its time limit of {DurationText.Format(deadline - run.LaunchedAt!.Value)}", now, timedOut: true);
+
+    public static JobRun Stop(JobRun run, string reason, DateTimeOffset now, bool timedOut = false)
+    {
+        run = run with { Message = reason, TimedOut = timedOut };
+        return run.State switch
+        {
+            JobRunState.Waiting => End(run, JobRunState.Stopped, now),
+            JobRunState.Unreachable => Abandon(run, now),
+            _ => run with { State = JobRunState.Stopping },
+        };
+    }
+
+    public static JobRun End(JobRun run, JobRunState state, DateTimeOffset now) =>
+        run with { State = state, EndedAt = now, RetryAt = null, Attributes = Values.Attributes.Empty };
+
+    // The task may still run, so there is no retry. The scheduler kills it as an unknown task if its agent returns.
+    private static JobRun Abandon(JobRun run, DateTimeOffset now) => End(
+        run with { Message = $"{run.Message}; its agent is unreachable" }, run.TimedOut ? JobRunState.Failed : JobRunState.Stopped, now);
+
+    private static JobRun Fail(JobDefinition job, JobRun run, DateTimeOffset now)
+    {
+        var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, run.Attempts - 1), Math.Max(job.RetryDelaySeconds, MaxRetryDelaySeconds));
+        return run.Attempts > job.Retries ? End(run, JobRunState.Failed, now)
+            : run with { State = JobRunState.Waiting, RetryAt = now.AddSeconds(delay) };
+    }
+
+    // An agent knows a task until its end is acknowledged, and the scheduler acknowledges only what it has stored. So a task that its own
+    // agent does not know has never started. Only the message tells this answer from that about a task on a lost agent.
+    private static bool NeverArrived(TaskStatus status) => status.Reason == TaskStatusReason.InvalidOffers
+        || (status.Source == TaskStatusSource.Master && status.Message?.EndsWith("unknown to the slave", StringComparison.Ordinal) == true);
+
+    private static string Describe(TaskStatus status) =>
+        status.Message is { Length: > 0 } message && !(status.IsReconciliation && status.State != TaskState.Lost)
+            ? string.Concat(message.EnumerateRunes().Take(MaxMessageLength))
+            : status.State.WireName();
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Services;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+
+namespace MesosOrleans.Silo.Http.Jobs;
+
+/// <summary><c>/v2/jobs</c>. The scheduler authorizes each change, and the <c>view_*</c> rules filter the reads here.</summary>
+internal sealed class JobRoutes(MarathonRequest request)
+{
+    private readonly IJobsGrain _jobs = request.Service<IGrainFactory>().Jobs();
+    private readonly ServiceAccess _access = request.Service<ServiceAccess>();
+
+    public async Task<IResult> Answer()
+    {
+        request.RefuseUnreadParameters();
+        return (request.Method, request.Parts) switch
+        {
+            ("GET", []) => Json(Fields(("jobs", (await Read(null)).Where(IsVisible).ToJson(job => JobJson.Write(job, history: 1))))),
+            ("POST" or "PUT", []) => await Put(routeId: null),
+            ("PUT", [var id]) => await Put(id),
+            (_, [var id, .. var rest]) =>
+                await Answer((await Read(id)).FirstOrDefault(IsVisible) ?? throw MarathonException.NotFound("Job", id), rest),
+            _ => throw request.NoRoute(),
+        };
+    }
+
+    private static IEnumerable<JobRun> Runs(Job job) => job.Active.Concat(job.History).OrderByDescending(run => run.Id);
+
+    private static JobRun FindRun(Job job, string id) => Runs(job).FirstOrDefault(run => $"{run.Id}" == id)
+        ?? throw new MarathonException(404, $"Job '{job.Definition.Id}' has no run {id}, or its historyLimit has dropped that run");
+
+    private async Task<IResult> Answer(Job job, string[] parts)
+    {
+        var id = job.Definition.Id;
+        switch (request.Method, parts)
+        {
+            case ("GET", []):
+                return Json(JobJson.Write(job));
+            case ("DELETE", []):
+                return Json(JobJson.Write(await Change(job, new(JobAction.Delete, id))));
+            case ("POST", ["pause" or "resume"]):
+                var switched = job.Definition.Cron is null ? throw new MarathonException(409, $"Job '{id}' has no schedule to {parts[0]}")
+                    : job.Definition with { Enabled = parts[0] == "resume" };
+                return Json(JobJson.Write(await Change(job, new(JobAction.Put, id) { Definition = switched })));
+            case ("GET", ["runs"]):
+                return Json(Fields(("runs", Runs(job).ToJson(run => JobJson.Write(job, run)))));
+            case ("POST", ["runs"]):
+                await RefuseArguments();
+                job = await Change(job, new(JobAction.StartRun, id));
+                return Json(JobJson.Write(job, job.Active[^1]), StatusCodes.Status201Created);
+            case ("GET", ["runs", var run]):
+                return Json(JobJson.Write(job, FindRun(job, run)));
+            case ("DELETE", ["runs", var run]):
+                job = await Change(job, new(JobAction.StopRun, id) { RunId = FindRun(job, run).Id });
+                return Json(JobJson.Write(job, FindRun(job, run)));
+            default:
+                throw request.NoRoute();
+        }
+    }
+
+    private async Task RefuseArguments()
+    {
+        using var body = new StreamReader(request.Http.Request.Body);
+        if ((await body.ReadToEndAsync(request.Http.RequestAborted)).Trim() is not ("" or "{}"))
+        {
+            throw new MarathonException(400, "A run takes no arguments: send an empty body, or change the job");
+        }
+    }
+
+    private async Task<IResult> Put(string? routeId)
+    {
+        var definition = JobJson.Read(await request.Body(), routeId, request.Now);
+        if (_access.ValidateRole(definition.Task.Role) is { } error) throw MarathonException.Invalid(("/role", error));
+
+        var old = (await Read(definition.Id)).FirstOrDefault();
+        if (old is not null && (request.Method == HttpMethods.Post || !IsVisible(old)))
+        {
+            throw new MarathonException(409, $"Job '{definition.Id}' already exists");
+        }
+
+        var job = await Change(old, new(JobAction.Put, definition.Id) { Definition = definition });
+        return Json(JobJson.Write(job), old is null ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+
+    private Task<ImmutableArray<Job>> Read(string? id) => new SchedulerClient(request).Ask(_ => _jobs.ReadJobs(id));
+
+    private bool IsVisible(Job job) => _access.Shows(request.Principal, job.Definition.Task);
+
+    private async Task<Job> Change(Job? read, JobChange change)
+    {
+        var result = await _jobs.ChangeJob(change with { Principal = request.Principal, ExpectedVersion = read?.Definition.Version });
+        return result.Job ?? throw new MarathonException(
+            result.Refusal switch { ServiceRefusal.NotFound => 404, ServiceRefusal.Forbidden => 403, _ => 409 }, result.Message!);
+    }
+}

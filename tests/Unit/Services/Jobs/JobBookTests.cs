@@ -1,0 +1,186 @@
+using CsCheck;
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using Xunit;
+using static MesosOrleans.Tests.Unit.Services.Jobs.JobHarness;
+
+namespace MesosOrleans.Tests.Unit.Services.Jobs;
+
+public sealed class JobBookTests
+{
+    private const string Unknown = "Reconciliation: Task is unknown to the slave";
+
+    [Fact]
+    public void Each_planned_time_starts_once_through_failovers_lost_launches_and_clocks_that_go_back() =>
+        Gen.Select(Gen.Int[-5, 14], Gen.Bool, Gen.Bool).Array[100].Sample(steps =>
+        {
+            var job = new JobHarness(Hourly with { Overlap = OverlapPolicy.Allow });
+            var (minutes, latest) = (0, 0);
+            List<string?> started = [];
+            foreach (var (elapsed, failsOver, losesLaunch) in steps)
+            {
+                latest = Math.Max(latest, minutes += elapsed);
+                job.At(minutes);
+                if (failsOver) job.FailOver();
+                if (!job.Book.Tasks.Any()) continue;
+                if (failsOver && losesLaunch) job.Report(TaskState.Lost, Unknown);
+                job.At(minutes);
+                started.Add(job.Launches[^1].Command!.Environment.Single(one => one.Name == "MESOS_JOB_PLANNED_AT").Value);
+                job.Report(TaskState.Finished);
+            }
+
+            Assert.Equal(Enumerable.Range(1, latest / 60).Select(hour => $"{Start.AddHours(hour):s}Z"), started);
+            Assert.Distinct(job.Launches.Select(task => task.TaskId));
+        });
+
+    [Theory]
+    [InlineData(TaskState.Staging, Unknown, "Waiting")]
+    [InlineData(TaskState.Running, Unknown, "Failed")]
+    [InlineData(TaskState.Staging, "Reconciliation: Slave is unknown/removed", "Failed")]
+    public void Without_retries_only_a_task_that_cannot_have_started_is_launched_again(TaskState seen, string message, string runs)
+    {
+        var job = Launched(Hourly);
+        job.Report(seen);
+        job.FailOver();
+        job.Report(TaskState.Lost, message);
+        Assert.Equal(runs, job.Runs);
+    }
+
+    [Theory]
+    [InlineData("Forbid", "Starting Skipped")]
+    [InlineData("Allow", "Starting Starting")]
+    [InlineData("Replace", "Stopping Waiting")]
+    public void The_overlap_policy_decides_on_a_run_that_is_due_during_another(string policy, string runs)
+    {
+        var job = Launched(Hourly with { Overlap = Enum.Parse<OverlapPolicy>(policy) });
+        job.At(120);
+        Assert.Equal(runs, job.Runs);
+    }
+
+    [Theory]
+    [InlineData("Skip", 75, "Starting")]
+    [InlineData("Skip", 76, "Missed")]
+    [InlineData("Run", 76, "Starting")]
+    [InlineData("Skip", 6_000_001, "Missed Starting")]
+    [InlineData("Run", 6_000_030, "Missed Starting")]
+    public void After_an_outage_at_most_the_latest_run_starts(string policy, int minutes, string runs)
+    {
+        var job = new JobHarness(Hourly with { Missed = Enum.Parse<MissedRunPolicy>(policy) });
+        job.At(minutes);
+        Assert.Equal((runs, Start.AddHours((minutes / 60) + 1)), (job.Runs, job.Book.NextWake));
+    }
+
+    [Fact]
+    public void A_run_that_ended_during_an_outage_neither_times_out_nor_skips_the_next()
+    {
+        var job = Launched(Hourly with { TimeLimitSeconds = 60 });
+        job.FailOver();
+        job.At(121);
+        job.Report(TaskState.Finished);
+        Assert.Equal(("Succeeded Waiting", 0), (job.Runs, job.Kills.Count));
+    }
+
+    [Fact]
+    public void Retries_wait_twice_as_long_each_time_and_then_the_run_fails()
+    {
+        var job = Launched(Hourly with { Retries = 2, RetryDelaySeconds = 60 });
+        foreach (var due in new[] { 61, 63 })
+        {
+            job.Report(TaskState.Failed);
+            job.At(due - 0.1);
+            Assert.Equal(("Waiting", Start.AddMinutes(due)), (job.Runs, job.Book.NextWake));
+            job.At(due);
+        }
+
+        job.Report(TaskState.Failed, "status 3");
+        Assert.Equal(("Failed", 3, "status 3", 1), (job.Runs, job.Launches.Count, job.Stored!.History[0].Message, job.Stored.FailureCount));
+    }
+
+    [Fact]
+    public void The_time_limit_kills_an_attempt_and_a_failover_repeats_the_kill()
+    {
+        var job = Launched(Hourly with { TimeLimitSeconds = 120 });
+        job.At(61.9);
+        Assert.Empty(job.Kills);
+        job.At(62);
+        job.FailOver();
+        job.Report(TaskState.Running);
+        job.Report(TaskState.Killed);
+        Assert.Equal(("Failed", 2, "Exceeded its time limit of 2mins"), (job.Runs, job.Kills.Count, job.Stored!.History[0].Message));
+    }
+
+    [Fact]
+    public void An_unreachable_run_blocks_others_until_its_time_limit_and_is_not_retried()
+    {
+        var job = Launched(Hourly with { TimeLimitSeconds = 5400, Retries = 3 });
+        job.Report(TaskState.Unreachable);
+        job.At(120);
+        Assert.Equal(ServiceRefusal.Locked, job.Change(JobAction.StartRun));
+        job.At(150);
+        Assert.Equal("Failed Skipped", job.Runs);
+        Assert.False(job.Report(TaskState.Running));
+    }
+
+    [Fact]
+    public void A_stopped_run_is_not_retried()
+    {
+        var job = Launched(Hourly with { Retries = 3 });
+        job.Change(JobAction.StopRun);
+        job.Report(TaskState.Killed);
+        Assert.Equal("Stopped", job.Runs);
+    }
+
+    [Fact]
+    public void A_removed_job_is_stored_until_its_task_has_ended()
+    {
+        var job = Launched(Hourly);
+        job.Change(JobAction.Delete);
+        job.At(120);
+        Assert.Equal(("Stopping", ServiceRefusal.Locked), (job.Runs, job.Change(JobAction.Put, Hourly)));
+        job.Report(TaskState.Killed);
+        Assert.Null(job.Stored);
+        Assert.Empty(job.Book.Read(null));
+    }
+
+    [Fact]
+    public void Runs_of_a_paused_schedule_are_not_made_up()
+    {
+        var job = new JobHarness(Hourly with { Enabled = false });
+        job.At(61);
+        job.Change(JobAction.Put, Hourly);
+        Assert.Equal(("", Start.AddHours(2)), (job.Runs, job.Book.NextWake));
+    }
+
+    [Fact]
+    public void Active_runs_and_the_history_are_bounded_and_constraints_count_active_runs()
+    {
+        var task = Hourly.Task with { Constraints = [new() { Field = "hostname", Operator = ConstraintOperator.Unique }] };
+        var job = new JobHarness(Hourly with { Task = task, Overlap = OverlapPolicy.Allow, HistoryLimit = 2 });
+        for (var hour = 1; hour <= 110; hour++) job.At(60 * hour);
+        Assert.Equal((100, 1), (job.Stored!.Active.Length, job.Launches.Count));
+        Assert.Equal([110, 109], job.Stored.History.Select(run => run.Id));
+    }
+
+    [Fact]
+    public void A_silo_without_the_time_zone_says_so_in_the_history() => Assert.Contains(
+        "tzdata", new JobHarness(Hourly with { TimeZone = "Mars/Gale" }).Stored!.History[0].Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void Every_change_needs_the_right_to_run_the_old_and_the_new_task()
+    {
+        var asRoot = Hourly with { Task = Hourly.Task with { User = "root" } };
+        var job = Launched(asRoot);
+        var before = job.Stored;
+        Assert.All(Enum.GetValues<JobAction>(), action => Assert.Equal(ServiceRefusal.Forbidden, job.Change(action, Hourly, "guest")));
+        Assert.Same(before, job.Stored);
+        Assert.Equal(ServiceRefusal.Forbidden, new JobHarness(Hourly).Change(JobAction.Put, asRoot, "guest"));
+    }
+
+    private static JobHarness Launched(JobDefinition definition)
+    {
+        var job = new JobHarness(definition);
+        job.At(60);
+        return job;
+    }
+}

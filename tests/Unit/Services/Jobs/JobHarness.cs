@@ -1,0 +1,86 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Tests.Unit.Services.Jobs;
+
+/// <summary>Plays the scheduler for one job. Only the principal "admin" may run tasks as root.</summary>
+internal sealed class JobHarness : IStoredRecords, IServiceAccess
+{
+    public static readonly DateTimeOffset Start = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    public static readonly JobDefinition Hourly = new() { Id = "report", Task = new() { Cmd = "true" }, Cron = "0 * * * *" };
+
+    private DateTimeOffset _now = Start;
+
+    public JobHarness(JobDefinition definition)
+    {
+        Book = new JobBook(this, this);
+        Change(JobAction.Put, definition, "admin");
+    }
+
+    public JobBook Book { get; private set; }
+
+    public Job? Stored { get; private set; }
+
+    public List<TaskInfo> Launches { get; } = [];
+
+    public List<TaskId> Kills { get; } = [];
+
+    /// <summary>The states of the stored runs, oldest first.</summary>
+    public string Runs => string.Join(' ', Stored!.History.Concat(Stored.Active).OrderBy(run => run.Id).Select(run => run.State));
+
+    public string DefaultUser => "nobody";
+
+    public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
+        task.User == "root" && principal != "admin" ? "not as root" : null;
+
+    public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) => new[] { Stored }.OfType<T>().ToDictionary(_ => Hourly.Id);
+
+    public void FailOver() => Book = new JobBook(this, this);
+
+    public ServiceRefusal? Change(JobAction action, JobDefinition? definition = null, string? principal = null)
+    {
+        var turn = new Turn(_now);
+        var change = new JobChange(action, Hourly.Id) { Definition = definition, Principal = principal, RunId = 1 };
+        var result = Book.Change(change with { ExpectedVersion = Stored?.Definition.Version }, turn);
+        Commit(turn);
+        return result.Refusal;
+    }
+
+    /// <summary>Moves the clock, and makes an offer.</summary>
+    public void At(double minutes)
+    {
+        var turn = new Turn(_now = Start.AddMinutes(minutes));
+        var pool = new OfferPool(new Offer
+        {
+            Id = new("offer"),
+            FrameworkId = new("services"),
+            SlaveId = new("agent"),
+            Hostname = "host",
+            Resources = Resources.Parse("cpus:4;mem:1024"),
+        });
+        Book.Advance(turn);
+        Book.Offer(pool, turn);
+        Commit(turn);
+        Launches.AddRange(pool.Launches);
+    }
+
+    /// <summary>Reports on the latest task, and returns whether the book knows it.</summary>
+    public bool Report(TaskState state, string? message = null)
+    {
+        var turn = new Turn(_now);
+        var known = Book.Update(
+            new() { TaskId = Launches[^1].TaskId, State = state, Message = message, Source = TaskStatusSource.Master }, turn);
+        Commit(turn);
+        return known;
+    }
+
+    private void Commit(Turn turn)
+    {
+        Book.Advance(turn);
+        Stored = (Job?)turn.Writes.GetValueOrDefault((JobBook.Kind.Name, Hourly.Id), Stored);
+        Kills.AddRange(turn.Kills);
+    }
+}
