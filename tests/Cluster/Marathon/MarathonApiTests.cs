@@ -168,5 +168,25 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         await _api.Expect(404, $"GET deployments/{deployment}");
     }
 
+    [Fact]
+    public async Task The_routes_of_jobs_have_the_same_access_rules()
+    {
+        const string Body = "{'id':'nightly','cmd':'x','user':'www','cron':'@daily','enabled':false}";
+        var (ada, bob) = (_api.As(GuardedCluster.Ada), _api.As(GuardedCluster.Bob));
+        await bob.Expect(403, "POST jobs", Body);
+        await ada.With("Origin", "http://other.example").Expect(403, "POST jobs", Body);
+        await ada.Expect(201, "POST jobs", Body);
+        await ada.Expect(409, "POST jobs", Body);
+        await ada.Expect(201, "POST jobs/nightly/runs");
+        await bob.Expect(403, "PUT jobs/nightly", "{'cmd':'x'}");
+        string[] requests = ["DELETE jobs/nightly", "POST jobs/nightly/resume", "POST jobs/nightly/runs", "DELETE jobs/nightly/runs/1"];
+        foreach (var request in requests) await bob.Expect(403, request);
+        Assert.Equal("stopped", (string?)(await ada.Expect(200, "DELETE jobs/nightly/runs/1"))["state"]);
+
+        await ada.Expect(201, "PUT jobs/hidden", "{'cmd':'x','user':'secret'}");
+        await bob.Expect(404, "GET jobs/hidden/runs");
+        Assert.Equal(["nightly"], Ids((await bob.Get("jobs"))["jobs"]!));
+    }
+
     private static IEnumerable<string> Ids(JsonNode list) => list.AsArray().Select(one => (string)one!["id"]!);
 }
