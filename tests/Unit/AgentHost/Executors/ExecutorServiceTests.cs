@@ -24,7 +24,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
     private readonly FakeContainerizer _containers = new();
     private readonly Reports _reports = new();
     private readonly CancellationTokenSource _over = new();
-    private readonly HealthCheckService _checker = new(new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance), TimeProvider.System);
+    private readonly HealthCheckService _checker = new(new(new(NullLogger<TaskLauncherClient>.Instance)), TimeProvider.System);
     private readonly TaskChecksService _checks;
     private readonly ContainerRunsService _runs;
     private readonly CheckpointStore _checkpoints;
@@ -66,7 +66,6 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _executors.Dispose();
         await _checks.DisposeAsync();
-        _checker.Dispose();
         _runs.Dispose();
         _over.Dispose();
         Directory.Delete(_directory, recursive: true);

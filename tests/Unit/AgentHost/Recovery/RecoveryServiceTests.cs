@@ -24,7 +24,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
     private readonly CheckpointStore _checkpoints;
     private readonly ContainerRunsService _runs;
     private readonly TaskChecksService _checks;
-    private readonly HealthCheckService _checker = new(new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance), TimeProvider.System);
+    private readonly HealthCheckService _checker = new(new(new(NullLogger<TaskLauncherClient>.Instance)), TimeProvider.System);
     private readonly ContainerSettings _settings;
     private readonly EffectsService _effects;
     private readonly ExecutorService _executors;
@@ -56,7 +56,6 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _executors.Dispose();
         await _checks.DisposeAsync();
-        _checker.Dispose();
         _runs.Dispose();
         _over.Dispose();
         Directory.Delete(_directory, recursive: true);
