@@ -4,7 +4,7 @@
 set -euo pipefail
 umask 022
 
-[ "$#" = 2 ] && [ -f "$1/VERSION" ] || { echo "usage: deb.sh RELEASE OUTPUT, where deploy/release.sh has made RELEASE" >&2; exit 2; }
+[[ "$#" = 2 && -f "$1/VERSION" ]] || { echo "usage: deb.sh RELEASE OUTPUT, where deploy/release.sh has made RELEASE" >&2; exit 2; }
 release="$1" output="$2"
 read -r _ version < "$release/VERSION"
 scratch="$(mktemp -d)"

@@ -3,7 +3,7 @@
 # MesosOrleans.Templates has the templates for 'dotnet new'.
 set -euo pipefail
 
-[ "$#" = 2 ] && [ -f "$1/VERSION" ] || { echo "usage: nuget.sh RELEASE OUTPUT, where deploy/release.sh has made RELEASE" >&2; exit 2; }
+[[ "$#" = 2 && -f "$1/VERSION" ]] || { echo "usage: nuget.sh RELEASE OUTPUT, where deploy/release.sh has made RELEASE" >&2; exit 2; }
 release="$1" output="$(realpath -m "$2")"
 read -r _ version < "$release/VERSION"
 scratch="$(mktemp -d)"

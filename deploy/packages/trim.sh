@@ -3,7 +3,7 @@
 set -euo pipefail
 shopt -s nullglob
 
-[ "$#" = 1 ] && [ -f "$1/VERSION" ] || { echo "usage: trim.sh RELEASE, a folder that deploy/release.sh has made" >&2; exit 2; }
+[[ "$#" = 1 && -f "$1/VERSION" ]] || { echo "usage: trim.sh RELEASE, a folder that deploy/release.sh has made" >&2; exit 2; }
 cd "$1"
 
 find . \( -name '*.pdb' -o -name '*.dbg' -o -name '*.xml' \) -delete
