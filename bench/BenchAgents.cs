@@ -26,12 +26,14 @@ internal sealed class BenchAgents : IAsyncDisposable
     public IEnumerable<BenchProgram> Programs => _parts.OfType<BenchProgram>();
 
     /// <summary>Agents of this process that answer RUNNING and FINISHED at once. Ends when all are registered.</summary>
-    public static async Task<BenchAgents> Emulated(string master, int count, Resources each, CancellationToken cancel, BenchSecurity? security = null)
+    public static async Task<BenchAgents> Emulated(
+        string master, int count, Resources each, CancellationToken cancel, BenchSecurity? security = null, bool checkpoint = false)
     {
         var begin = TimeProvider.System.GetTimestamp();
         var connections = await Connect(master, count, cancel, security);
         var agents = new BenchAgents { Connecting = TimeProvider.System.GetElapsedTime(begin) };
-        var emulated = Enumerable.Range(0, count).Select(i => new EmulatedAgent(connections[i % connections.Length], i, each, SlottedTime.Shared)).ToArray();
+        var emulated = Enumerable.Range(0, count)
+            .Select(i => new EmulatedAgent(connections[i % connections.Length], i, each, SlottedTime.Shared, checkpoint)).ToArray();
         agents._parts.AddRange(emulated);
         agents._parts.AddRange(connections);
         await Task.WhenAll(emulated.Select(agent => agent.Registered)).WaitAsync(cancel);

@@ -30,6 +30,7 @@ internal static class BenchCommand
             ["agent-restart"] = (BenchFlags.AgentRestart, AgentRestartCommand.Run),
             ["state"] = (BenchFlags.State, StateBench.Run),
             ["maintenance"] = (BenchFlags.Maintenance, MaintenanceBench.Run),
+            ["services"] = (BenchFlags.Services, ServicesBench.Run),
             ["flood"] = (BenchFlags.Flood, FloodBench.Run),
             [Turn.BaselineCommand] = (BenchFlags.Baseline, Baseline),
             ["spawn"] = (BenchFlags.Spawn, Spawn),

@@ -106,6 +106,12 @@ internal static class BenchFlags
         "mesos bench maintenance", "Measures storing a maintenance schedule, and checks which offers it rescinds.",
         [ScheduledMachines, Replicas]);
 
+    public static readonly Flag<int> ServiceCount =
+        Flag.Integer("services", 1000, "Number of services of 10 copies, and of agents.", min: 10, max: 9000).FromCommandLineOnly();
+
+    public static readonly FlagSet Services = new(
+        "mesos bench services", "Measures starting many services, against a tenth as many.", [ServiceCount, Replicas]);
+
     public static readonly Flag<int> Rounds = Flag.Integer("rounds", 20, "Number of silos to kill.", min: 1).FromCommandLineOnly();
 
     public static readonly Flag<bool> Verbose = Flag.Bool("verbose", false, "Prints progress to standard error.")

@@ -1,23 +1,25 @@
 using System.Collections.Immutable;
+using RecordsByKey = System.Collections.Immutable.ImmutableDictionary<string, MesosOrleans.Registrar.RegistryRecord>;
 
 namespace MesosOrleans.Registrar;
 
 /// <summary>The registry's records, by kind and key. It is immutable, and keeps kinds that this version does not know.</summary>
 public sealed class RecordTable
 {
-    public static readonly RecordTable Empty = new(ImmutableDictionary<(string, string), RegistryRecord>.Empty);
+    public static readonly RecordTable Empty = new(ImmutableDictionary<string, RecordsByKey>.Empty);
 
-    private readonly ImmutableDictionary<(string Kind, string Key), RegistryRecord> _records;
+    /// <summary>By kind first, so that reading one kind does not scan the many copies of services.</summary>
+    private readonly ImmutableDictionary<string, RecordsByKey> _records;
 
-    private RecordTable(ImmutableDictionary<(string, string), RegistryRecord> records) => _records = records;
+    private RecordTable(ImmutableDictionary<string, RecordsByKey> records) => _records = records;
 
-    public int Count => _records.Count;
+    public int Count => _records.Values.Sum(kind => kind.Count);
 
-    public IEnumerable<RegistryRecord> All => _records.Values;
+    public IEnumerable<RegistryRecord> All => _records.Values.SelectMany(kind => kind.Values);
 
-    public RegistryRecord? Find(string kind, string key = "") => _records.GetValueOrDefault((kind, key));
+    public RegistryRecord? Find(string kind, string key = "") => _records.GetValueOrDefault(kind)?.GetValueOrDefault(key);
 
-    public IEnumerable<RegistryRecord> OfKind(string kind) => All.Where(record => record.Kind == kind);
+    public IEnumerable<RegistryRecord> OfKind(string kind) => _records.GetValueOrDefault(kind)?.Values ?? [];
 
     /// <summary>The write that replaces this table's record, or deletes it if the value is null.</summary>
     public RegistryRecord Next(string kind, string key, byte[]? value) => new(kind, key, (Find(kind, key)?.Revision ?? 0) + 1, value);
@@ -27,5 +29,8 @@ public sealed class RecordTable
         writes.All(write => write.Revision == Next(write.Kind, write.Key, null).Revision);
 
     public RecordTable With(IEnumerable<RegistryRecord> writes) => new(writes.Aggregate(_records, (records, write) =>
-        write.Value is null ? records.Remove((write.Kind, write.Key)) : records.SetItem((write.Kind, write.Key), write)));
+    {
+        var kind = records.GetValueOrDefault(write.Kind, RecordsByKey.Empty);
+        return records.SetItem(write.Kind, write.Value is null ? kind.Remove(write.Key) : kind.SetItem(write.Key, write));
+    }));
 }

@@ -159,8 +159,14 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
             service.Progress = service.Progress with { At = table.Now };
         }
 
-        var hasReachedAgent = copy.Record.HasReachedAgent || state is TaskState.Failed or TaskState.Finished;
-        table.Put(copy, copy.Record with { Task = task, IsStopping = false, UnreachableSince = null, HasReachedAgent = hasReachedAgent });
+        table.Put(copy, copy.Record with
+        {
+            Task = task,
+            IsStopping = false,
+            UnreachableSince = null,
+            HasReachedAgent = copy.Record.HasReachedAgent || state is TaskState.Failed or TaskState.Finished,
+            EndedAt = table.Now,
+        });
         table.Raise(ServiceEventType.StatusUpdate, copy);
         // An agent that a constraint ruled out may fit now.
         table.Turn.Revive |= service.Demands.Count > 0;

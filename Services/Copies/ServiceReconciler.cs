@@ -105,9 +105,9 @@ internal sealed class ServiceReconciler(ServiceTable table, CopyRules copies, Ag
     private PlannedCopy Describe(CopyState copy, ServiceDefinition target)
     {
         var isOutdated = copy.Task.ConfigVersion != target.ConfigVersion;
-        var isChecked = !target.HealthChecks.IsEmpty || target.ReadinessCheck is not null;
+        var isChecked = copy.Definition is { HealthChecks.IsEmpty: false } or { ReadinessCheck: not null };
         var isLeaving = agents.IsLeaving(copy.Task.AgentId, copy.Task.Host, target);
-        var trial = isOutdated || isLeaving ? 0 : Math.Max(target.Update.MinHealthySeconds, isChecked ? 0 : UncheckedSeconds);
+        var trial = Math.Max(copy.Definition.Update.MinHealthySeconds, isChecked ? 0 : UncheckedSeconds);
         var isAvailable = copy.Record.HealthySince is { } since && (trial == 0 || table.IsDue(copy.Service, since + Seconds.Of(trial)));
         return new(isAvailable, isOutdated, isLeaving, copy.Record.IsStopping);
     }

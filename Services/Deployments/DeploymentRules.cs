@@ -74,6 +74,13 @@ internal sealed class DeploymentRules
 
     public void Report(ServiceState service, RolloutProgress progress)
     {
+        // A version can also become healthy after its deployment has failed or was cancelled.
+        if (progress.IsDone && service is { Lock: null, Record: { CanaryBase: null } record }
+            && record.StableVersion != service.Definition.Version)
+        {
+            _table.Put(service, record with { StableVersion = service.Definition.Version });
+        }
+
         if (service.Lock is not var (deployment, _) || !deployment.Pending.Contains(service))
         {
             return;
@@ -151,10 +158,8 @@ internal sealed class DeploymentRules
         var succeeded = state == DeploymentState.Succeeded;
         foreach (var service in ServicesOf(deployment).Where(service => service.Lock?.Deployment == deployment))
         {
-            var isDeployed =
-                succeeded || (service.Lock?.Action.Step <= deployment.Record.CurrentStep && !deployment.Pending.Contains(service));
             service.Lock = null;
-            _table.Put(service, isDeployed ? service.Record with { StableVersion = service.Definition.Version } : service.Record);
+            _table.Put(service, succeeded ? service.Record with { StableVersion = service.Definition.Version } : service.Record);
         }
 
         var type = succeeded ? ServiceEventType.DeploymentSucceeded : ServiceEventType.DeploymentFailed;
@@ -219,7 +224,8 @@ internal sealed class DeploymentRules
         }
 
         var service = _table.Add(after);
-        var running = service.Find(service.Record.CanaryBase) ?? edit.Before;
+        var stable = edit.Action == DeploymentActionType.Restart ? service.Record.StableVersion : null;
+        var running = service.Find(service.Record.CanaryBase ?? stable) ?? edit.Before;
         var goesBack = plan.Reverts is not null || (edit.Action == DeploymentActionType.Restart && after.ConfigVersion != after.Version);
         var hasCanaries = after is { Update.Canaries: > 0, Instances: > 0 } && !goesBack && running?.ConfigVersion != after.ConfigVersion
             && service.Copies.Any(copy => copy.IsLive);

@@ -7,8 +7,8 @@ namespace MesosOrleans.Services;
 
 /// <summary>Keeps the framework subscribed with the workloads' roles, gives them its events, and sends their decisions.</summary>
 internal sealed partial class FrameworkSession(
-    IServiceCluster cluster, ServiceBook services, IReadOnlyList<IWorkload> workloads, Action<Action<Turn>> post, ILogger log)
-    : IAsyncDisposable
+    string? frameworkId, IServiceCluster cluster, ServiceBook services, IReadOnlyList<IWorkload> workloads, Action<Action<Turn>> post,
+    ILogger log) : IAsyncDisposable
 {
     public const string FrameworkName = "services";
 
@@ -20,12 +20,16 @@ internal sealed partial class FrameworkSession(
 
     private readonly Dictionary<OfferId, OfferPool> _offers = [];
     private readonly List<StatusUpdate> _updates = [];
+    private readonly List<TaskId> _kills = [];
     private MesosScheduler? _scheduler;
     private HashSet<string> _roles = [], _offeredRoles = [];
     private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt;
     private DateTimeOffset _revivedAt;
 
-    public required string? FrameworkId { get; set; }
+    /// <summary>It is short at first, because the masters know an unstored task only once its agent is back.</summary>
+    private TimeSpan _reconcilePause = frameworkId is null ? ReconcileInterval : TimeSpan.FromSeconds(10);
+
+    public string? FrameworkId { get; private set; } = frameworkId;
 
     public DateTimeOffset? NextWake => _retryAt ?? new[] { _reviveAt, _reconcileAt }.Min();
 
@@ -56,6 +60,7 @@ internal sealed partial class FrameworkSession(
     /// <summary>Call this when the turn is stored.</summary>
     public async Task Send(Turn turn)
     {
+        _kills.AddRange(turn.Kills);
         if (_scheduler is { } scheduler && _retryAt is null)
         {
             Answer(scheduler, turn);
@@ -113,6 +118,7 @@ internal sealed partial class FrameworkSession(
         switch (scheduler == _scheduler ? happening : null)
         {
             case SchedulerEvent.Subscribed subscribed:
+                LogSubscribed(log, subscribed.FrameworkId.Value);
                 _offers.Clear();
                 (_offeredRoles, _reconcileAt, turn.Revive) = ([.. _roles], turn.Now, true);
                 if (subscribed.Again)
@@ -169,7 +175,8 @@ internal sealed partial class FrameworkSession(
             scheduler.AcceptOperations([pool.Offer], [.. pool.Operations, OfferOperation.Launch(pool.Launches)], filters);
         }
 
-        turn.Kills.ForEach(task => scheduler.Kill(task));
+        _kills.ForEach(task => scheduler.Kill(task));
+        _kills.Clear();
         _updates.FindAll(update => !update.Status.IsReconciliation).ForEach(scheduler.Acknowledge);
         _reviveAt = wanted.Count == 0 ? null : turn.Revive || !wanted.SetEquals(_offeredRoles) ? _revivedAt + RevivePause : _reviveAt;
         if (_reviveAt <= turn.Now)
@@ -183,7 +190,8 @@ internal sealed partial class FrameworkSession(
     {
         if (_reconcileAt <= now)
         {
-            _reconcileAt = now + ReconcileInterval;
+            _reconcileAt = now + _reconcilePause;
+            _reconcilePause = _reconcilePause * 3 < ReconcileInterval ? _reconcilePause * 3 : ReconcileInterval;
             scheduler.Reconcile(workloads.SelectMany(workload => workload.Tasks)
                 .Select(known => new TaskStatus { TaskId = known.Task, SlaveId = known.Agent, State = TaskState.Staging }));
             // This finds tasks that are not stored, as after a restore.
@@ -196,6 +204,9 @@ internal sealed partial class FrameworkSession(
         LogRetry(log, reason);
         _retryAt = turn.Now + RetryPause;
     }
+
+    [LoggerMessage(6400, LogLevel.Information, "The service scheduler has subscribed as framework {FrameworkId}")]
+    private static partial void LogSubscribed(ILogger log, string frameworkId);
 
     [LoggerMessage(6401, LogLevel.Warning, "The service scheduler will subscribe again: {Reason}")]
     private static partial void LogRetry(ILogger log, string reason);

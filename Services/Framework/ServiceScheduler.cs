@@ -42,7 +42,7 @@ internal sealed partial class ServiceScheduler(
             var turn = new Turn(time.GetUtcNow());
             _workloads = [_services = new(stored, access, cluster.Principal, turn), .. OtherWorkloads(stored)];
             var id = stored.All(ServiceRecords.Framework).GetValueOrDefault("");
-            session = new(cluster, _services, _workloads, Post, log) { FrameworkId = id };
+            session = new(id, cluster, _services, _workloads, Post, log);
             using var timer = time.CreateTimer(_ => Post(_ => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             while (true)
             {
@@ -149,7 +149,8 @@ internal sealed partial class ServiceScheduler(
         }
 
         await session.Prepare(turn);
-        if (turn.Writes.Count > 0)
+        // A scheduler that was replaced would take its successor's tasks for unknown ones, so a kill needs a write too.
+        if (turn.Writes.Count + turn.Kills.Count > 0)
         {
             await store.Write(turn.Writes, cancel);
         }

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace MesosOrleans.Services;
 
 /// <summary>Matches one turn's offers with the waiting copies. The offers take turns, which spreads a service over the agents.</summary>
@@ -84,13 +82,17 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
     {
         var (service, all) = (demand.Definition, demand.Service.Copies.Where(copy => !copy.Record.IsWiped).ToList());
         var offered = pool.Left.List.Select(VolumeMatcher.OwnerOf).ToHashSet();
-        var former = all.Where(copy => copy.HasEnded && offered.Contains(copy.Task.InstanceId)).MaxBy(copy => copy.Task.StagedAt);
+        // A volume that was scaled away has old data, and must not stand in for one whose copy has just ended.
+        var due = all.Where(copy => copy.HasEnded).OrderByDescending(copy => copy.Record.EndedAt)
+            .Take(service.EveryAgent ? all.Count : demand.Count).ToList();
+        var former = due.Find(copy => offered.Contains(copy.Task.InstanceId));
         if (former is null)
         {
-            former = all.Find(copy => copy is { HasEnded: true, Record.HasReachedAgent: false });
+            former = due.Find(copy => !copy.Record.HasReachedAgent);
             all.Remove(former!);
-            var hasEnough =
-                service.EveryAgent ? all.Exists(copy => copy.Task.AgentId == pool.Offer.SlaveId.Value) : all.Count >= service.Instances;
+            var hasEnough = service.EveryAgent
+                ? all.Exists(copy => copy.Task.AgentId == pool.Offer.SlaveId.Value)
+                : former is null && all.Count >= service.Instances;
             if ((hasEnough ? OfferMismatch.NoCorrespondingReservationFound
                 : OfferMatcher.Objection(service.Task, pool, all.Select(copy => copy.Place))) is { } objection)
             {

@@ -67,6 +67,9 @@ internal sealed record CopyRecord
     /// <summary>The agent's time of its last health report. A failover can repeat earlier ones.</summary>
     [Id(7)]
     public double HealthTimestamp { get; init; }
+
+    [Id(8)]
+    public DateTimeOffset? EndedAt { get; init; }
 }
 
 /// <summary>The order to destroy a copy's volumes and give up its reservation.</summary>

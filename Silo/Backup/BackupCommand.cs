@@ -29,9 +29,10 @@ internal static class BackupCommand
 
     public static string Describe(Registry registry)
     {
+        var services = registry.Records.OfKind(MesosOrleans.Services.ServiceRecords.Service.Name).Count();
         return $"cluster {OfflineRegistry.ClusterIdOf(registry)} (agents: {registry.Slaves.Count}, "
             + $"deactivated: {Count(RecordKinds.Deactivated)}, frameworks: {Count(RecordKinds.Framework)}, "
-            + $"weights: {Count(RecordKinds.Weight)})";
+            + $"weights: {Count(RecordKinds.Weight)}{(services > 0 ? $", services: {services}" : "")})";
 
         int Count<T>(RecordKind<T> kind) => registry.Records.OfKind(kind.Name).Count();
     }

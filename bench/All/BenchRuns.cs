@@ -132,6 +132,8 @@ internal static class BenchRuns
             new Measure("p99 of launches meanwhile, of before", "p99_ratio", 2)),
         new("maintenance", "--machines=1000",
             new Measure("storing a maintenance schedule, of one a tenth its size", "store_ratio", 15)),
+        new("services", "--services=100",
+            new Measure("starting services, of a tenth as many", "running_ratio", 12)),
         new("spawn", "--count=100",
             new Measure("launchers a second, each around a command", "launcher_per_s")),
         new("agent-restart", "--tasks=50",

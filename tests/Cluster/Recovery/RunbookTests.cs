@@ -98,6 +98,6 @@ public sealed class RunbookTests
         await site.AssertSchedulersControlTheirTasks();
     }
 
-    private static async Task<string> CreateReplicas(PostgresServer server) =>
+    internal static async Task<string> CreateReplicas(PostgresServer server) =>
         $"{await server.CreateDatabase("a")},{await server.CreateDatabase("b")},{await server.CreateDatabase("c")}";
 }

@@ -16,9 +16,10 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
     private readonly AgentSession _session;
     private readonly Task _running;
 
-    public EmulatedAgent(MasterConnection connection, int number, Resources resources, TimeProvider? time = null)
+    public EmulatedAgent(MasterConnection connection, int number, Resources resources, TimeProvider? time = null, bool checkpoint = false)
     {
-        _session = new AgentSession(connection, new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources }, this, time)
+        var info = new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources, Checkpoint = checkpoint };
+        _session = new AgentSession(connection, info, this, time)
         {
             ResourceStore = new MemoryResourceStore(),
         };
@@ -37,7 +38,7 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
         {
             Ends.After(time, () => _session.Update(framework.Id.Value, task.TaskId, TaskState.Finished));
         }
-        else if (task.Name != HeldTasks.Name)
+        else if (!task.Name.EndsWith(HeldTasks.Name, StringComparison.Ordinal))
         {
             _session.Update(framework.Id.Value, task.TaskId, TaskState.Finished);
         }

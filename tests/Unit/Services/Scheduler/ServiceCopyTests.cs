@@ -1,0 +1,187 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Values;
+using Xunit;
+using static MesosOrleans.Tests.Unit.Services.Scheduler.ServiceWorld;
+
+namespace MesosOrleans.Tests.Unit.Services.Scheduler;
+
+public sealed class ServiceCopyTests
+{
+    private readonly ServiceWorld _world = new();
+
+    [Theory]
+    [InlineData("hostname Unique", "m0 m1 m2")]
+    [InlineData("rack Unique", "m0 m1")]
+    [InlineData("rack MaxPer 2", "m0 m1 m1 m2")]
+    [InlineData("rack GroupBy 2", "m0 m1 m1 m2")]
+    [InlineData("rack GroupBy 3", "m0 m1")]
+    [InlineData("@hostname Cluster", "m0 m0 m0 m0")]
+    [InlineData("rack Is r1", "m1 m1 m1 m1")]
+    [InlineData("hostname Like m|m2", "m2 m2 m2 m2")]
+    [InlineData("hostname Unlike (?!m1).*", "m1 m1 m1 m1")]
+    [InlineData("absent Unlike x", "m0 m0 m1 m2")]
+    [InlineData("absent Unique", "")]
+    [InlineData("rack Unlike (", "")]
+    public void Constraints_count_the_copies_of_the_same_round(string constraint, string hosts)
+    {
+        _world.Deploy(App("v1", 4, Constraint(constraint)));
+
+        Assert.Equal(hosts, _world.Hosts);
+        Assert.Equal(4 - _world.Running.Count, _world.Web.Queue?.Count ?? 0);
+    }
+
+    [Fact]
+    public void A_task_gets_its_ports_and_Marathons_variables()
+    {
+        var task = new TaskTemplate
+        {
+            Ports = [new() { ContainerPort = 80, Name = "my-http" }, new() { HostPort = 31_050, ContainerPort = 0, Protocol = "udp,tcp" }],
+            Container = new() { Type = ContainerType.Docker, Docker = new() { Image = "nginx", Network = DockerNetwork.Bridge } },
+            Labels = [new("a.b-c", "d")],
+            Env = [new("HOST", "mine")],
+        };
+
+        _world.Deploy(App("", 4) with { Task = task });
+
+        var launched = _world.Running[0];
+        var port = _world.Web.Tasks.Single(copy => copy.Id == launched.TaskId.Value).Ports[0];
+        HashSet<string> expected =
+        [
+            $"PORT0={port}", $"PORT={port}", $"PORT_80={port}", $"PORT_MY_HTTP={port}", $"PORTS={port},31050", "HOST=mine",
+            "MARATHON_APP_ID=/web", "MARATHON_APP_LABEL_A_B_C=d", "MARATHON_APP_RESOURCE_MEM=128.0", "MARATHON_APP_DOCKER_IMAGE=nginx",
+            "MARATHON_APP_VERSION=2030-01-01T00:00:00.000Z",
+        ];
+        Assert.Superset(expected, launched.Command!.Environment.Select(variable => $"{variable.Name}={variable.Value}").ToHashSet());
+        Assert.Equal(
+            [$"{port}:80/tcp", "31050:31050/udp", "31050:31050/tcp"],
+            launched.Container!.Docker!.PortMappings.Select(one => $"{one.HostPort}:{one.ContainerPort}/{one.Protocol}"));
+        Assert.True(launched.Resources.Contains(Resources.Parse($"ports:[{port}-{port},31050-31050]")));
+        Assert.Equal(80u, launched.HealthCheck!.Http!.Port);
+        Assert.Equal([OfferMismatch.InsufficientPorts], _world.Web.Queue!.Declined.Keys);
+    }
+
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 10)]
+    public void A_copy_is_withdrawn_before_it_is_killed(bool failsOver, int seconds)
+    {
+        _world.Deploy(App("v1", 2));
+        var cursor = _world.Snapshot.Cursor;
+
+        _world.Put(App("v1", 1));
+        Assert.Contains(_world.Snapshot.EventsAfter(cursor).Events, happening => happening.Task?.State == TaskState.Killing);
+        if (failsOver) _world.FailOver();
+
+        Assert.Equal(failsOver, _world.Snapshot.EventsAfter(cursor).Missed);
+        Assert.True(Assert.Single(_world.Web.Tasks).Healthy);
+        _world.Pass(seconds);
+        Assert.Equal("v1 v1", _world.Commands);
+        _world.Pass(1);
+        Assert.Equal("v1", _world.Commands);
+    }
+
+    [Fact]
+    public void Failures_delay_launches_more_and_more_and_want_no_offers_meanwhile()
+    {
+        _world.Deploy(App("crash", 1) with { BackoffSeconds = 2, BackoffFactor = 3, MaxLaunchDelaySeconds = 20 });
+
+        Assert.Equal([4, 8, 20, 22], _world.Launches.Zip(_world.Launches.Skip(1), (first, next) => (next.At - first.At).Seconds));
+        Assert.Empty(_world.Book.WantedRoles);
+        _world.Ask(requests => requests.ResetDelay("/web", null));
+        Assert.Equal(["*"], _world.Book.WantedRoles);
+    }
+
+    [Fact]
+    public void An_unreachable_copy_is_replaced_in_time_and_the_surplus_goes_when_it_returns()
+    {
+        _world.Deploy(App("v1", 1) with { Unreachable = new() { InactiveAfterSeconds = 30, ExpungeAfterSeconds = 100 } });
+        var first = _world.Running[0];
+
+        _world.Report(first, TaskState.Unreachable);
+        _world.Pass(29);
+        Assert.Single(_world.Launches);
+        _world.Pass(10);
+        Assert.Equal(2, _world.Web.Tasks.Length);
+        _world.Report(first, TaskState.Running);
+        _world.Pass(10);
+        Assert.Equal([first], _world.Running);
+
+        _world.Report(first, TaskState.Unreachable);
+        _world.Pass(110);
+        Assert.NotEqual(first.TaskId.Value, Assert.Single(_world.Web.Tasks).Id);
+    }
+
+    [Fact]
+    public void Readiness_holds_an_update_and_a_second_health_check_replaces_a_copy()
+    {
+        _world.Deploy(App("v1", 1));
+        _world.Probe = probe => probe.Protocol == ProbeProtocol.Http ? "not ready" : null;
+        var result = _world.Put(App("v2", 1) with
+        {
+            Update = new(),
+            ReadinessCheck = new(),
+            HealthChecks = [new() { Protocol = ProbeProtocol.Tcp, IntervalSeconds = 1 }, new() { OnAgent = true }],
+        });
+        Assert.Equal((DeploymentState.Running, "v1 v2"), (_world.Settle(result).State, _world.Commands));
+
+        _world.Probe = _ => null;
+        Assert.Equal((DeploymentState.Succeeded, "v2"), (_world.Settle(result).State, _world.Commands));
+
+        _world.Probe = _ => "refused";
+        _world.Pass(60);
+        Assert.Equal("Health check failed 3 times in a row: refused", _world.Web.LastFailure!.Task.Message);
+        Assert.Equal((3, "v2"), (_world.Launches.Count, _world.Commands));
+    }
+
+    [Fact]
+    public void A_drain_starts_the_new_copy_first()
+    {
+        _world.Deploy(App("v1", 2) with { Update = new() { MinimumHealthCapacity = 0.5, MaximumOverCapacity = 0 } });
+        _world.Invariant = () => Assert.InRange(_world.Web.Tasks.Count(task => task.Healthy == true), 2, 3);
+
+        _world.Draining.UnionWith(["m0", "m1"]);
+        _world.Pass(20);
+
+        Assert.Equal("m2 m2", _world.Hosts);
+    }
+
+    [Theory]
+    [InlineData(3, null, 2)]
+    [InlineData(1, null, 1)]
+    [InlineData(3, "0", 3)]
+    [InlineData(3, "70%", 1)]
+    public void A_drain_without_room_stops_only_what_the_budget_allows(int count, string? budget, int left)
+    {
+        var app = App("v1", count);
+        _world.Deploy(app with { Task = app.Task with { Labels = budget is null ? [] : [new(DrainPolicy.BudgetLabel, budget)] } });
+
+        _world.Draining.UnionWith(_world.Agents.Keys);
+        _world.Pass(25);
+        Assert.Equal(count, _world.Running.Count);
+        _world.Pass(100);
+        Assert.Equal(left, _world.Running.Count);
+    }
+
+    [Fact]
+    public void A_service_on_every_agent_follows_the_agents_and_is_replaced_one_by_one()
+    {
+        _world.Deploy(App("v1", 1, Constraint("hostname Unlike m1")) with { EveryAgent = true });
+        _world.AddAgent();
+        _world.Pass(5);
+        Assert.Equal(("m0 m2 m3", 3), (_world.Hosts, _world.Web.Wanted));
+        _world.Invariant = () => Assert.InRange(_world.Running.Count, 2, _world.Hosts.Split(' ').Distinct().Count());
+
+        _world.Deploy(App("v2", 1, Constraint("hostname Unlike m1")) with { EveryAgent = true });
+        _world.Draining.Add("m2");
+        _world.Pass(10);
+
+        Assert.Equal(("m0 m3", "v2 v2"), (_world.Hosts, _world.Commands));
+    }
+
+    private static PlacementConstraint Constraint(string text)
+    {
+        var words = text.Split(' ');
+        return new() { Field = words[0], Operator = Enum.Parse<ConstraintOperator>(words[1]), Value = words.ElementAtOrDefault(2) };
+    }
+}

@@ -1,0 +1,155 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Tests.Unit.Services.Scheduler;
+
+/// <summary>
+/// A <see cref="ServiceBook"/> with a store, a clock and agents in memory. The command "crash" fails after it starts, "sick" fails its
+/// health check, and any other runs.
+/// </summary>
+internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
+{
+    private readonly Queue<TaskStatus> _updates = new();
+
+    public ServiceWorld(int agents = 3)
+    {
+        Enumerable.Range(0, agents).ToList().ForEach(_ => AddAgent());
+        FailOver();
+    }
+
+    public DateTimeOffset Now { get; private set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    public ServiceBook Book { get; private set; } = null!;
+
+    public ServiceSnapshot Snapshot { get; private set; } = null!;
+
+    public Dictionary<(string Kind, string Key), object> Records { get; } = [];
+
+    public Dictionary<string, SlaveInfo> Agents { get; } = [];
+
+    public HashSet<string> Draining { get; } = [];
+
+    public List<TaskInfo> Running { get; } = [];
+
+    public List<(DateTimeOffset At, TaskInfo Task)> Launches { get; } = [];
+
+    public Func<Probe, string?> Probe { get; set; } = _ => null;
+
+    /// <summary>Runs after every turn.</summary>
+    public Action Invariant { get; set; } = () => { };
+
+    public ServiceStatus Web => Snapshot.Services["/web"].Status;
+
+    public string Commands => string.Join(' ', Running.Select(task => task.Command!.Value).Order());
+
+    public string Hosts => string.Join(' ', Running.Select(task => task.SlaveId.Value).Order());
+
+    public string DefaultUser => "www";
+
+    public static ServiceDefinition App(string command, int instances = 3, params PlacementConstraint[] constraints) => new()
+    {
+        Id = "/web",
+        Instances = instances,
+        Task = new() { Cmd = command, Ports = [new() { Name = "http-api" }], Constraints = [.. constraints] },
+        HealthChecks = command == "crash" ? [] : [new()],
+        Update = new() { DeadlineSeconds = 20, AutoRevert = true },
+    };
+
+    public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
+        principal == "guest" && task.User is null ? "no" : null;
+
+    public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) =>
+        Records.Where(pair => pair.Key.Kind == kind.Name).ToDictionary(pair => pair.Key.Key, pair => (T)pair.Value);
+
+    public void AddAgent() => Agents[$"m{Agents.Count}"] = new()
+    {
+        Hostname = $"m{Agents.Count}",
+        Checkpoint = true,
+        Resources = Resources.Parse("cpus:8;mem:8192;ports:[31000-31099]"),
+        Attributes = Attributes.Parse($"rack:r{Agents.Count % 2}"),
+    };
+
+    public ServiceResult Put(params ServiceDefinition[] apps) =>
+        Change(new() { Edits = [.. apps.Select(app => new ServiceEdit { Id = app.Id, Definition = app })] });
+
+    public ServiceResult Change(ServiceChange change) => Ask(requests => requests.Change(change));
+
+    public ServiceResult Ask(Func<ServiceRequests, ServiceResult> request)
+    {
+        ServiceResult result = null!;
+        Turn(_ => result = request(Book.Requests));
+        return result;
+    }
+
+    public Deployment Deploy(params ServiceDefinition[] apps) => Settle(Put(apps));
+
+    public Deployment Settle(ServiceResult result)
+    {
+        Pass(60);
+        return Snapshot.Deployments[result.Deployment?.Id ?? throw new InvalidOperationException(result.Message)];
+    }
+
+    public void FailOver() => Turn(turn => Book = new(this, this, "scheduler", turn));
+
+    public void Report(TaskInfo task, TaskState state, bool? healthy = null) =>
+        _updates.Enqueue(new() { TaskId = task.TaskId, SlaveId = task.SlaveId, State = state, Healthy = healthy, Message = $"{state}" });
+
+    public void Pass(int seconds)
+    {
+        for (var end = Now.AddSeconds(seconds); Now < end;)
+        {
+            Now = Now.AddSeconds(1);
+            while (_updates.TryDequeue(out var status))
+            {
+                Running.RemoveAll(task => task.TaskId == status.TaskId && status.State.IsTerminal());
+                Turn(turn => Book.Update(status, turn));
+            }
+
+            var pools = Book.WantedRoles.Any() ? Agents.Values.Select(Offer).ToList() : [];
+            Turn(turn =>
+            {
+                Book.Observe(new AgentFacts([.. Draining], [], Book.NeedsAgents ? Agents.ToDictionary() : null));
+                pools.ForEach(pool => Book.Offer(pool, turn));
+            });
+            pools.SelectMany(pool => pool.Launches).ToList().ForEach(Launch);
+        }
+    }
+
+    private void Launch(TaskInfo task)
+    {
+        Running.Add(task);
+        Launches.Add((Now, task));
+        Report(task, TaskState.Running);
+        Report(task, task.Command!.Value == "crash" ? TaskState.Failed : TaskState.Running, task.Command.Value != "sick");
+    }
+
+    private OfferPool Offer(SlaveInfo agent) => new(new()
+    {
+        Id = new("offer"),
+        FrameworkId = new("framework"),
+        SlaveId = new(agent.Hostname),
+        Hostname = agent.Hostname,
+        Attributes = agent.Attributes,
+        Resources = Running.Where(task => task.SlaveId.Value == agent.Hostname)
+            .Aggregate(agent.Resources, (left, task) => left - task.Resources),
+    });
+
+    private void Turn(Action<Turn> input)
+    {
+        var turn = new Turn(Now);
+        Book?.Begin(turn);
+        input(turn);
+        Book!.Advance(turn);
+        foreach (var (key, value) in turn.Writes)
+        {
+            Records.Remove(key);
+            if (value is not null) Records[key] = value;
+        }
+
+        (Snapshot, var probes) = Book.Publish(Now);
+        Running.FindAll(task => turn.Kills.Contains(task.TaskId)).ForEach(task => Report(task, TaskState.Killed));
+        Invariant();
+        Array.ForEach(probes, probe => Turn(_ => Book.Probed(probe, Probe(probe))));
+    }
+}
