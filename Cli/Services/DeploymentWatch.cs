@@ -22,9 +22,9 @@ internal static class DeploymentWatch
         {
             var found = await session.Find($"services{name}");
 
-            // A repeated command changes nothing, which is no success while the first one's deployment runs or has failed.
+            // A repeated command changes nothing, which is no success if the first one's deployment failed.
             if (!changed.Contains(name) && found?.Field("lastDeployment") is { } last
-                && (last.Text("state") == "running" || (last.Text("state") != "succeeded" && !ServiceText.IsComplete(found.Value))))
+                && last.Text("state") != "succeeded" && !ServiceText.IsComplete(found.Value))
             {
                 failure ??= (await FollowWithRollback(session, last.Cell("id"))).Failure;
                 found = await session.Find($"services{name}");

@@ -120,17 +120,7 @@ internal sealed class ServiceSession : IDisposable
         }
         catch (CliException e) when (e.Message.StartsWith('{'))
         {
-            var answer = JsonElement.Parse(e.Message);
-            string[] details =
-            [
-                .. from detail in answer.Items("details")
-                   from error in detail.Items("errors")
-                   select "\n  " + TerminalText.Escape($"{locate?.Invoke(detail.Cell("path")) ?? detail.Cell("path")}: {error}"),
-            ];
-            throw details.Length > 0 ? new CliException($"the definition is not valid:{string.Concat(details)}", ExitCodes.BadUsage)
-                : answer.Items("deployments") is [var running, ..]
-                    ? new CliException($"deployment {running.Cell("id")} is still under way: wait for it, or cancel it with --force")
-                : new CliException(answer.Cell("message")) { IsTransient = e.IsTransient, IsNotFound = e.IsNotFound };
+            throw Reword(e, locate);
         }
         catch (CliException e) when (e.IsNotFound)
         {
@@ -157,6 +147,27 @@ internal sealed class ServiceSession : IDisposable
     {
         _client.Dispose();
         _cancel.Dispose();
+    }
+
+    private static CliException Reword(CliException refusal, Func<string, string>? locate)
+    {
+        var answer = JsonElement.Parse(refusal.Message);
+        string[] errors =
+        [
+            .. from detail in answer.Items("details")
+               from error in detail.Items("errors")
+               let path = detail.Cell("path")
+               select TerminalText.Escape(path == "/" ? $"{error}" : $"{locate?.Invoke(path) ?? path}: {error}"),
+        ];
+        if (errors.Length > 0 && locate is not null)
+        {
+            return new(string.Join("\n  ", errors.Prepend("the definition is not valid:")), ExitCodes.BadUsage);
+        }
+
+        var message = answer.Items("deployments") is [var running, ..]
+            ? $"deployment {running.Cell("id")} is still under way: wait for it, or cancel it with --force"
+            : string.Join('\n', errors.DefaultIfEmpty(answer.Cell("message").Replace("App '", "Service '", StringComparison.Ordinal)));
+        return new(message) { IsTransient = refusal.IsTransient, IsNotFound = refusal.IsNotFound };
     }
 
     private static async Task<int> Run(string group, FlagSet flags, string[] args, Func<ServiceSession, Task> command)

@@ -26,7 +26,8 @@ internal static class ServiceText
         ("waiting", waitReason),
         .. Task(service),
         ("version", service.Text("version")),
-        ("deployment", service.Field("lastDeployment") is { } deployment ? Outcome(deployment) : null),
+        (service.Field("lastDeployment")?.Field("reverts") is null ? "deployment" : "rollback",
+            service.Field("lastDeployment") is { } deployment ? Outcome(deployment) : null),
         ("last failure", service.Field("lastTaskFailure") is { } last ? $"{Time(last.Time("timestamp"))} {Failure(last)}" : null),
         ("failed task", service.Field("lastTaskFailure")?.Text("taskId")),
     ]) + (Copies([service]) is { Length: > 0 } copies ? "\n" + copies : "");

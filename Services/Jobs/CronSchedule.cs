@@ -32,9 +32,10 @@ internal sealed class CronSchedule
             var format = fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
             _alternatives = [.. alternatives.Select(one => CronExpression.Parse(string.Join(' ', one), format))];
         }
-        catch (FormatException e)
+        catch (Exception e) when (e is FormatException or MissingSeedException)
         {
-            throw new FormatException($"'{text}' is not a cron expression ({e.Message.TrimEnd('.')}): {Expected}", e);
+            var reason = e is MissingSeedException ? "H is not supported" : e.Message.Split("invalid format. ")[^1].TrimEnd('.');
+            throw new FormatException($"'{text}' is not a cron expression ({reason}): {Expected}", e);
         }
     }
 
