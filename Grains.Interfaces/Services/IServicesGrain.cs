@@ -28,25 +28,28 @@ internal interface IServicesGrain : IGrainWithIntegerKey
     [Alias("Events")]
     Task<ServiceEvents> Events(long? after);
 
-    [Alias("Change")]
+    [Alias("Change"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> Change(ServiceChange change);
 
-    [Alias("Kill")]
+    [Alias("Kill"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> Kill(ServiceKill kill);
 
-    [Alias("Promote")]
+    [Alias("Promote"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> Promote(string deploymentId, string? principal);
 
     /// <summary>With <paramref name="revert"/>, the result has the deployment that undoes this one.</summary>
-    [Alias("Cancel")]
+    [Alias("Cancel"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> Cancel(string deploymentId, bool revert, string? principal);
 
-    [Alias("ResetDelay")]
+    [Alias("ResetDelay"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> ResetDelay(string serviceId, string? principal);
 }
 
 internal static class ServicesGrainKey
 {
+    /// <summary>A change cannot simply be repeated, so it waits out a failover of the registrar.</summary>
+    public const string ChangeTimeout = "00:00:30";
+
     public static IServicesGrain Services(this IGrainFactory grains) => grains.GetGrain<IServicesGrain>(0);
 }
 

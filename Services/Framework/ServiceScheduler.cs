@@ -12,9 +12,10 @@ internal sealed partial class ServiceScheduler(
 {
     private const int InputsPerTurn = 4096;
 
-    /// <summary>Shorter than the timeout of a call between silos.</summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8), EventsWait = TimeSpan.FromSeconds(3);
+    /// <summary>Shorter than the timeouts of the calls between silos.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(25), ReadTimeout = TimeSpan.FromSeconds(8);
 
+    private static readonly TimeSpan EventsWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromSeconds(3), SleepMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AgentsPause = TimeSpan.FromSeconds(1), PausePerAgent = TimeSpan.FromMilliseconds(1);
 
@@ -85,7 +86,7 @@ internal sealed partial class ServiceScheduler(
                 _answers.Add(() => answer.SetResult(result));
             }
         });
-        await Await(answer.Task);
+        await Await(answer.Task, RequestTimeout);
         return await answer.Task;
     }
 
@@ -124,11 +125,11 @@ internal sealed partial class ServiceScheduler(
 
     private void Post(Action<Turn> input) => _inputs.Writer.TryWrite(input);
 
-    private async Task Await(Task task)
+    private async Task Await(Task task, TimeSpan? timeout = null)
     {
         try
         {
-            await await Task.WhenAny(task, _ended.Task).WaitAsync(RequestTimeout, time);
+            await await Task.WhenAny(task, _ended.Task).WaitAsync(timeout ?? ReadTimeout, time);
         }
         catch (TimeoutException)
         {

@@ -10,7 +10,7 @@ internal interface IJobsGrain : IGrainWithIntegerKey
     [Alias("ReadJobs")]
     Task<ImmutableArray<Job>> ReadJobs(string? id = null);
 
-    [Alias("ChangeJob")]
+    [Alias("ChangeJob"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<JobResult> ChangeJob(JobChange change);
 }
 
