@@ -16,12 +16,8 @@ internal static class AppReader
     ];
 
     /// <summary>Ten minutes, plus the time that a copy may take to pass its checks.</summary>
-    public static double DefaultDeadline(ServiceDefinition app) => Math.Max(600, 2 * app.Update.MinHealthySeconds)
+    public static double DefaultDeadline(ServiceDefinition app) => 600 + app.Update.MinHealthySeconds
         + app.HealthChecks.Select(check => Math.Max(check.GracePeriodSeconds, check.DelaySeconds + check.IntervalSeconds)).Append(0).Max();
-
-    /// <summary>Without checks, a command that fails at once is running for a moment, and would replace the good copies.</summary>
-    public static double DefaultMinHealthy(ServiceDefinition app) =>
-        app is { HealthChecks: [], ReadinessCheck: null } ? Math.Min(2, app.Update.DeadlineSeconds / 2 ?? 2) : 0;
 
     public static ServiceDefinition Read(JsonFields app, string group = ServiceIds.Root)
     {
@@ -54,9 +50,7 @@ internal static class AppReader
         };
         Validate(app, service);
         var deadline = app.Object("rollout").Number("deadlineSeconds") ?? DefaultDeadline(service);
-        service = service with { Update = service.Update with { DeadlineSeconds = deadline > 0 ? deadline : null } };
-        var minHealthy = app.Object("rollout").Number("minHealthySeconds") ?? DefaultMinHealthy(service);
-        return service with { Update = service.Update with { MinHealthySeconds = minHealthy } };
+        return service with { Update = service.Update with { DeadlineSeconds = deadline > 0 ? deadline : null } };
     }
 
     private static UpdatePolicy ReadUpdatePolicy(JsonFields app, bool isResident)

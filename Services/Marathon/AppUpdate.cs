@@ -16,7 +16,6 @@ internal static class AppUpdate
         // These defaults depend on other fields, so they are computed again.
         if (stored.Task.Role == "*") app.Remove("role");
         if (stored.Update.DeadlineSeconds == AppReader.DefaultDeadline(stored)) app["rollout"]!.AsObject().Remove("deadlineSeconds");
-        if (stored.Update.MinHealthySeconds == AppReader.DefaultMinHealthy(stored)) app["rollout"]!.AsObject().Remove("minHealthySeconds");
 
         foreach (var (given, replaced) in Alternatives)
         {

@@ -61,9 +61,9 @@ internal static class StatusWriter
     /// </summary>
     public static IEnumerable<JsonObject> Tasks(ServiceStatus app)
     {
-        var anyServes = app.Tasks.Any(task => IsRunning(task) && task.Healthy is not false && !IsUnproven(app.Definition, task));
+        var anyServes = app.Tasks.Any(task => IsRunning(task) && task.Healthy is not false && !IsUnproven(app, task));
         return app.Tasks.Select(task =>
-            Task(app.Definition, anyServes && IsUnproven(app.Definition, task) ? task with { State = TaskState.Starting } : task));
+            Task(app.Definition, anyServes && IsUnproven(app, task) ? task with { State = TaskState.Starting } : task));
     }
 
     public static JsonObject Task(ServiceDefinition app, ServiceTask task) => Placement(task).With(
@@ -117,10 +117,11 @@ internal static class StatusWriter
     public static bool IsServing(ServiceDefinition app, ServiceTask task) =>
         IsRunning(task) && task.Ready is not false && (task.Healthy ?? app.HealthChecks.IsEmpty);
 
-    // A copy from before the current configuration may have had no checks.
-    private static bool IsUnproven(ServiceDefinition app, ServiceTask task) => IsRunning(task)
+    // An outdated copy that was deployed successfully may have no checks, and so no results.
+    private static bool IsUnproven(ServiceStatus app, ServiceTask task) => IsRunning(task)
         && (task.Ready is false || task.Health.Any(result => result.FirstSuccess is null)
-            || (task.Healthy is null && task.ConfigVersion == app.ConfigVersion && !app.HealthChecks.IsEmpty));
+            || (task.Healthy is null && !app.Definition.HealthChecks.IsEmpty
+                && (task.ConfigVersion == app.Definition.ConfigVersion || !(task.ConfigVersion <= app.StableVersion))));
 
     private static JsonObject Health(ServiceTask task, HealthResult result) => Fields(
         ("alive", result.Alive), ("consecutiveFailures", result.ConsecutiveFailures), ("firstSuccess", Time(result.FirstSuccess)),

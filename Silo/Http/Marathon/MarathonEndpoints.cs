@@ -37,19 +37,24 @@ internal static class MarathonEndpoints
         // go-marathon takes any 5xx for an outage, and a 404 for a Marathon without pods.
         app.MapV2("pods", "Pods are not supported.", request => throw new MarathonException(
             request.Method == HttpMethods.Get ? 404 : 422, "Pods are not supported: define an app for each container"));
-        app.Map("/v2/{resource}/{**rest}", http => Answer(http, request => throw request.NoRoute()));
+        app.Map("/v2/{resource}/{**rest}", http => Answer(http, NoRoute));
         app.Map("/ping", http => TypedResults.Text("pong").ExecuteAsync(http)).WithHelp("/ping", "Answers 'pong', as Marathon does.");
     }
 
     /// <summary>Maps every method and path below <c>/v2/RESOURCE</c>. Any method but GET must come from a permitted sender.</summary>
-    public static void MapV2(this WebApplication app, string resource, string help, Func<MarathonRequest, Task<IResult>> handler) => app
-        .Map($"/v2/{resource}/{{**rest}}", http => Answer(http, request =>
-            // Routing ignores letter case, but get_endpoints does not.
-            http.Request.Path.StartsWithSegments($"/v2/{resource}", StringComparison.Ordinal) ? handler(request) : throw request.NoRoute()))
-        .WithHelp($"/v2/{resource}", help);
+    public static void MapV2(this WebApplication app, string resource, string help, Func<MarathonRequest, Task<IResult>> handler)
+    {
+        var path = $"/v2/{resource}";
+        // Routing ignores letter case, but get_endpoints does not.
+        RequestDelegate answer = http =>
+            Answer(http, http.Request.Path.StartsWithSegments(path, StringComparison.Ordinal) ? handler : NoRoute);
+        app.Map(path + "/{**rest}", answer).WithHelp(path, help);
+    }
 
     /// <summary>Whether a call failed because the scheduler is moving or cannot reach its storage.</summary>
     public static bool IsOutage(Exception e) => e is ServicesUnavailableException or TimeoutException or OrleansException;
+
+    private static Task<IResult> NoRoute(MarathonRequest request) => throw request.NoRoute();
 
     private static async Task Answer(HttpContext http, Func<MarathonRequest, Task<IResult>> handler)
     {

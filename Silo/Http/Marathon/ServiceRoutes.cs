@@ -39,7 +39,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false);
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
             return change with { DryRun = dryRun };
-        }, forceByDefault: dryRun);
+        });
         var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
         var changes = result.Definitions.ToJson(app =>
             DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
 using MesosOrleans.Authentication;
@@ -45,7 +46,12 @@ internal sealed class MarathonClient(string silo, params (string Name, string Va
     public async Task<JsonNode> Until(string path, Func<JsonNode, bool> condition)
     {
         JsonNode document = null!;
-        await Eventually.Holds($"a change of {path}", async () => condition(document = await Get(path)));
+        await Eventually.Holds($"a change of {path}", async () =>
+        {
+            using var response = await Send($"GET {path}", null);
+            return response.StatusCode != HttpStatusCode.ServiceUnavailable
+                && condition(document = JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!);
+        });
         return document;
     }
 

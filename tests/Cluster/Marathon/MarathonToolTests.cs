@@ -108,7 +108,7 @@ public sealed class MarathonToolTests : IAsyncDisposable
         await client;
 
         Console.WriteLine(string.Join(", ", answers.CountBy(answer => answer)));
-        Assert.Equal(["200 one", "200 two"], answers.Distinct());
+        Assert.True(answers.ToHashSet().SetEquals(["200 one", "200 two"]), $"{string.Join(", ", answers.Distinct())}\n{traefik.Output}");
         Assert.Equal(Server, (string?)(await api.Get("apps/web"))["app"]!["cmd"]);
         Assert.Equal(updated, await api.Tasks("web"));
         await Eventually.Holds("exactly three servers run", () => _copies.Count == 3);

@@ -23,6 +23,9 @@ public sealed class MarathonStatusTests
         };
         Assert.Equal(["TASK_RUNNING", "TASK_STARTING", "TASK_STARTING", "TASK_STARTING"], States(app));
         Assert.Equal(["TASK_RUNNING"], States(app with { Tasks = [Unchecked] }));
+        var outdated = app with { Tasks = [healthy, Unchecked with { ConfigVersion = DateTimeOffset.UnixEpoch }] };
+        Assert.Equal(["TASK_RUNNING", "TASK_STARTING"], States(outdated));
+        Assert.Equal(["TASK_RUNNING", "TASK_RUNNING"], States(outdated with { StableVersion = DateTimeOffset.UnixEpoch }));
         Assert.Equal("web\t80\th:7\n", StatusWriter.Backends(app));
 
         static IEnumerable<string> States(ServiceStatus app) => StatusWriter.Tasks(app).Select(task => (string)task["state"]!);
