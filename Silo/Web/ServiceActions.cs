@@ -70,8 +70,8 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
     /// <summary>The scheduler refuses this if the service has changed since the question listed the differences.</summary>
     public async Task RollBack(ServiceDefinition shown, ServiceDefinition target)
     {
-        var question = $"The version of {ResourceText.Moment(target.Version)} is deployed again. "
-            + string.Join(" · ", DeploymentText.Differences(shown, target));
+        var question = $"The version of {ResourceText.Moment(target.Version)} is deployed again:\n"
+            + string.Concat(DeploymentText.Differences(shown, target).DefaultIfEmpty("no setting differs").Select(line => $"\n• {line}"));
         if (await requests.Confirm($"Roll back {shown.Id}?", question, "Roll the service back"))
         {
             await Change($"Roll back {shown.Id}", shown.Id, _ => AppUpdate.Edit(shown, target));
@@ -88,7 +88,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
         principal => Scheduler.Cancel(deployment.Id, revert: true, principal));
 
     public Task Cancel(Deployment deployment) => Command(
-        "Stop", deployment, "The deployment ends where it is. Its services keep their new definitions.",
+        "Stop", deployment, "Nothing is undone: its services keep their new definitions, without a deadline or automatic rollback.",
         principal => Scheduler.Cancel(deployment.Id, revert: false, principal));
 
     private static string? RefusalOf(ServiceResult result) => result.Refusal is { } refusal ? result.Message ?? refusal.ToString() : null;

@@ -61,10 +61,10 @@ public sealed class LoginTests(WatchedCluster watched) : IAsyncLifetime
         await using var reader = await LogIn("bob", "b-s3cret");
         await Window.Sees(reader.Page.GetByText("bob"));
         await Window.SeesNo(Kill(reader));
+        await reader.Reads("exec sleep 1000");
         // The silo reads the sandbox with a pass that it makes for who looks.
         await reader.Go($"{TaskPage}?view=file&path=stdout");
         await reader.ReadsInFile("hello from web");
-        await reader.Reads("exec sleep 1000");
 
         await using var refused = await LogIn("eve", "e-s3cret");
         await AskToKill(refused);

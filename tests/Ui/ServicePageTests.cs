@@ -21,6 +21,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         Assert.Equal(0, (int)(await services.App("/small"))["instances"]!);
 
         await window.Go($"http://{services.Cluster.Master}/ui/services/small");
+        await Settles(window);
         await Scale(window, "2");
 
         await window.Reads("2 / 2");
@@ -38,7 +39,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         await window.Pictures("service");
         await Click(window, "Roll back");
         await Hears(window, "no earlier configuration");
-        var first = await window.Page.Locator("td.c-task").First.InnerTextAsync();
+        var first = await window.Page.Locator("td.c-copy").First.InnerTextAsync();
         await Click(window, "Restart", "Restart the service");
         await Window.SeesNo(window.Link(first));
         await Settles(window);
@@ -155,6 +156,8 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         await window.Page.GetByRole(AriaRole.Searchbox).FillAsync("APP-777");
 
         await Expect(window.Page.Locator("td a")).ToHaveTextAsync(["/zone/app-777"]);
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Services" }).ClickAsync();
+        await Expect(window.Page.GetByRole(AriaRole.Searchbox)).ToBeEmptyAsync();
         Assert.Empty(window.Problems);
     }
 

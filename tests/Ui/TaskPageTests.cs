@@ -54,8 +54,6 @@ public sealed class TaskPageTests(WatchedCluster watched)
 
         await Expect(file.GetByText("<b>ERROR</b>")).ToHaveCSSAsync("color", "rgb(255, 123, 114)");
         await Expect(file).Not.ToContainTextAsync("early");
-        await window.Reads("seq -f");
-        await file.ScrollIntoViewIfNeededAsync();
         await window.Picture("log-colours");
         await window.Page.GetByRole(AriaRole.Searchbox).FillAsync("<b>error");
 
@@ -63,6 +61,8 @@ public sealed class TaskPageTests(WatchedCluster watched)
         Assert.Equal(["early <b>error</b>", "<b>ERROR</b> disk  full"], await file.Locator("div").AllTextContentsAsync());
         await Expect(file.Locator("mark")).ToHaveTextAsync(["<b>error", "<b>ERROR"]);
         await window.Picture("log-search");
+        await window.Link("Overview").ClickAsync();
+        await window.Reads("seq -f");
     }
 
     [Fact, Trait("Category", "Long")]
@@ -73,7 +73,7 @@ public sealed class TaskPageTests(WatchedCluster watched)
         await using var window = await watched.Open(watched.Full);
         await window.Go($"{Tasks}/busy");
         await Expect(window.Page.GetByLabel("CPU now")).ToHaveTextAsync(new Regex("[1-9]"));
-        await Expect(window.Page.Locator(".usage .used").First).ToHaveAttributeAsync("d", new Regex("L.*L"));
+        await Expect(window.Page.Locator(".usage .used").First).ToHaveAttributeAsync("d", new Regex("L.*L.*L.*L"));
         await window.Pictures("task-busy");
         await window.Turn($"{Tasks}/busy?view=file&path=log", "busy");
         await window.ReadsInFile("older");

@@ -106,7 +106,7 @@ public sealed class UseTests(WatchedCluster watched)
         await window.Page.GetByRole(AriaRole.Link, new() { Name = id, Exact = true }).ClickAsync();
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "stdout" }).ClickAsync();
 
-        await window.Reads($"output of {id}");
+        await window.ReadsInFile($"output of {id}");
     }
 
     [Theory]

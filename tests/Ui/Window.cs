@@ -58,7 +58,7 @@ public sealed class Window : IAsyncDisposable
     /// <summary>Waits until this text is seen.</summary>
     public Task Reads(string text) => Sees(Page.Locator("main").GetByText(text));
 
-    /// <summary>Looks only at the followed file, because the page also shows the command that wrote it.</summary>
+    /// <summary>Looks only at the followed file, because the page also holds the command that wrote it.</summary>
     public Task ReadsInFile(string text) => Assertions.Expect(Page.Locator("pre.file")).ToContainTextAsync(text);
 
     public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });

@@ -37,7 +37,7 @@ internal sealed class UsageHistory
     private static double? CpuSeconds(ResourceStatistics sample) => sample.CpusUserTimeSecs + (sample.CpusSystemTimeSecs ?? 0);
 }
 
-/// <summary>One graph, in a drawing of 100 by 100 units. Its time axis grows by whole minutes.</summary>
+/// <summary>One graph, in a drawing of 100 by 100 units. The samples fill its width.</summary>
 public sealed class UsageSeries
 {
     private const int SecondsMax = 600;
@@ -50,7 +50,7 @@ public sealed class UsageSeries
 
     public double Peak => _points.Select(point => point.Value).DefaultIfEmpty().Max();
 
-    public int Minutes => _points.Count < 2 ? 1 : (int)Math.Ceiling((_points[^1].At - _points[0].At) / 60);
+    public TimeSpan Length => TimeSpan.FromSeconds(_points.Count < 2 ? 1 : _points[^1].At - _points[0].At);
 
     private double Top => Math.Max(Math.Max(Peak, Limit ?? 0), 0.001) * 1.1;
 
@@ -63,7 +63,7 @@ public sealed class UsageSeries
 
     public string AreaPath()
     {
-        var (top, seconds) = (Top, Minutes * 60);
+        var (top, seconds) = (Top, Length.TotalSeconds);
         return _points.Count == 0
             ? ""
             : $"M{Point(_points[0].At, 0)}L{string.Join('L', _points.Select(point => Point(point.At, point.Value)))}V100Z";

@@ -27,6 +27,6 @@ public sealed class UsageHistoryTests
         series.Add(700, 1.1, limit: 1.1);
         series.Add(790, 2, limit: 1.1);
 
-        Assert.Equal((2, "M25 100L25 50L100 9.09V100Z", "M0 50H100"), (series.Minutes, series.AreaPath(), series.LimitPath()));
+        Assert.Equal((90, "M0 100L0 50L100 9.09V100Z", "M0 50H100"), (series.Length.TotalSeconds, series.AreaPath(), series.LimitPath()));
     }
 }
