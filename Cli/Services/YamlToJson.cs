@@ -81,7 +81,14 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         }
         catch (Exception e) when (e is YamlException or InvalidOperationException)
         {
-            throw file.Error((e as YamlException)?.End.Line ?? parser.Current?.End.Line ?? 1,
+            var line = (int)Math.Max((e as YamlException)?.End.Line ?? 1, parser.Current?.End.Line ?? 1);
+            if (e.Message.Contains(" tab ", StringComparison.Ordinal))
+            {
+                // For a tab, the parser names an earlier line or none.
+                line += Math.Max(0, text.Split('\n').Skip(line - 1).ToList().FindIndex(one => one.TrimStart(' ').StartsWith('\t')));
+            }
+
+            throw file.Error(line,
                 $"invalid YAML: {e.Message} Indent with spaces, and quote a value that contains ': ' or starts with a sign such as '*'.");
         }
     }

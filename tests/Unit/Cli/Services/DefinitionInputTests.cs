@@ -30,6 +30,7 @@ public sealed class DefinitionInputTests
     [InlineData("{}\n{}", "web:2: invalid JSON")]
     [InlineData("{\"id\": \"\\ud800\"}", "web:1: invalid JSON")]
     [InlineData("id: a\ncmd: echo a: b", "web:2: invalid YAML")]
+    [InlineData("id: a\nenv:\n\tA: b", "web:3: invalid YAML")]
     [InlineData("id: a\ncron: */5 * * * *", "web:2: ")]
     [InlineData("id: a\ncmd: ! grep x", "web:2: YAML tags")]
     [InlineData("apps: &a [*a]", "web:1: the definition is too deep")]
