@@ -27,7 +27,7 @@ public sealed class JobBookTests
                 if (failsOver && losesLaunch) job.Report(TaskState.Lost, Unknown);
                 job.At(minutes);
                 started.Add(job.Launches[^1].Command!.Environment.Single(one => one.Name == "MESOS_JOB_PLANNED_AT").Value);
-                job.Report(TaskState.Finished);
+                Assert.True(job.Report(TaskState.Finished));
             }
 
             Assert.Equal(Enumerable.Range(1, latest / 60).Select(hour => $"{Start.AddHours(hour):s}Z"), started);
