@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 using ValueType = MesosOrleans.Values.ValueType;
@@ -30,6 +29,12 @@ internal sealed record Demand(Resources Amounts)
     /// <summary>The scheduler's own objections to an agent, such as constraints.</summary>
     public Func<SlaveInfo, IEnumerable<Obstacle>> Objections { get; init; } = _ => [];
 
+    /// <summary>Further needs that are not amounts, such as a MOUNT disk.</summary>
+    public Func<Resources, IEnumerable<Shortage>> OtherShortages { get; init; } = _ => [];
+
+    /// <summary>Whether the scheduler declines an agent with this window in the maintenance schedule.</summary>
+    public Func<Unavailability, bool> Avoids { get; init; } = _ => false;
+
     /// <summary>What is missing from the resources, whatever their roles.</summary>
     public List<Shortage> ShortagesIn(Resources resources)
     {
@@ -42,10 +47,11 @@ internal sealed record Demand(Resources Amounts)
             .. from id in Volumes
                where !resources.List.Any(entry => entry.Disk?.Persistence?.Id == id)
                select new Shortage("volume", $"no volume '{id}'"),
+            .. OtherShortages(resources),
         ];
         if (AnyPorts > 0 && CountPorts(held - Amounts.Flatten()) is var ports && ports < AnyPorts)
         {
-            shortages.Add(new(Ports, ports == 0 ? "no ports" : string.Create(CultureInfo.InvariantCulture, $"fewer than {AnyPorts} ports")));
+            shortages.Add(new(Ports, ports == 0 ? "no ports" : $"fewer than {AnyPorts} ports"));
         }
 
         return shortages;

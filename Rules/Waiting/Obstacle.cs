@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace MesosOrleans.Waiting;
 
 /// <summary>What rules out one agent. Equal obstacles are counted together.</summary>
@@ -13,6 +11,5 @@ internal sealed record Obstacle(string Cause, string Subject, string OfOne, stri
 
     public static Obstacle Is(string cause, string subject, string text) => new(cause, subject, $"is {text}", $"are {text}");
 
-    public WaitCause Times(int agents) => new(
-        Cause, Subject, agents, agents == 1 ? $"1 agent {OfOne}" : string.Create(CultureInfo.InvariantCulture, $"{agents} agents {OfMany}"));
+    public WaitCause Times(int agents) => new(Cause, Subject, agents, agents == 1 ? $"1 agent {OfOne}" : $"{agents} agents {OfMany}");
 }

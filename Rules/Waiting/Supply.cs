@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Slaves;
@@ -17,6 +18,11 @@ internal sealed record Supply(ImmutableArray<SlaveView> Agents)
 
     /// <summary>The frameworks that hold offers.</summary>
     public ImmutableDictionary<FrameworkId, FrameworkInfo> Frameworks { get; init; } = [];
+
+    public Dictionary<string, ScheduledMachine> Schedule { get; init; } = [];
+
+    public Unavailability? WindowOf(SlaveView agent) =>
+        Schedule.Count == 0 ? null : ScheduleRules.NoticeFor(MachineId.Of(agent.Info), 0, Schedule.GetValueOrDefault).Unavailability;
 
     /// <summary>Why the agent is offered to nobody, or null.</summary>
     public Obstacle? OutageOf(SlaveView agent)

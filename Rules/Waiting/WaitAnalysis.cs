@@ -83,6 +83,10 @@ internal sealed class WaitAnalysis
 
         if (_demand.Checkpoint && !agent.Info.Checkpoint) yield return [Obstacle.Has("checkpoint", "", "checkpointing turned off")];
         if (_supply.OutageOf(agent) is { } outage) yield return [outage];
+        if (_supply.WindowOf(agent) is { } window && _demand.Avoids(window))
+        {
+            yield return [Obstacle.Is("maintenance", "schedule", "in or near a maintenance window")];
+        }
 
         var free = (total - agent.Used.NonShared).Allocatable;
         yield return Shortages(free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));

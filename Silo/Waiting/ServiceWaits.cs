@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Values;
@@ -48,7 +47,12 @@ internal static class ServiceWaits
         {
             var homes = service.Reserved.Select(copy => copy.AgentId).ToHashSet();
             var elsewhere = Obstacle.Has("resource", "volume", "no volume of a waiting copy");
-            return demand with { Accepts = _ => true, Objections = agent => homes.Contains(agent.Id!.Value.Value) ? [] : [elsewhere] };
+            var owners = service.Reserved.Select(copy => copy.InstanceId).ToHashSet<string?>();
+            return demand with
+            {
+                Accepts = resource => demand.Accepts(resource) || owners.Contains(VolumeMatcher.OwnerOf(resource)),
+                Objections = agent => homes.Contains(agent.Id!.Value.Value) ? [] : [elsewhere],
+            };
         }
 
         var taken = current.Where(_ => definition.EveryAgent).Select(copy => copy.AgentId).ToHashSet();
@@ -57,6 +61,7 @@ internal static class ServiceWaits
         return demand with
         {
             Amounts = demand.Amounts + Resources.Of(Scalar("disk", onRootDisk)).Allocatable,
+            OtherShortages = resources => MissingDisks(definition, resources),
             Objections = agent => taken.Contains(agent.Id!.Value.Value) ? [hasCopy] : demand.Objections(agent),
         };
     }
@@ -79,6 +84,17 @@ internal static class ServiceWaits
             Accepts = resource => OfferMatcher.MayUse(task, resource),
             Objections = agent => checks.Select(check => check(new AgentPlace(agent.Hostname, agent.Attributes))).OfType<Obstacle>(),
         };
+    }
+
+    private static IEnumerable<Shortage> MissingDisks(ServiceDefinition service, Resources left)
+    {
+        foreach (var volume in service.Volumes.Where(volume => volume.Type != PersistentVolumeType.Root))
+        {
+            if (VolumeMatcher.FindDisk(volume, left) is { } disk)
+                left -= Resources.Of(disk);
+            else
+                yield return new("disk", $"no {volume.Type.ToString().ToUpperInvariant()} disk of {volume.Size} MB");
+        }
     }
 
     private static Func<AgentPlace, Obstacle?> CheckOf(PlacementConstraint constraint, AgentPlace[] peers)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Hosting;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Quota;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Waiting;
@@ -9,7 +10,8 @@ namespace MesosOrleans.Silo.Waiting;
 
 /// <summary>Reads the <see cref="Supply"/>. A reading asks every agent's grain, so all pages and waiting commands share it.</summary>
 internal sealed class SupplyReader(
-    IGrainFactory grains, ClusterReader cluster, MasterSettings settings, TimeProvider time, ILogger<SupplyReader> log)
+    IGrainFactory grains, ClusterReader cluster, ScheduleStore schedule, MasterSettings settings, TimeProvider time,
+    ILogger<SupplyReader> log)
 {
     /// <summary>A reading is reused for this many times its duration, which bounds the cost in a cluster of any size.</summary>
     private const int ReuseFactor = 10;
@@ -28,7 +30,8 @@ internal sealed class SupplyReader(
         Task<Reading> reading;
         lock (_gate)
         {
-            var isUsable = _reading is { IsCompleted: false } || (_reading is { IsCompletedSuccessfully: true } && IsFresh(_reading.Result));
+            var isUsable = _reading is { IsCompleted: false }
+                || (_reading is { IsCompletedSuccessfully: true } && IsFresh(_reading.Result));
             reading = _reading = isUsable ? _reading! : ReadAll();
         }
 
@@ -48,6 +51,7 @@ internal sealed class SupplyReader(
         var supply = new Supply(agents)
         {
             Orders = await grains.Allocator().ReadOrders(),
+            Schedule = (await schedule.Read()).Machines,
             Whitelist = _whitelist?.Current ?? Whitelist.Everybody,
             Quotas = await grains.FindQuota() is { } quota ? await quota.ReadQuotas() : [],
             Frameworks = pages.Select(page => page.Framework!.Info).ToImmutableDictionary(info => info.Id!.Value),

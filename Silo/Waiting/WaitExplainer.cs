@@ -40,6 +40,10 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
             ?? await Of(ServiceWaits.DemandOf(job), await grains.Services().Read("/").WaitAsync(cancel), viewer, cancel);
     }
 
-    private Task<WaitExplanation> Of(Demand demand, ServicesView scheduler, ViewFilter viewer, CancellationToken cancel) =>
-        Of(demand with { Framework = scheduler.FrameworkId is { } id ? new FrameworkId(id) : null }, viewer, cancel);
+    private Task<WaitExplanation> Of(Demand demand, ServicesView scheduler, ViewFilter viewer, CancellationToken cancel)
+    {
+        FrameworkId? framework = scheduler.FrameworkId is { } id ? new FrameworkId(id) : null;
+        var now = time.GetUtcNow();
+        return Of(demand with { Framework = framework, Avoids = window => AgentDirectory.IsNear(window, now) }, viewer, cancel);
+    }
 }

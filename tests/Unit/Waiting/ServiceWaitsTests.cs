@@ -28,6 +28,10 @@ public sealed class ServiceWaitsTests
         Assert.Matches("fewer than 3 ports", Explain(Waiting(new() { Ports = [new(), new(), new(), new() { HostPort = null }] })));
         Assert.Matches("no cpus for role 'ads'", Explain(Waiting(new() { Role = "ads", AcceptedResourceRoles = ["ads"] })));
         Assert.Matches("no volume", Explain(Waiting(new()) with { Reserved = [Copy with { AgentId = "b" }] }));
+
+        var service = Waiting(new());
+        PersistentVolume mount = new() { ContainerPath = "data", Size = 5, Type = PersistentVolumeType.Mount };
+        Assert.Matches("no MOUNT disk of 5 MB", Explain(service with { Definition = service.Definition with { Volumes = [mount] } }));
     }
 
     [Fact]

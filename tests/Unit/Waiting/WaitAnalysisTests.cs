@@ -66,6 +66,15 @@ public sealed class WaitAnalysisTests
     }
 
     [Fact]
+    public void A_maintenance_window_counts_only_for_a_scheduler_that_avoids_it()
+    {
+        var machine = MachineId.Of(Agent("a").Info);
+        Supply supply = new([Agent("a")]) { Schedule = { [machine.Key] = new(machine, new(new(0)), 0, 0, IsDown: false) } };
+        Assert.Equal(Fits, Explain(Small, supply).Summary);
+        Assert.Matches("maintenance window$", Explain(Small with { Avoids = _ => true }, supply).Summary);
+    }
+
+    [Fact]
     public void An_offer_is_in_the_way_only_of_others_and_a_hidden_holder_or_reservation_is_not_named()
     {
         Supply supply = new([Agent("a", Size + ";gpus(db):1", offered: Size)])
