@@ -65,7 +65,7 @@ public sealed class MesosSettingsTests(MesosSettingsTests.Installation site) : I
     [Fact]
     public async Task Settings_without_their_effect_get_a_warning()
     {
-        Assert.StartsWith("W", await site.Cluster.Silo.Says("rules for create_volumes have no effect"), StringComparison.Ordinal);
+        Assert.StartsWith("W", await site.Cluster.Silo.Says("rules for create_block_disks have no effect"), StringComparison.Ordinal);
         Assert.StartsWith("W", await site.Cluster.Silo.Says("until it can read --whitelist"), StringComparison.Ordinal);
         Assert.StartsWith("W", await site.Cluster.Agents[0].Says("did you mean 'cpus'"), StringComparison.Ordinal);
     }
@@ -112,7 +112,7 @@ public sealed class MesosSettingsTests(MesosSettingsTests.Installation site) : I
               "update_weights": [{"principals": {"values": ["bob"]}, "roles": {"values": ["*"]}},
                                  {"principals": {"values": ["bob"]}, "roles": {"type": "NONE"}}],
               "get_endpoints": [{"principals": {"type": "NONE"}, "paths": {"values": ["/master/stats.json"]}}],
-              "create_volumes": [{"principals": {"type": "ANY"}, "roles": {"type": "ANY"}}]
+              "create_block_disks": [{"principals": {"type": "ANY"}, "roles": {"type": "ANY"}}]
             }
             """;
 
