@@ -29,7 +29,8 @@ internal static class CompletionWords
 
     /// <summary>Whether the tasks of the cluster are of use.</summary>
     public static bool AskForTasks(IReadOnlyList<string> words, IReadOnlyList<Command> commands) =>
-        words.Count > 1 && !words[^1].StartsWith('-') && Find(words, commands)?.Takes == ArgumentKind.Tasks;
+        words.Count > 1 && !words[^1].StartsWith('-') && Find(words, commands) is { } command
+        && (command.Subcommands is { } below ? AskForTasks([.. words.Skip(1)], below()) : command.Takes == ArgumentKind.Tasks);
 
     /// <summary>The collection below <c>/v2</c> whose names can stand in the last place, or null.</summary>
     public static string? CollectionFor(IReadOnlyList<string> words, IReadOnlyList<Command> commands) =>

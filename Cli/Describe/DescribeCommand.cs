@@ -16,7 +16,10 @@ internal static class DescribeCommand
     private static readonly string[] Kinds = ["service", "job", "task", "agent"];
 
     public static IReadOnlyList<Command> Verbs() =>
-        [.. Kinds.Select(kind => new Command(kind, $"Describes one {kind}.", args => Run([kind, .. args]), () => Set))];
+    [
+        .. Kinds.Select(kind => new Command(kind, $"Describes one {kind}.", args => Run([kind, .. args]), () => Set,
+            kind == "task" ? ArgumentKind.Tasks : ArgumentKind.Nothing)),
+    ];
 
     public static async Task<int> Run(string[] args)
     {

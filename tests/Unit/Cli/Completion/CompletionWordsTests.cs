@@ -28,6 +28,7 @@ public sealed class CompletionWordsTests
     }
 
     [Theory]
+    [InlineData("describe task ", true), InlineData("describe job ", false)]
     [InlineData("kill ", true), InlineData("kill --", false), InlineData("ps ", false), InlineData("ki", false), InlineData("", false)]
     public void The_cluster_is_asked_only_where_tasks_can_stand(string line, bool expected) =>
         Assert.Equal(expected, CompletionWords.AskForTasks(line.Split(' '), CommandTable.All));
