@@ -15,6 +15,9 @@ internal sealed partial class FrameworkSession(
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1), RevivePause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ReconcileInterval = TimeSpan.FromMinutes(10), FailoverTimeout = TimeSpan.FromDays(3650);
 
+    /// <summary>A revive has every agent offered, so a steady stream of changes must revive less often in a larger cluster.</summary>
+    private static readonly TimeSpan RevivePausePerOffer = TimeSpan.FromMilliseconds(1), RevivePauseMax = TimeSpan.FromSeconds(5);
+
     /// <summary>Declined resources need not come back soon, because new work revives them.</summary>
     private static readonly Filters Declined = new() { RefuseSeconds = 60 };
 
@@ -25,6 +28,7 @@ internal sealed partial class FrameworkSession(
     private HashSet<string> _roles = [], _offeredRoles = [];
     private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt;
     private DateTimeOffset _revivedAt;
+    private long _offersSinceRevive;
 
     /// <summary>It is short at first, because the masters know an unstored task only once its agent is back.</summary>
     private TimeSpan _reconcilePause = frameworkId is null ? ReconcileInterval : TimeSpan.FromSeconds(10);
@@ -178,11 +182,14 @@ internal sealed partial class FrameworkSession(
         _kills.ForEach(task => scheduler.Kill(task));
         _kills.Clear();
         _updates.FindAll(update => !update.Status.IsReconciliation).ForEach(scheduler.Acknowledge);
-        _reviveAt = wanted.Count == 0 ? null : turn.Revive || !wanted.SetEquals(_offeredRoles) ? _revivedAt + RevivePause : _reviveAt;
+        _offersSinceRevive += _offers.Count;
+        var pause = Math.Clamp(RevivePausePerOffer.Ticks * _offersSinceRevive, RevivePause.Ticks, RevivePauseMax.Ticks);
+        var needsRevive = wanted.Count > 0 && (turn.Revive || _reviveAt is not null || !wanted.SetEquals(_offeredRoles));
+        _reviveAt = needsRevive ? _revivedAt.AddTicks(pause) : null;
         if (_reviveAt <= turn.Now)
         {
             scheduler.Revive(wanted);
-            (_offeredRoles, _revivedAt, _reviveAt) = (wanted, turn.Now, null);
+            (_offeredRoles, _revivedAt, _reviveAt, _offersSinceRevive) = (wanted, turn.Now, null, 0);
         }
     }
 

@@ -30,23 +30,31 @@ internal static class ServicesBench
             ["running_s"] = Math.Round(large.Seconds, 2),
             ["running_tenth_s"] = Math.Round(small.Seconds, 2),
             ["running_ratio"] = Math.Round(large.Seconds / small.Seconds, 2),
+            ["silo_cpu_s"] = Math.Round(large.Cpu, 2),
+            ["silo_cpu_tenth_s"] = Math.Round(small.Cpu, 2),
             ["lost"] = small.Lost + large.Lost,
         };
     }
 
-    private static async Task<(double Seconds, int Lost)> Measure(int count, int warmUp, int replicas, CancellationToken cancel)
+    private static async Task<(double Seconds, double Cpu, int Lost)> Measure(int count, int warmUp, int replicas, CancellationToken cancel)
     {
         await using var silos = await BenchSilos.Start(1, replicas);
         await using var agents = await BenchAgents.Emulated(silos.Masters, count, Agent, cancel, checkpoint: true);
         using var http = new HttpClient { BaseAddress = silos.First.Address };
         await Deploy(http, "warm", warmUp, cancel);
         await silos.First.Calm(cancel, idle: 0.15);
+        var before = silos.First.CpuSeconds;
         var seconds = await Deploy(http, "app", count, cancel);
-        var apps = (await http.GetFromJsonAsync<JsonNode>("/v2/apps", cancel))!["apps"]!.AsArray();
+        var cpu = silos.First.CpuSeconds - before;
+        var lost = await Missing(http, cancel);
         // The silo would otherwise warn about each agent that leaves.
         silos.First.Kill9();
-        return (seconds, apps.Sum(app => Math.Abs(Copies - (int)app!["tasksRunning"]!)));
+        return (seconds, cpu, lost);
     }
+
+    private static async Task<int> Missing(HttpClient http, CancellationToken cancel) =>
+        (await http.GetFromJsonAsync<JsonNode>("/v2/apps", cancel))!["apps"]!.AsArray()
+            .Sum(app => Math.Abs(Copies - (int)app!["tasksRunning"]!));
 
     private static async Task<double> Deploy(HttpClient http, string name, int count, CancellationToken cancel)
     {
@@ -63,7 +71,13 @@ internal static class ServicesBench
             using var answer = await http.PostAsJsonAsync("/v2/apps", app, token);
             answer.EnsureSuccessStatusCode();
         });
-        await running;
+        // A reader that falls far behind misses events.
+        do
+        {
+            await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(5), cancel)).Unwrap();
+        }
+        while (!running.IsCompleted && await Missing(http, cancel) > 0);
+
         return clock.Elapsed.TotalSeconds;
     }
 }
