@@ -24,12 +24,17 @@ internal sealed class ClusterUnderRepair : IAsyncDisposable
 
     public async Task Start(params string[] flags)
     {
+        await StartEmpty(flags);
+        await AddFramework();
+        await Order("UPDATE_WEIGHTS", """ "weight_infos":[{"role":"gold","weight":2.5}] """);
+    }
+
+    public async Task StartEmpty(params string[] flags)
+    {
         TestProgram.Variables.Value = Settings;
         Cluster = await TestCluster.Start(0, [$"--credentials={GuardedCluster.Write(Folder)}", .. flags]);
         TestProgram.Variables.Value = null;
         await Cluster.StartAgent();
-        await AddFramework();
-        await Order("UPDATE_WEIGHTS", """ "weight_infos":[{"role":"gold","weight":2.5}] """);
     }
 
     /// <summary>Subscribes a framework with one lasting task. Earlier frameworks stop taking offers.</summary>

@@ -39,7 +39,7 @@ public sealed class ServiceFailoverTests
         await using MarkedTasks kept = new(), newer = new();
         await using var server = await PostgresServer.Start();
         await using var site = new ClusterUnderRepair();
-        await site.Start("--offer_timeout=1secs");
+        await site.StartEmpty();
         var api = new MarathonClient(site.Cluster.Master);
         await api.Deploy("PUT apps/web", App(kept, 2), 201);
         var tasks = await api.Tasks("web");
