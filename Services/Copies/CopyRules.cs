@@ -23,7 +23,18 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         if (status.State.IsTerminal() || status is { State: TaskState.Unreachable, SlaveId: null })
         {
             End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, status.Message, IsFailure(copy, status));
+            if (copy.Record is { HasReachedAgent: false, IsWiped: false, Task.VolumeIds.IsEmpty: false })
+            {
+                Abandon(copy, mayHaveRun: status.IsReconciliation);
+            }
+
             return;
+        }
+
+        if (!copy.IsConfirmed)
+        {
+            copy.IsConfirmed = true;
+            table.Touch(copy.Service);
         }
 
         var (record, task) = (copy.Record, copy.Task);
@@ -171,6 +182,17 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         // An agent that a constraint ruled out may fit now.
         table.Turn.Revive |= service.Demands.Count > 0;
         ForgetUnlessResident(copy);
+    }
+
+    /// <summary>Its volumes may not exist, so its successor gets new ones. After a restore they may even hold data.</summary>
+    private void Abandon(CopyState copy, bool mayHaveRun)
+    {
+        if (!mayHaveRun)
+        {
+            releases.Add(copy.Task);
+        }
+
+        table.Remove(copy);
     }
 
     private void ForgetUnlessResident(CopyState copy)

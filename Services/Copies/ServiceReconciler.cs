@@ -56,7 +56,8 @@ internal sealed class ServiceReconciler(ServiceTable table, CopyRules copies, Ag
         HashSet<string>? places = null;
         if (target.EveryAgent && wanted > 0)
         {
-            if ((places = agents.Matching(target, all)) is null)
+            // A deployment that matches no agent fails at its deadline, instead of succeeding with all copies stopped.
+            if ((places = agents.Matching(target, all)) is null || (places.Count == 0 && service.Lock is not null))
             {
                 service.Wanted = all.Count;
                 return default;
@@ -109,7 +110,8 @@ internal sealed class ServiceReconciler(ServiceTable table, CopyRules copies, Ag
         var isLeaving = agents.IsLeaving(copy.Task.AgentId, copy.Task.Host, target);
         var trial = Math.Max(copy.Definition.Update.MinHealthySeconds, isChecked ? 0 : UncheckedSeconds);
         var isAvailable = copy.Record.HealthySince is { } since && (trial == 0 || table.IsDue(copy.Service, since + Seconds.Of(trial)));
-        return new(isAvailable, isOutdated, isLeaving, copy.Record.IsStopping);
+        // Doubt must neither make room for a kill nor cause one.
+        return new(isAvailable && (copy.IsConfirmed || isOutdated || isLeaving), isOutdated, isLeaving, copy.Record.IsStopping);
     }
 
     private bool IsInactive(CopyState copy) => copy is { Task.VolumeIds.IsEmpty: true, Record.UnreachableSince: { } since }
@@ -130,7 +132,8 @@ internal sealed class ServiceReconciler(ServiceTable table, CopyRules copies, Ag
         [
             .. all.OrderByDescending(Value).GroupBy(copy => (copy.IsLive, field is null ? null : copy.Place.ValueOf(field)))
                 .SelectMany(group => group.Index())
-                .OrderBy(ranked => (ranked.Item.Task.State == TaskState.Running, -ranked.Index, Value(ranked.Item)))
+                .OrderBy(ranked => (ranked.Item.Record.HealthySince is not null, ranked.Item.Task.State == TaskState.Running))
+                .ThenBy(ranked => (-ranked.Index, Value(ranked.Item)))
                 .Select(ranked => ranked.Item),
         ];
     }

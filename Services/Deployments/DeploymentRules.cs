@@ -187,6 +187,7 @@ internal sealed class DeploymentRules
             + $": {progress.Available} of {progress.Wanted} copies are healthy."
             + (late.Record.LastFailure is { } failure && failure.At >= deployment.Record.Version ? $" Last failure: {failure.Task.Message}"
                 : late.Queue is { } queue ? $" No offer fits {queue.Count} of them."
+                : progress.Wanted == 0 && late.Definition.EveryAgent ? " No agent meets its constraints and is large enough."
                 : "");
         // A deletion that has not begun is called off too, because it was meant to follow the other changes.
         var targets = ServicesOf(deployment)

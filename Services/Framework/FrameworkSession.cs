@@ -46,7 +46,9 @@ internal sealed partial class FrameworkSession(
     /// </summary>
     public async Task Prepare(Turn turn)
     {
-        if (_retryAt is { } retry ? retry > turn.Now : NeededRoles.All(_roles.Contains))
+        // Even without services, a registered framework must kill the tasks that return from a partition.
+        var isAbsent = FrameworkId is not null && _scheduler is null;
+        if (_retryAt is { } retry ? retry > turn.Now : !isAbsent && NeededRoles.All(_roles.Contains))
         {
             return;
         }

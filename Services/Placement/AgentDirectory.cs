@@ -71,8 +71,8 @@ internal sealed class AgentDirectory
         {
             var place = new AgentPlace(agent.Hostname, agent.Attributes);
             if (!IsLeaving(id, agent.Hostname, service)
-                && (used.Contains(id) || (!_facts.Deactivated.Contains(id) && agent.Checkpoint
-                    && OfferMatcher.Shortage(task, agent.Resources.AllocatableTo(task.Role)) is null))
+                && (used.Contains(id) || (!_facts.Deactivated.Contains(id) && agent.Checkpoint))
+                && OfferMatcher.Shortage(task, agent.Resources.AllocatableTo(task.Role)) is null
                 && task.Constraints.All(constraint => Constraints.Fits(constraint, place, chosen.Values)))
             {
                 chosen[id] = place;

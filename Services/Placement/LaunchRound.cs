@@ -88,11 +88,9 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
         var former = due.Find(copy => offered.Contains(copy.Task.InstanceId));
         if (former is null)
         {
-            former = due.Find(copy => !copy.Record.HasReachedAgent);
-            all.Remove(former!);
             var hasEnough = service.EveryAgent
                 ? all.Exists(copy => copy.Task.AgentId == pool.Offer.SlaveId.Value)
-                : former is null && all.Count >= service.Instances;
+                : all.Count >= service.Instances;
             if ((hasEnough ? OfferMismatch.NoCorrespondingReservationFound
                 : OfferMatcher.Objection(service.Task, pool, all.Select(copy => copy.Place))) is { } objection)
             {
@@ -102,7 +100,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
         }
 
         var instance = former?.Task.InstanceId ?? ServiceTaskBuilder.NewInstanceId(service);
-        return VolumeMatcher.Match(service, instance, former?.Record.HasReachedAgent != true, pool, principal, out why) is { } placement
+        return VolumeMatcher.Match(service, instance, mayCreate: former is null, pool, principal, out why) is { } placement
             ? Launch(demand, pool, placement, instance, former)
             : null;
     }
@@ -138,7 +136,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
             table.Remove(former);
         }
 
-        return table.Add(new CopyRecord { Task = task, AgentIp = offer.Ip, HasReachedAgent = former?.Record.HasReachedAgent == true });
+        return table.Add(new CopyRecord { Task = task, AgentIp = offer.Ip, HasReachedAgent = former is not null });
     }
 
     private void Decline(LaunchDemand demand, OfferMismatch why, int count)

@@ -69,6 +69,9 @@ internal sealed class CopyState(ServiceState service, CopyRecord record)
 
     public bool IsLive => !HasEnded && !Record.IsStopping;
 
+    /// <summary>This scheduler has had an update. Until then, the stored state may be from before a crash in a failover.</summary>
+    public bool IsConfirmed { get; set; }
+
     /// <summary>When the next kill is sent. It is null until load balancers have been told.</summary>
     public DateTimeOffset? KillAt { get; set; }
 

@@ -179,6 +179,22 @@ public sealed class ServiceCopyTests
         Assert.Equal(("m0 m3", "v2 v2"), (_world.Hosts, _world.Commands));
     }
 
+    [Theory]
+    [InlineData(TaskState.Killed, false, 0, 1)]
+    [InlineData(TaskState.Lost, true, 0, 0)]
+    [InlineData(TaskState.Failed, false, 1, 0)]
+    public void A_first_launch_loses_its_volume_only_if_it_surely_never_ran(TaskState end, bool reconciled, int kept, int destroyed)
+    {
+        _world.Put(App("db", 1) with { Volumes = [new() { ContainerPath = "data", Size = 10 }] });
+        var pool = _world.Offer(_world.Agents["m0"]);
+        _world.Turn(turn => _world.Book.Offer(pool, turn));
+
+        _world.Turn(
+            turn => _world.Book.Update(new() { TaskId = pool.Launches[0].TaskId, State = end, IsReconciliation = reconciled }, turn));
+
+        Assert.Equal((kept, destroyed), (_world.Web.Reserved.Length, _world.All(ServiceRecords.Release).Count));
+    }
+
     private static PlacementConstraint Constraint(string text)
     {
         var words = text.Split(' ');

@@ -69,6 +69,29 @@ public sealed class ServiceDeploymentTests
     }
 
     [Fact]
+    public void A_copy_that_crashed_during_a_failover_has_not_passed_its_trial()
+    {
+        _world.Deploy(App("v1", 1));
+        _world.Put(App("v2", 1) with { HealthChecks = [] });
+        _world.Pass(2);
+        _world.Report(_world.Running[1], TaskState.Failed);
+
+        _world.FailOver(seconds: 30);
+
+        Assert.Empty(_world.Web.Stopping);
+    }
+
+    [Fact]
+    public void An_update_that_matches_no_agent_goes_back()
+    {
+        var app = App("v1") with { EveryAgent = true };
+        _world.Deploy(app);
+
+        Assert.Equal(DeploymentState.Failed, _world.Deploy(app with { Task = app.Task with { Cpus = 9 } }).State);
+        Assert.Equal((3, "v1 v1 v1"), (_world.Launches.Count, _world.Commands));
+    }
+
+    [Fact]
     public void A_failed_change_of_several_services_goes_back_whole()
     {
         var db = App("db1", 1) with { Id = "/db" };

@@ -66,7 +66,7 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     {
         Hostname = $"m{Agents.Count}",
         Checkpoint = true,
-        Resources = Resources.Parse("cpus:8;mem:8192;ports:[31000-31099]"),
+        Resources = Resources.Parse("cpus:8;mem:8192;disk:100;ports:[31000-31099]"),
         Attributes = Attributes.Parse($"rack:r{Agents.Count % 2}"),
     };
 
@@ -90,7 +90,12 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
         return Snapshot.Deployments[result.Deployment?.Id ?? throw new InvalidOperationException(result.Message)];
     }
 
-    public void FailOver() => Turn(turn => Book = new(this, this, "scheduler", turn));
+    public void FailOver(int seconds = 0)
+    {
+        Now = Now.AddSeconds(seconds);
+        Turn(turn => Book = new(this, this, "scheduler", turn));
+        Running.ForEach(task => Report(task, TaskState.Running));
+    }
 
     public void Report(TaskInfo task, TaskState state, bool? healthy = null) =>
         _updates.Enqueue(new() { TaskId = task.TaskId, SlaveId = task.SlaveId, State = state, Healthy = healthy, Message = $"{state}" });
@@ -124,18 +129,19 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
         Report(task, task.Command!.Value == "crash" ? TaskState.Failed : TaskState.Running, task.Command.Value != "sick");
     }
 
-    private OfferPool Offer(SlaveInfo agent) => new(new()
+    public OfferPool Offer(SlaveInfo agent) => new(new()
     {
         Id = new("offer"),
         FrameworkId = new("framework"),
         SlaveId = new(agent.Hostname),
         Hostname = agent.Hostname,
+        Role = Book.WantedRoles.First(),
         Attributes = agent.Attributes,
         Resources = Running.Where(task => task.SlaveId.Value == agent.Hostname)
             .Aggregate(agent.Resources, (left, task) => left - task.Resources),
     });
 
-    private void Turn(Action<Turn> input)
+    public void Turn(Action<Turn> input)
     {
         var turn = new Turn(Now);
         Book?.Begin(turn);
