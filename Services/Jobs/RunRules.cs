@@ -28,16 +28,20 @@ internal static class RunRules
         LaunchedAt = now,
         Message = null,
         TimedOut = false,
+        Interrupted = false,
     };
 
     public static JobRun Update(JobDefinition job, JobRun run, TaskStatus status, DateTimeOffset now) => (run.State, status.State) switch
     {
-        (_, TaskState.Finished) => End(run with { Message = null }, JobRunState.Succeeded, now),
+        (_, TaskState.Finished) when !run.Interrupted => End(run with { Message = null }, JobRunState.Succeeded, now),
+        (JobRunState.Stopping, TaskState.Killing) => run with { Interrupted = true },
+        (_, TaskState.Killing) => run with { State = JobRunState.Running, Interrupted = true },
         (JobRunState.Stopping, TaskState.Unreachable) => Abandon(run, now),
         (JobRunState.Stopping, var state) when !state.IsTerminal() => run,
         (JobRunState.Stopping, _) => run.TimedOut ? Fail(job, run, now) : End(run, JobRunState.Stopped, now),
         (JobRunState.Starting, TaskState.Lost) when NeverArrived(status) =>
             run with { State = JobRunState.Waiting, Attempts = run.Attempts - 1 },
+        (_, TaskState.Finished) => Fail(job, run with { Message = "The task was killed, and exited with status 0" }, now),
         (_, var state) when state.IsTerminal() => Fail(job, run with { Message = Describe(status) }, now),
         (_, TaskState.Unreachable) => run with { State = JobRunState.Unreachable },
         (JobRunState.Starting, TaskState.Staging) => run,

@@ -98,6 +98,10 @@ internal sealed record JobRun
     [Id(14)]
     public bool TimedOut { get; init; }
 
+    /// <summary>The agent has begun to kill the task, so an exit status of 0 does not mean that the work is done.</summary>
+    [Id(15)]
+    public bool Interrupted { get; init; }
+
     public bool HasTask => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
 }
 

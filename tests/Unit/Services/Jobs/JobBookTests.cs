@@ -110,6 +110,30 @@ public sealed class JobBookTests
         Assert.Equal(("Failed", 2, "Exceeded its time limit of 2mins"), (job.Runs, job.Kills.Count, job.Stored!.History[0].Message));
     }
 
+    [Theory]
+    [InlineData(TaskState.Killing, "Failed")]
+    [InlineData(TaskState.Running, "Succeeded")]
+    public void Exit_status_0_after_the_time_limit_counts_only_if_it_came_before_the_kill(TaskState last, string runs)
+    {
+        var job = Launched(Hourly with { TimeLimitSeconds = 60 });
+        job.At(61);
+        job.Report(last);
+        job.FailOver();
+        job.Report(TaskState.Finished);
+        Assert.Equal(runs, job.Runs);
+    }
+
+    [Fact]
+    public void A_drained_task_that_exits_with_0_is_retried()
+    {
+        var job = Launched(Hourly with { Retries = 1 });
+        job.Report(TaskState.Killing);
+        job.Report(TaskState.Finished);
+        job.At(61);
+        job.Report(TaskState.Finished);
+        Assert.Equal(("Succeeded", 2), (job.Runs, job.Launches.Count));
+    }
+
     [Fact]
     public void An_unreachable_run_blocks_others_until_its_time_limit_and_is_not_retried()
     {
