@@ -36,7 +36,7 @@ internal static class ServiceCommands
         Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Promote, Waiting),
         Of("versions NAME", "Lists the stored versions, newest first.", Versions),
         Of("rollback NAME", "Undoes the deployment under way, or goes back to the previous version.", Rollback, [To, Force, .. Waiting]),
-        Of("stop NAME", "Stops all copies and removes the service.", Stop, [Group, DestroyVolumes, .. Waiting]),
+        Of("stop NAME", "Stops all copies and removes the service.", Stop, [Group, DestroyVolumes, Force, .. Waiting]),
     ];
 
     private static Command Of(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] own) =>
@@ -110,14 +110,20 @@ internal static class ServiceCommands
         var isGroup = session.Values.Get(Group);
         var services = isGroup
             ? (await session.Get("services")).Items("services")
-                .Where(one => one.Cell("id").StartsWith($"/{session.Name}/", StringComparison.Ordinal))
+                .Where(one => one.Cell("id").StartsWith($"/{session.Name}/", StringComparison.Ordinal)).ToArray()
             : [await session.Get($"services/{session.Name}")];
         foreach (var service in services)
         {
             ProtectVolumes(session, service);
         }
 
-        await Deploy(session, HttpMethod.Delete, $"{(isGroup ? "groups" : "apps")}/{session.Name}?force=true");
+        // Cancelling a deployment would also take the deadline and the rollback from its other services.
+        var ids = services.Select(service => service.Cell("id")).ToHashSet();
+        var isShared = (await session.Get("deployments")).EnumerateArray()
+            .Select(deployment => deployment.Items("affectedApps").Select(app => app.ToString()))
+            .Any(affected => ids.Overlaps(affected) && !ids.IsSupersetOf(affected));
+        var force = isShared ? Forced(session) : "force=true";
+        await Deploy(session, HttpMethod.Delete, $"{(isGroup ? "groups" : "apps")}/{session.Name}?{force}");
     }
 
     private static void ProtectVolumes(ServiceSession session, JsonElement service)

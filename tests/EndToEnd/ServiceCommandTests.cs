@@ -99,6 +99,30 @@ public sealed class ServiceCommandTests(LocalCluster cluster) : IClassFixture<Lo
         await Expect(1, "job status slow");
     }
 
+    [Fact, Trait("Category", "Long")]
+    public async Task Stopping_a_command_that_exits_with_0_is_no_success()
+    {
+        using var folder = new TemporaryFolder();
+        var ready = Path.Combine(folder.Path, "ready");
+        await Expect(0, "job run --name=graceful --no-wait", $"--command=trap 'exit 0' TERM; touch {ready}; sleep 1000 & wait");
+        await Eventually.Holds("the command handles SIGTERM", async () => File.Exists(ready)
+            && (string?)JsonNode.Parse((await Expect(0, "job history graceful --json")).Printed)![0]!["state"] == "running");
+
+        Assert.Equal("stopped", (string?)JsonNode.Parse((await Expect(0, "job stop graceful --run=1 --json")).Printed)!["state"]);
+    }
+
+    [Fact, Trait("Category", "Long")]
+    public async Task Stopping_a_service_cancels_the_deployment_of_another_only_by_force()
+    {
+        using var folder = new TemporaryFolder();
+        await Expect(0, "service run --no-wait", folder.File("two.yaml", "[{id: one, cmd: x, cpus: 99}, {id: two, cmd: x, cpus: 99}]"));
+        Assert.Contains("--force", (await Expect(1, "service stop one")).Errors, StringComparison.Ordinal);
+        await Expect(0, "service stop one --force");
+
+        await Expect(0, "service scale two 2 --no-wait");
+        await Expect(0, "service stop two");
+    }
+
     private static JsonNode Service(Answer answer) => JsonNode.Parse(answer.Printed)!["services"]![0]!;
 
     private async Task<Answer> Expect(int code, string words, params string[] more)
