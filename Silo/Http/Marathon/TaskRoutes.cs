@@ -30,7 +30,7 @@ internal sealed class TaskRoutes(MarathonRequest request)
     public async Task<IResult> KillAll(string id)
     {
         var (app, host) = (await _scheduler.App(id), request.Value("host"));
-        return await Kill([.. Killable(app).Where(one => host is null or "" or "*" || one.Task.Host == host)]);
+        return await Kill([.. Killable(app).Where(one => host is null or "*" || one.Task.Host == host)]);
     }
 
     public async Task<IResult> KillOne(string id, string task) => await Kill(Find([await _scheduler.App(id)], [task]), isSingle: true);

@@ -18,8 +18,11 @@ public sealed class MarathonSilo : IAsyncLifetime
 
     public TestCluster Cluster { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() =>
+    public async ValueTask InitializeAsync()
+    {
         Cluster = await TestCluster.Start(0, $"--credentials={GuardedCluster.Write(_folder.Path)}", $"--acls={Acls}");
+        await new MarathonClient(Cluster.Master).Until("apps", list => list["apps"] is JsonArray);
+    }
 
     public async ValueTask DisposeAsync()
     {
