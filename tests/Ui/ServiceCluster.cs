@@ -43,5 +43,14 @@ public sealed class ServiceCluster : IAsyncLifetime
         await Cluster.StartAgent("--resources=cpus:8;mem:8192");
     }
 
-    public ValueTask DisposeAsync() => Cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        await using var cluster = Cluster;
+        // The tasks of services are checkpointed, so they outlive an agent that is not retired.
+        if (cluster?.Agents is [var agent])
+        {
+            agent.Signal("USR1");
+            await agent.Exit();
+        }
+    }
 }
