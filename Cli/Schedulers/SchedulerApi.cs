@@ -18,6 +18,8 @@ internal sealed class SchedulerApi : IDisposable
     /// <summary>As much as a silo holds for one stream.</summary>
     private const int MaxEventBytes = 64 << 20;
 
+    private const int LargeCallBytes = 64 << 10;
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly HttpClient _http;
@@ -79,6 +81,8 @@ internal sealed class SchedulerApi : IDisposable
     {
         using var request = Request(silo, call);
         request.Headers.Add(StreamIdHeader, streamId);
+        // A silo closes the connection on a body that is too large, and a client that is still sending would miss the reason.
+        request.Headers.ExpectContinue = request.Content!.Headers.ContentLength > LargeCallBytes;
         using var answer = await _http.SendAsync(request, cancel);
         await EnsureSuccess(answer, cancel);
     }

@@ -73,6 +73,29 @@ public sealed class ExecuteTests(LocalCluster cluster)
     }
 
     [Fact]
+    public async Task A_task_that_is_too_large_for_the_master_is_lost_with_the_reason()
+    {
+        using var folder = new TemporaryFolder();
+        var variables = folder.File("env", $$"""{"LARGE": "{{new string('x', 1000 << 10)}}"}""");
+
+        var answer = await Execute($"true {new string('x', 100 << 10)}", $"--env=file://{variables}");
+
+        Assert.Equal(1, answer.Code);
+        Assert.Contains("TASK_LOST: the call is larger than the master's --max_request_body", answer.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_wrong_credential_is_refused_although_the_master_asks_for_none()
+    {
+        using var folder = new TemporaryFolder();
+
+        var answer = await Execute("true", $"--credential={folder.File("credential", "ada wrong")}");
+
+        Assert.Equal(1, answer.Code);
+        Assert.Contains("Master refused authentication of principal ada", answer.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Output_streams_until_an_interrupt_kills_the_task()
     {
         var mark = TaskProcesses.Mark();
