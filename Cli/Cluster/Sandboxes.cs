@@ -63,7 +63,7 @@ internal sealed class Sandboxes : IDisposable
             catch (Exception problem) when (
                 !hasBegun && attempt < Pauses.Length && problem is MasterUnreachableException or IOException { InnerException: HttpRequestException })
             {
-                _addresses.TryRemove(slave, out _);
+                Forget(slave);
                 await Task.Delay(Pauses[attempt], cancel);
             }
             catch (HttpRequestException problem)
@@ -85,6 +85,9 @@ internal sealed class Sandboxes : IDisposable
     {
         if (offer.Port != 0) _addresses[offer.SlaveId] = $"{offer.Hostname}:{offer.Port}";
     }
+
+    /// <summary>An agent that does not answer may have restarted on another port.</summary>
+    public void Forget(SlaveId slave) => _addresses.TryRemove(slave, out _);
 
     public async Task<string> AddressOf(SlaveId slave, CancellationToken cancel)
     {

@@ -21,7 +21,9 @@ internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId 
             var isLast = ended.IsCompleted;
             try
             {
-                reader ??= new LogReader(slaves, slave.Value, await sandboxes.AddressOf(slave, cancel), path);
+                var position = reader?.Position;
+                reader = new LogReader(slaves, slave.Value, await sandboxes.AddressOf(slave, cancel), path);
+                reader.Position = position ?? reader.Position;
                 await reader.CopyTo(target, cancel);
                 if (isLast) return;
             }
@@ -34,6 +36,7 @@ internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId 
             {
                 // The log may not exist yet, or the agent may be restarting.
                 if (isLast && ++attempts == AttemptsAfterEnd) throw;
+                if (isLast) sandboxes.Forget(slave);
             }
 
             var pause = Task.Delay(PollInterval, cancel);

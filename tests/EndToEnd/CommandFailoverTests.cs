@@ -30,11 +30,10 @@ public sealed class CommandFailoverTests(LocalCluster shared) : IDisposable
     {
         await using var cluster = await TestCluster.Start();
         await using var command = await Execute(cluster.Master, "--checkpoint");
-        var port = ((string)(await cluster.Slaves())[0]!["pid"]!).Split(':')[^1];
 
         await Task.WhenAll(cluster.Silo.Kill9(), cluster.Agents[0].Kill9());
         await cluster.StartSilo();
-        await cluster.RestartAgent(0, $"--port={port}");
+        await cluster.RestartAgent(0);
 
         await EndsUndisturbed(command);
     }
