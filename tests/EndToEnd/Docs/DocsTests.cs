@@ -22,6 +22,9 @@ public sealed partial class DocsTests
     private const string Cluster =
         "./mesos local --agents=2 --port=5050 --work_dir=/var/lib/mesos &\nexport MESOS_MASTER=127.0.0.1:5050\n";
 
+    /// <summary>The silo of a page that names one on another machine.</summary>
+    private const string RemoteSilo = "./mesos silo --ip=10.0.0.1 --insecure --work_dir=/var/lib/mesos/silo &\n";
+
     /// <summary>What an operator has who reads how to upgrade: a silo and an agent of the release before, started by systemd, and a task that waits for a file.</summary>
     private const string Installed =
         """
@@ -53,7 +56,7 @@ public sealed partial class DocsTests
         if (isInstalled)
             commands = Installed + commands + StillRuns;
         else if (commands.Contains(":5050", StringComparison.Ordinal) && !StartOfSilo().IsMatch(commands))
-            commands = Cluster + commands;
+            commands = (commands.Contains("--master=10.0.0.1:5050", StringComparison.Ordinal) ? RemoteSilo : Cluster) + commands;
 
         using var folder = new TemporaryFolder();
         Prepare(folder.Path);
