@@ -13,7 +13,7 @@ namespace MesosOrleans.Tests.Cluster;
 /// <summary>What becomes of sessions when the masters change.</summary>
 public sealed class AuthenticationFailoverTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Agents_and_schedulers_authenticate_anew_with_new_masters_and_go_on()
     {
         using var folder = new TemporaryFolder();
@@ -33,7 +33,7 @@ public sealed class AuthenticationFailoverTests
         await cluster.Silo.Says("Principal agents is authenticated");
     }
 
-    [Theory, InlineData("--authenticate"), InlineData("--authenticate_slaves")]
+    [Theory, InlineData("--authenticate"), InlineData("--authenticate_slaves"), Trait("Category", "Long")]
     public async Task Only_who_has_to_authenticate_needs_a_credential(string flag)
     {
         using var folder = new TemporaryFolder();
@@ -69,7 +69,7 @@ public sealed class AuthenticationFailoverTests
         await Task.WhenAll(frameworks.Select(framework => framework.Teardown()));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_login_outlives_the_silo_that_gave_it()
     {
         using var folder = new TemporaryFolder();

@@ -45,7 +45,7 @@ public sealed class ClusterDatabaseTests
         Assert.DoesNotContain("not-a-secret", silo.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_silo_starts_when_its_database_does_and_follows_it_through_poolers_to_a_promoted_standby()
     {
         using var work = new TemporaryFolder();
@@ -94,7 +94,7 @@ public sealed class ClusterDatabaseTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_database_is_shown_nowhere_and_its_cluster_stays_when_its_silo_moves_to_another_directory()
     {
         await using var server = await PostgresServer.Start();

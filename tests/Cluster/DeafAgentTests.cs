@@ -75,7 +75,7 @@ public sealed class DeafAgentTests : IAsyncLifetime
         Assert.InRange(_heard.OfType<AgentCommand.Kill>().Count(), 1, 2);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_framework_that_makes_up_more_calls_than_both_grains_hold_waits_alone_and_loses_none()
     {
         _framework.Scheduler.Suppress();

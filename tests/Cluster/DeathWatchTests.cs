@@ -31,7 +31,7 @@ public sealed class DeathWatchTests
         Assert.Single(first.Output.Split('\n'), line => line.Contains(Votes, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_connection_that_says_nothing_is_closed_without_being_greeted_as_a_silo()
     {
         await using var cluster = await TestSilos.Start(1, agents: 0);

@@ -40,7 +40,7 @@ public sealed class ExecutorRestartTests
         Assert.Equal([TaskState.Running, TaskState.Finished], framework.StatusesOf("waits").Select(status => status.State));
     }
 
-    [Fact, Trait("Invariant", "5 no lost word"), Trait("Invariant", "6 no orphan")]
+    [Fact, Trait("Invariant", "5 no lost word"), Trait("Invariant", "6 no orphan"), Trait("Category", "Long")]
     public async Task An_executor_of_the_SDK_loses_no_task_however_often_its_agent_is_killed()
     {
         const int Kills = 3;

@@ -94,7 +94,7 @@ public sealed class ExternalContainerizerTests
     }
 
     /// <summary>Rule 15.5.</summary>
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_executor_of_Mesos_runs_other_words_in_place_of_the_command()
     {
         await using var cluster = await TestCluster.Start(0);

@@ -31,7 +31,7 @@ public sealed class LogBesideSilosTests
         await Run(2, ["log", "statsu"], "did you mean 'status'?");
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_silo_that_may_not_start_a_log_by_itself_goes_on_when_it_was_started_by_hand()
     {
         await using var server = await PostgresServer.Start();

@@ -9,7 +9,7 @@ namespace MesosOrleans.Tests.Cluster;
 /// <summary>A silo over the databases of <c>--log_replicas</c>: what it refuses at its start, in words, and what it keeps.</summary>
 public sealed class LogReplicasTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_registry_is_found_again_by_a_silo_in_another_directory_and_its_databases_are_no_other_clusters()
     {
         await using var server = await PostgresServer.Start();
@@ -114,7 +114,7 @@ public sealed class LogReplicasTests
         Assert.False(cluster.Silo.HasExited);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_log_that_fails_is_not_told_of_for_each_call_that_waited_for_it()
     {
         const string Told = "The registrar's log failed";

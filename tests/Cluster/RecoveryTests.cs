@@ -60,7 +60,7 @@ public sealed class RecoveryTests
         Assert.Empty(await cluster.Slaves());
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Slaves_that_come_back_in_time_are_kept_when_the_time_is_over()
     {
         await using var cluster = await Start(1, false, "--slave_reregister_timeout=15secs");
@@ -100,7 +100,7 @@ public sealed class RecoveryTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_share_that_is_just_the_limit_is_removed()
     {
         await using var cluster = await Start(2, false, "--slave_reregister_timeout=2secs", "--recovery_slave_removal_limit=50%");

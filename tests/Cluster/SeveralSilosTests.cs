@@ -74,7 +74,7 @@ public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : ICl
             cluster.Silos[silo].Output.Split('\n'), line => line.Contains("duplicate activation", StringComparison.Ordinal) && asked.Exists(line.Contains)));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Tasks_run_and_start_while_the_cluster_database_is_lost_and_its_return_heals()
     {
         var cluster = shared.Cluster;
@@ -96,7 +96,7 @@ public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : ICl
         Assert.Equal([0, 1, 2], cluster.Running());
     }
 
-    [Fact, Trait("Invariant", "2 one writer"), Trait("Invariant", "4 no double use")]
+    [Fact, Trait("Invariant", "2 one writer"), Trait("Invariant", "4 no double use"), Trait("Category", "Long")]
     public async Task A_silo_that_sleeps_through_its_death_ends_itself_when_it_wakes_and_harms_nothing()
     {
         var cluster = shared.Cluster;

@@ -7,7 +7,7 @@ namespace MesosOrleans.Tests.Cluster;
 
 public sealed class SiloLossTests
 {
-    [Fact, Trait("Invariant", "5 no lost word")]
+    [Fact, Trait("Invariant", "5 no lost word"), Trait("Category", "Long")]
     public async Task Tasks_go_on_while_the_silo_is_gone_and_each_ends_once_as_the_framework_sees_it()
     {
         const int Tasks = 50;

@@ -10,7 +10,7 @@ public sealed class SlowMasterTests
 {
     private static readonly MasterConnectionOptions Impatient = new() { ResponseTimeout = TimeSpan.FromSeconds(5) };
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task An_agent_registers_by_a_late_answer_and_one_that_is_stopped_meanwhile_does_not_wait_for_it()
     {
         var cancel = TestContext.Current.CancellationToken;

@@ -50,7 +50,7 @@ public sealed class SlowSchedulerTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_framework_with_50000_unacknowledged_updates_is_offered_nothing_until_it_catches_up()
     {
         await using var cluster = await TestCluster.Start(agents: 0);

@@ -28,7 +28,7 @@ public sealed class UpdateRetryTests
         Assert.Single(framework.StatusesOf("only"));
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task An_agent_that_is_behind_with_its_starts_holds_its_updates_for_a_moment_or_until_a_flush(bool flushes)
