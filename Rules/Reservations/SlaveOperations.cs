@@ -36,6 +36,12 @@ public sealed class SlaveOperations(SlaveLedger ledger)
     /// <summary>Takes the agent's record. The agent refuses commands of its earlier sessions, so a missing operation is dropped.</summary>
     public void Register(AgentRegistration registration, SlaveEffects effects)
     {
+        _isSupported = registration.AppliesOperations;
+        if (_records.Count == 0 && Usage.IsEmpty && registration is { Operations.IsEmpty: true, Usage.IsEmpty: true })
+        {
+            return;
+        }
+
         foreach (var sent in _records.Where(record => !record.HasOutcome))
         {
             var shown = registration.Operations.FirstOrDefault(record => record.Uuid == sent.Uuid);
@@ -45,7 +51,6 @@ public sealed class SlaveOperations(SlaveLedger ledger)
             }
         }
 
-        _isSupported = registration.AppliesOperations;
         _usage.Restore(registration.Usage);
         _records.Clear();
         _records.AddRange(registration.Operations);
@@ -80,6 +85,12 @@ public sealed class SlaveOperations(SlaveLedger ledger)
     /// <returns>What the operation has added to <paramref name="left"/>.</returns>
     public Resources Accept(OperationRecord record, string? offersError, ref Resources left, double now, SlaveEffects effects)
     {
+        // A previous activation has taken this call, and its answer was lost. The agent's outcome counts.
+        if (offersError is not null && _records.Exists(known => known.Uuid == record.Uuid))
+        {
+            return default;
+        }
+
         var (consumed, converted) = ResourceConversion.Of(record.Operation);
         var error = offersError ?? (left.Contains(consumed)
             ? Apply(record, now, effects)?.Message
