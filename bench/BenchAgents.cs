@@ -71,10 +71,11 @@ internal sealed class BenchAgents : IAsyncDisposable
     }
 
     /// <summary>One more, that ends with them.</summary>
-    public EmulatedAgent Add(EmulatedAgent agent)
+    public T Add<T>(T part)
+        where T : IAsyncDisposable
     {
-        _parts.Add(agent);
-        return agent;
+        _parts.Add(part);
+        return part;
     }
 
     public async ValueTask DisposeAsync()

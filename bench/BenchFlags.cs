@@ -123,9 +123,16 @@ internal static class BenchFlags
     public static readonly Flag<int> FailoverTasks =
         Flag.Integer("tasks", 0, "Number of tasks on the emulated agents.", min: 0).FromCommandLineOnly();
 
+    public static readonly Flag<int> FailoverFrameworks =
+        Flag.Integer("frameworks", 1, "Number of frameworks that share --tasks.", min: 1).FromCommandLineOnly();
+
+    public static readonly Flag<int> TasksPerOffer = Flag.Integer(
+        "tasks_per_offer", 1000, "Most tasks launched with one offer. With 1, many frameworks share each agent.", min: 1)
+        .FromCommandLineOnly();
+
     public static readonly FlagSet Failover = new(
         "mesos bench failover", "Kills the leader repeatedly, and times the return of offers, admissions and all agents.",
-        [Rounds, FailoverSlaves, FailoverTasks, Verbose]);
+        [Rounds, FailoverSlaves, FailoverTasks, FailoverFrameworks, TasksPerOffer, Verbose]);
 
     public static readonly Flag<int> ChaosSeconds =
         Flag.Integer("seconds", 120, "Duration of the failures, in seconds.", min: 1).FromCommandLineOnly();

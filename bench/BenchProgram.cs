@@ -77,6 +77,8 @@ internal sealed class BenchProgram : IAsyncDisposable
     /// <summary>SIGKILL, without waiting for the end.</summary>
     public void Kill9() => _process.Kill();
 
+    public Task Exited(CancellationToken cancel) => _process.WaitForExitAsync(cancel);
+
     /// <summary>SIGKILL, and the same again on the same work directory. Ends when it is ready.</summary>
     public async Task Restart()
     {

@@ -91,7 +91,8 @@ internal sealed class FailoverCluster : IAsyncDisposable
         var port = _ports[(exceptSilo + 1) % SiloCount];
         while ((double)(await Get(new Uri($"http://127.0.0.1:{port}/metrics/snapshot"), cancel))["master/slaves_active"]! < slaves)
         {
-            await Task.Delay(Look, cancel);
+            // The snapshot grows with the frameworks, and the other silos' values change only once a second.
+            await Task.Delay(Look * 5, cancel);
         }
     }
 

@@ -10,42 +10,73 @@ namespace MesosOrleans.Bench.Failover;
 
 /// <summary>
 /// <c>mesos bench failover</c>: in each round SIGKILL for a silo that hosts the registrar, the allocator, the framework's grain and the grain of at least one slave; the others are moved to the registrar before, and all are checked.
+/// The grains of all --frameworks die with it. The cluster has recovered when all agents are back and these grains know all their tasks.
 /// </summary>
 internal static class FailoverCommand
 {
     private const int LongTasks = 200;
-    private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(5);
 
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
         var rounds = flags.Get(BenchFlags.Rounds);
         var (offers, admissions, detections, returns) = (new Percentiles(), new Percentiles(), new Percentiles(), new Percentiles());
+        var (recoveries, cpu, peaks, heaps) = (new Percentiles(), new Percentiles(), new Percentiles(), new Percentiles());
+        var (slaveCount, taskCount) = (flags.Get(BenchFlags.FailoverSlaves), flags.Get(BenchFlags.FailoverTasks));
+        var frameworkCount = flags.Get(BenchFlags.FailoverFrameworks);
+        if (taskCount > 0 && slaveCount == 0)
+        {
+            throw new FlagException("--tasks run on emulated agents: give --slaves too");
+        }
+
+        if (frameworkCount > Math.Max(taskCount, 1))
+        {
+            throw new FlagException($"--frameworks={frameworkCount} needs at least as many --tasks");
+        }
+
         var doubleUsed = 0;
         await using var cluster = await FailoverCluster.Start();
         await using var connection = await MasterConnection.Connect(cluster.Masters, cancel: cancel);
         await using var framework = await FailoverFramework.Start(connection, LongTasks, cancel);
-        var (slaveCount, taskCount) = (flags.Get(BenchFlags.FailoverSlaves), flags.Get(BenchFlags.FailoverTasks));
         var room = HeldTasks.RoomFor(slaveCount == 0 ? 0 : (taskCount / slaveCount) + 2);
-        await using var crowd = await BenchAgents.Emulated(cluster.Masters, slaveCount, room, cancel);
-        await using var held = taskCount == 0 ? null : await HeldTasks.Start(connection, taskCount, cancel);
         await using var newcomers = new BenchAgents();
+        // The frameworks come before the agents, or each in turn would be offered the whole cluster.
+        var (held, perOffer) = (new HeldTasks[Math.Min(frameworkCount, taskCount)], flags.Get(BenchFlags.TasksPerOffer));
+        for (var i = 0; i < held.Length; i++)
+        {
+            held[i] = newcomers.Add(await HeldTasks.Subscribe(connection, (taskCount + i) / frameworkCount, perOffer).WaitAsync(cancel));
+        }
+
+        await using var crowd = await BenchAgents.Emulated(cluster.Masters, slaveCount, room, cancel);
+        await Task.WhenAll(held.Select(tasks => tasks.AllRunning)).WaitAsync(cancel);
         var places = new GrainPlaces(connection.Client, cluster);
         for (var round = 0; round < rounds; round++)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             limit.CancelAfter(RoundMax);
             var victim = await places.Of(connection.Client.Registrar(), limit.Token);
+            await places.Move([.. held.Select(tasks => connection.Client.Framework(tasks.Id))], victim, limit.Token);
+            await Reconcile(held, limit.Token);
             var slaves = await Place(connection, places, framework, victim, limit.Token);
+            using var usage = await SiloUsage.Begin(
+                [.. Enumerable.Range(0, FailoverCluster.SiloCount).Where(silo => silo != victim).Select(cluster.Program)], limit.Token);
             await framework.Runs(Stopwatch.GetTimestamp(), framework.Slaves(), limit.Token);
 
             var killed = Stopwatch.GetTimestamp();
             cluster.Kill(victim);
             var agent = newcomers.Add(new EmulatedAgent(connection, slaveCount + round, Resources.Parse("cpus:1;mem:64")));
             var (admitted, found) = (After(agent.Registered), After(cluster.Gone(victim, limit.Token)));
+            await cluster.Program(victim).Exited(limit.Token);
+            var reconciled = After(Reconcile(held, limit.Token));
             var offered = Stopwatch.GetElapsedTime(killed, await framework.Runs(killed, slaves, limit.Token)).TotalSeconds;
             var admission = Stopwatch.GetElapsedTime(killed, await admitted.WaitAsync(limit.Token)).TotalSeconds;
             var dead = Stopwatch.GetElapsedTime(killed, await found).TotalSeconds;
             var back = Stopwatch.GetElapsedTime(killed, await After(cluster.Active(FailoverCluster.AgentCount + slaveCount + round + 1, victim, limit.Token))).TotalSeconds;
+            recoveries.Add(Math.Max(back, Stopwatch.GetElapsedTime(killed, await reconciled).TotalSeconds));
+            var used = await usage.End(limit.Token);
+            cpu.Add(used.CpuSeconds);
+            peaks.Add(used.PeakMegabytes);
+            heaps.Add(used.HeapMegabytes);
             detections.Add(dead);
             returns.Add(back);
             offers.Add(offered);
@@ -57,7 +88,10 @@ internal static class FailoverCommand
             }
 
             doubleUsed += await cluster.DoubleUsed(limit.Token);
-            await cluster.Restart(victim, limit.Token);
+            if (round + 1 < rounds)
+            {
+                await cluster.Restart(victim, limit.Token);
+            }
         }
 
         await framework.Settle(RoundMax, cancel);
@@ -73,7 +107,13 @@ internal static class FailoverCommand
             ["found_dead_max_s"] = detections.At(1),
             ["all_slaves_p50_s"] = returns.At(0.5),
             ["all_slaves_max_s"] = returns.At(1),
-            ["lost"] = framework.Lost + (held?.Lost ?? 0),
+            ["frameworks"] = frameworkCount,
+            ["recovered_p50_s"] = recoveries.At(0.5),
+            ["recovered_max_s"] = recoveries.At(1),
+            ["silos_cpu_p50_s"] = cpu.At(0.5),
+            ["silos_peak_p50_mb"] = peaks.At(0.5),
+            ["silos_heap_p50_mb"] = heaps.At(0.5),
+            ["lost"] = framework.Lost + held.Sum(tasks => tasks.Lost),
             ["conflicting"] = framework.Conflicting,
             ["double_used"] = doubleUsed,
             ["refused_launches"] = framework.Refused,
@@ -86,11 +126,10 @@ internal static class FailoverCommand
     {
         var grains = connection.Client;
         var slaves = framework.Slaves();
-        await places.Move(grains.Allocator(), silo, cancel);
-        await places.Move(grains.Framework(framework.Id), silo, cancel);
+        await places.Move([grains.Allocator(), grains.Framework(framework.Id)], silo, cancel);
         if ((await places.Those(slaves, silo, cancel)).Count == 0)
         {
-            await places.Move(grains.Slave(slaves.First()), silo, cancel);
+            await places.Move([grains.Slave(slaves.First())], silo, cancel);
         }
 
         // All sessions stand again: on each slave a task that was launched now runs.
@@ -112,6 +151,9 @@ internal static class FailoverCommand
         var there = await places.Those(slaves, silo, cancel);
         return there.Count > 0 ? there : throw new InvalidOperationException($"no slave's grain stayed on silo {silo}");
     }
+
+    private static Task Reconcile(HeldTasks[] held, CancellationToken cancel) =>
+        Task.WhenAll(held.Select(tasks => tasks.Reconcile())).WaitAsync(cancel);
 
     private static async Task<long> After(Task happening)
     {

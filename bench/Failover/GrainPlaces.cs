@@ -19,14 +19,18 @@ internal sealed class GrainPlaces(IGrainFactory grains, FailoverCluster cluster)
         return [.. slaves.Where(slave => SiloOf(grains.Slave(slave), places) == silo)];
     }
 
-    /// <summary>Moves the grain to the silo and waits until it is there.</summary>
-    public async Task Move(IAddressable grain, int silo, CancellationToken cancel)
+    /// <summary>Moves the grains to the silo and waits until they are there.</summary>
+    public async Task Move(IReadOnlyList<IAddressable> moved, int silo, CancellationToken cancel)
     {
-        while (await Of(grain, cancel) != silo)
+        while (await All(cancel) is var places && moved.Where(grain => SiloOf(grain, places) != silo).ToList() is [_, ..] elsewhere)
         {
-            var asked = string.Create(CultureInfo.InvariantCulture, $"?grain={Uri.EscapeDataString($"{grain.GetGrainId()}")}&port={cluster.PortOf(silo)}");
-            using var answer = await cluster.Http.PostAsync(new Uri(Address, asked), content: null, cancel);
-            answer.EnsureSuccessStatusCode();
+            foreach (var id in elsewhere.Select(grain => Uri.EscapeDataString($"{grain.GetGrainId()}")))
+            {
+                var asked = string.Create(CultureInfo.InvariantCulture, $"?grain={id}&port={cluster.PortOf(silo)}");
+                using var answer = await cluster.Http.PostAsync(new Uri(Address, asked), content: null, cancel);
+                answer.EnsureSuccessStatusCode();
+            }
+
             await Task.Delay(Look, cancel);
         }
     }

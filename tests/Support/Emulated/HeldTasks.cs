@@ -7,7 +7,7 @@ using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench;
 
-/// <summary>Tasks of emulated agents that run and do not end, as many as the agents have room for; offers that come later are declined.</summary>
+/// <summary>A framework whose tasks run on emulated agents and do not end. It suppresses offers once it has launched them all.</summary>
 internal sealed class HeldTasks : IAsyncDisposable
 {
     /// <summary>By its name an emulated agent knows that the task does not end.</summary>
@@ -21,15 +21,21 @@ internal sealed class HeldTasks : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _all = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _reading;
+    private readonly int _perOffer;
+    private volatile Question? _question;
     private int _launched;
     private int _running;
     private int _lost;
 
-    private HeldTasks(MesosScheduler scheduler, int count)
+    private HeldTasks(MesosScheduler scheduler, int count, int perOffer)
     {
-        (_scheduler, _count) = (scheduler, count);
+        (_scheduler, _count, _perOffer) = (scheduler, count, perOffer);
         _reading = Read();
     }
+
+    public FrameworkId Id => _scheduler.FrameworkId;
+
+    public Task AllRunning => _all.Task;
 
     /// <summary>How many were lost so far.</summary>
     public int Lost => Volatile.Read(ref _lost);
@@ -49,9 +55,20 @@ internal sealed class HeldTasks : IAsyncDisposable
     /// <summary>Ends when all run.</summary>
     public static async Task<HeldTasks> Start(MasterConnection connection, int count, CancellationToken cancel)
     {
-        var held = new HeldTasks(await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = Name }), count);
+        var held = await Subscribe(connection, count, int.MaxValue);
         await held._all.Task.WaitAsync(cancel);
         return held;
+    }
+
+    public static async Task<HeldTasks> Subscribe(MasterConnection connection, int count, int perOffer) =>
+        new(await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = Name }), count, perOffer);
+
+    /// <summary>Asks about a task that does not exist. The masters answer only when they know all tasks of the framework.</summary>
+    public Task Reconcile()
+    {
+        var question = _question = new(new() { TaskId = new TaskId(Guid.NewGuid().ToString()), State = TaskState.Running });
+        _scheduler.Reconcile(question.Status);
+        return question.Task;
     }
 
     public async ValueTask DisposeAsync()
@@ -71,7 +88,28 @@ internal sealed class HeldTasks : IAsyncDisposable
                 case SchedulerEvent.OffersMade made:
                     foreach (var offer in made.Offers)
                     {
-                        _scheduler.Accept(offer, EmulatedAgent.Made(offer) ? Fill(offer) : [], new Filters { RefuseSeconds = 100_000 });
+                        var tasks = EmulatedAgent.Made(offer) ? Fill(offer) : [];
+                        if (tasks.Count > 0 && _launched == _count)
+                        {
+                            _scheduler.Suppress();
+                        }
+
+                        _scheduler.Accept(offer, tasks, tasks.Count == _perOffer ? Filters.None : new Filters { RefuseSeconds = 100_000 });
+                    }
+
+                    break;
+                case SchedulerEvent.Subscribed when _launched == _count:
+                    _scheduler.Suppress();
+                    if (_question is { Task.IsCompleted: false } open)
+                    {
+                        _scheduler.Reconcile(open.Status);
+                    }
+
+                    break;
+                case SchedulerEvent.TaskUpdated { Update.Status: { IsReconciliation: true } answer }:
+                    if (_question is { } question && question.Status.TaskId == answer.TaskId)
+                    {
+                        question.TrySetResult();
                     }
 
                     break;
@@ -89,7 +127,7 @@ internal sealed class HeldTasks : IAsyncDisposable
     private List<TaskInfo> Fill(Offer offer)
     {
         var tasks = new List<TaskInfo>();
-        for (var left = offer.Resources; _launched < _count && left.Contains(Each); left -= Each)
+        for (var left = offer.Resources; _launched < _count && tasks.Count < _perOffer && left.Contains(Each); left -= Each)
         {
             tasks.Add(new TaskInfo
             {
@@ -102,5 +140,10 @@ internal sealed class HeldTasks : IAsyncDisposable
         }
 
         return tasks;
+    }
+
+    private sealed class Question(Protocol.TaskStatus status) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public Protocol.TaskStatus Status => status;
     }
 }
