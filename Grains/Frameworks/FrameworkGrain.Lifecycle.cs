@@ -52,6 +52,11 @@ public sealed partial class FrameworkGrain
 
         _machine.Tick(_effects);
         CarryOut();
+        if (_upgrade.IsComplete)
+        {
+            _failover.Audit(slave => _slaves.Find(slave)?.Count > 0);
+        }
+
         var mastersWereDown = _downtime.HasGrown(ref _downtimeSeen);
         if (FrameworkTenure.ExcludeDowntime(_state.State, mastersWereDown, _time.GetUtcNow()))
         {
@@ -154,6 +159,7 @@ public sealed partial class FrameworkGrain
     {
         LogEnding(_log, Id.Value, reason);
         await Persist(FrameworkTenure.End);
+        _failover.Stop();
         // Else it would be offered again what its slaves take back, until the last of them has answered.
         _offersEnd.Raise();
         CloseSession();

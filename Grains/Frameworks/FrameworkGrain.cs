@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Failover;
 using MesosOrleans.Libprocess;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -38,7 +40,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     private readonly LaunchTimes _launches;
     private readonly TokenBucket _allowance;
     private readonly InverseOfferBook _inverseOffers;
+    private readonly PartitionSupport _upgrade;
     private IGrainTimer? _inverseOfferTimer;
+    private FailoverClient _failover = null!;
     private FrameworkMachine _machine = null!;
     private FrameworkLifecycle _lifecycle = null!;
     private RefusedCalls _refused = null!;
@@ -55,6 +59,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         MasterIdentity identity,
         AuthorizationService authorization,
         MasterInstruments instruments,
+        PartitionSupport upgrade,
         TimeProvider time,
         ILogger<FrameworkGrain> log)
     {
@@ -63,6 +68,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _settings = settings;
         _authorization = authorization;
         _instruments = instruments;
+        _upgrade = upgrade;
         _time = time;
         _log = log;
         _slaves = new(MakeOutbox);
@@ -90,6 +96,12 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
         _machine.Operations.Allows = Allows;
         _lifecycle = new FrameworkLifecycle(Id, _machine);
+        _failover = new FailoverClient(Id, _machine, new(_machine, _inverseOffers), GrainFactory, _time)
+        {
+            Effects = _effects,
+            CarryOut = CarryOut,
+            Failed = (what, e) => LogFailed(_log, Id.Value, what, e),
+        };
         _refused = new RefusedCalls(Id, _time, _log);
         await _state.Load();
         _instruments.Frameworks[_metrics] = Id;
@@ -105,6 +117,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     {
         _allocator.Stop();
         _offersEnd.Stop();
+        _failover.Stop();
         _driver?.Close(error: null);
         _scheduler?.Events.Close();
         _slaves.Close();
@@ -116,7 +129,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     public async Task<SubscribeAnswer> Subscribe(SchedulerSubscription subscription, ISchedulerObserver scheduler)
     {
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
-        var isBrief = !_lifecycle.NeedsSlaveList(_state.Stored, subscription);
+        _lifecycle.UsesCensus = _upgrade.IsComplete;
+        var isBrief = !_lifecycle.NeedsSlaveList(_state.Stored);
         var registry = await GrainFactory.Registrar().Read(isBrief, awaited: Id);
         var isListed = registry.Frameworks.Contains(Id);
         var plan = _lifecycle.PlanSubscription(_state.Stored, subscription, isListed, _settings);
@@ -134,6 +148,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
             return new SubscribeAnswer { Error = refusal };
         }
 
+        var admitted = isBrief
+            ? await _failover.FindAdmitted(subscription.Unfinished)
+            : [.. registry.Slaves.Select(slave => slave.Id!.Value)];
         var driver = (scheduler as DriverObserver)?.Driver;
         await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow(), driver), copiesToLog: true);
         _driver?.Replace(driver);
@@ -148,8 +165,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _scheduler = new SchedulerLine(epoch, scheduler, SchedulerOutbox(epoch, scheduler), speaksHttp);
         _scheduler.TakesInverseOffers = subscription.TakesInverseOffers;
         _inverseOffers.SetActive(false);
-        var admitted = registry.Slaves.Select(slave => slave.Id!.Value).ToHashSet();
         _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
+        _failover.Search();
         _metrics.CountSubscription();
         if (driver is not null)
         {

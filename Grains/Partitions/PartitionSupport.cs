@@ -4,7 +4,7 @@ namespace MesosOrleans.Partitions;
 
 /// <summary>
 /// Says whether every silo knows unreachable agents. A silo of 0.1.0 would take one back without killing its lost tasks, so agents are
-/// removed instead until a rolling upgrade is complete.
+/// removed instead until a rolling upgrade is complete. The census after a failover waits for the same condition.
 /// </summary>
 public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainInterfaceTypeResolver interfaces)
 {

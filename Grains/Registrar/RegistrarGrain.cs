@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
+using MesosOrleans.Failover;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
@@ -19,7 +20,8 @@ namespace MesosOrleans.Registrar;
 /// A failure of the log is final for the activation: the next call makes a new one, which recovers.
 /// </summary>
 [GrainType("registrar"), Reentrant]
-public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRetentionGrain, IDisposable
+public sealed partial class RegistrarGrain
+    : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRetentionGrain, ISlaveSessionsGrain, IDisposable
 {
     /// <summary>A recovery waits this long for the cluster database, and then goes on with the frameworks in the log.</summary>
     private static readonly TimeSpan IndexTimeout = TimeSpan.FromSeconds(2);
@@ -141,7 +143,8 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
             LogAdmitted(_log, slave.Value, info.Hostname);
         }
 
-        return Complete(operation, verdict);
+        // The agent needs only its ID. Its grain gets the frameworks and the records with the readmission.
+        return _admissions.Complete(operation, verdict, [], RecoveryClock);
     }
 
     public async Task<AdmitAnswer> Readmit(Guid operationId, SlaveInfo info, Epoch holder) => (await ReadmitAll([new(operationId, info, holder)]))[0].UnlessForbidden();
@@ -217,8 +220,16 @@ public sealed partial class RegistrarGrain : Grain, IRegistrarGrain, IRegistryRe
         return Task.CompletedTask;
     }
 
-    public Task<AdmitAnswer> Await(SlaveId slave) =>
-        Task.FromResult(WithRetention(_admissions.Await(_store.Current, slave, _index.Frameworks, RecoveryClock)));
+    public Task<AdmitAnswer> Await(SlaveId slave)
+    {
+        var answer = WithRetention(_admissions.Await(_store.Current, slave, _index.Frameworks, RecoveryClock));
+        // In a failover every slave asks, and only a lost one needs the list of frameworks.
+        var isLost = answer.Refusal is not null || answer.Retention?.UnreachableSince is not null;
+        return Task.FromResult(isLost ? answer : answer with { Frameworks = [] });
+    }
+
+    public Task<ImmutableArray<long>> ReadSessions(ImmutableArray<SlaveId> slaves) =>
+        Task.FromResult(_admissions.ReadSessions(_store.Current, slaves));
 
     public async Task<SlaveInfo?> Find(SlaveId slave) => (await ReadStore()).Slaves.GetValueOrDefault(slave)?.Info;
 

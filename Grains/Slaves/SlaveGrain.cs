@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
@@ -15,8 +16,11 @@ namespace MesosOrleans.Slaves;
 /// <summary>Hosts one <see cref="SlaveMachine"/>: carries what follows from its steps to the agent, the frameworks, the allocator and the registrar.</summary>
 /// <remarks>Orleans need not watch it for idleness: it has to probe its agent however little is said.</remarks>
 [GrainType("slave"), KeepAlive]
-public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGrain, ISlaveTimeoutGrain, IOwned
+public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGrain, ISlaveTimeoutGrain, ISlaveCensusGrain, IOwned
 {
+    /// <summary>A silent agent delays a pass of the census by this much. A later answer counts in the next pass.</summary>
+    private static readonly TimeSpan CensusPingTimeout = TimeSpan.FromSeconds(1);
+
     private readonly MasterSettings _settings;
     private readonly MasterInstruments _instruments;
     private readonly TimeProvider _time;
@@ -139,6 +143,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
         _reregisteredAt = _registeredAt is null ? null : _time.GetUtcNow();
         _registeredAt ??= _time.GetUtcNow();
+        _lifecycle.ListsToAll = !registration.IsFirst && !_partitions.IsComplete;
         _lifecycle.OpenSession(registration, epoch, admitted!, _effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
@@ -189,9 +194,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     {
         if (_lifecycle.NeedsLookup)
         {
-            _lifecycle.RecordLookup(await GrainFactory.Registrar().Find(Id));
-            // Only this answer says whether the slave is unreachable.
-            _awaiting = Machine is null ? _awaiting : Await();
+            await LookUp();
         }
 
         var factsWaiting = _frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;
@@ -222,6 +225,27 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         }
 
         return result.Receipt;
+    }
+
+    public async Task<CensusAnswer> ListFrameworks(Epoch round)
+    {
+        if (_lifecycle.NeedsLookup)
+        {
+            await LookUp();
+        }
+
+        var answer = _lifecycle.AnswerCensus(round, out var needsPing);
+        if (!needsPing)
+        {
+            return answer;
+        }
+
+        await Ping(_agent!).WaitAsync(CensusPingTimeout, _time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        answer = _lifecycle.AnswerCensus(round, out needsPing);
+        // Another session may have begun meanwhile.
+        _ = needsPing ? Ping(_agent!) : null;
+        return answer;
     }
 
     public Task<LedgerReport> Offer(ImmutableArray<OfferRequest> requests)
@@ -276,6 +300,18 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     public Task<SlaveView> Summarize() => Task.FromResult(
         Machine?.Summarize(_registeredAt, _reregisteredAt)
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
+
+    private async Task LookUp()
+    {
+        var found = await GrainFactory.Registrar().Find(Id);
+        // The census interleaves with other calls.
+        if (_lifecycle.NeedsLookup)
+        {
+            _lifecycle.RecordLookup(found);
+            // Only this answer says whether the slave is unreachable.
+            _awaiting = Machine is null ? _awaiting : Await();
+        }
+    }
 
     private void ApplyMaintenance(SlaveInfo info, MaintenanceNotice? notice)
     {

@@ -17,9 +17,13 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
     private long _lastEpochNumber;
     private int _missedPings;
     private bool _hidesPartitionAwareness;
+    private bool _hasSubscribed;
 
-    /// <summary>False until a scheduler subscribes here: only a previous activation may know where the framework has tasks.</summary>
-    public bool KnowsItsSlaves { get; private set; }
+    /// <summary>False until a scheduler has subscribed here and the census has found the slaves of previous activations.</summary>
+    public bool KnowsItsSlaves => _hasSubscribed && !machine.IsSearching;
+
+    /// <summary>Set this before a subscription if every silo knows the census. Otherwise a new activation asks all slaves.</summary>
+    public bool UsesCensus { get; set; }
 
     public bool HasEndedTasks { get; private set; }
 
@@ -29,9 +33,8 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
 
     public bool HasReportFrom(SlaveId slave) => _inboxes.ContainsKey(slave);
 
-    /// <summary>False if the subscription can do without the registry's list of slaves, which may be long.</summary>
-    public bool NeedsSlaveList(StoredFramework stored, SchedulerSubscription subscription) =>
-        IsInherited(stored.State) || stored.MayBeMissing || !subscription.Unfinished.IsEmpty;
+    /// <summary>False if the subscription only needs to know which slaves of its unfinished tasks are admitted.</summary>
+    public bool NeedsSlaveList(StoredFramework stored) => !UsesCensus && (IsInherited(stored.State) || stored.MayBeMissing);
 
     /// <summary>Call this before the subscription is stored. A framework is listed if the registrar has its ID.</summary>
     public SubscribePlan PlanSubscription(
@@ -46,7 +49,11 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         FrameworkEffects effects)
     {
         (_session, _scheduler, _lastEpochNumber, _missedPings) = (epoch, subscription.Scheduler, epoch.Number, 0);
-        if (plan.AsksAllSlaves)
+        if (plan.AsksAllSlaves && UsesCensus)
+        {
+            machine.BeginSearch(subscription.Unfinished.Select(task => task.SlaveId).Where(admitted.Contains), effects);
+        }
+        else if (plan.AsksAllSlaves)
         {
             machine.AskAll(admitted, effects);
         }
@@ -59,7 +66,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             unreachable.Contains(task.TaskId) ? task with { State = TaskState.Unreachable } : task);
         machine.Subscribe(epoch.Number, [.. unfinished], subscription.FormerEnds, slave => !admitted.Contains(slave), now, effects);
         machine.Operations.Subscribe(subscription, effects);
-        KnowsItsSlaves = true;
+        _hasSubscribed = true;
     }
 
     public void CloseSession() => _session = null;
@@ -165,5 +172,5 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         : !_hidesPartitionAwareness ? info
         : info with { Capabilities = info.Capabilities.RemoveAll(capability => capability.Type == FrameworkCapabilityType.PartitionAware) };
 
-    private bool IsInherited(FrameworkState state) => state.Info is not null && !KnowsItsSlaves;
+    private bool IsInherited(FrameworkState state) => state.Info is not null && !_hasSubscribed;
 }

@@ -32,7 +32,7 @@ public enum RefusalResult
 }
 
 /// <param name="Refusal">Why the scheduler may never subscribe, or null if it may.</param>
-/// <param name="AsksAllSlaves">Neither this activation nor the scheduler need know all tasks, so every slave must list them.</param>
+/// <param name="AsksAllSlaves">Neither this activation nor the scheduler need know all tasks, so any slave may have some.</param>
 /// <param name="ReplacesScheduler">Another scheduler has the current session, and must be told that the framework failed over.</param>
 public readonly record struct SubscribePlan(string? Refusal, bool AsksAllSlaves, bool ReplacesScheduler);
 

@@ -32,6 +32,11 @@ public sealed partial class FrameworkMachine
                 Reconcile(reconcile.Tasks, now, effects);
                 break;
             case SchedulerCall.ReconcileOperations reconcile:
+                foreach (var slave in IsSearching ? reconcile.Operations.Select(asked => asked.SlaveId).OfType<SlaveId>() : [])
+                {
+                    AskOnce(slave, effects);
+                }
+
                 Operations.Reconcile(reconcile.Operations, StateOfUnknownOperation, effects);
                 break;
             case SchedulerCall.AcknowledgeOperation heard:
@@ -54,7 +59,7 @@ public sealed partial class FrameworkMachine
         { } slave when _removedByOperator.Contains(slave) => OperationState.GoneByOperator,
         { } slave when _outages.ContainsKey(slave) => OperationState.Unreachable,
         { } slave when _unlisted.Contains(slave) => OperationState.Recovering,
-        null when _unlisted.Count > 0 => OperationState.Recovering,
+        null when !KnowsAllTasks => OperationState.Recovering,
         _ => OperationState.Unknown,
     };
 

@@ -17,9 +17,11 @@ public sealed partial class FrameworkMachine
     public void Report(SlaveId slave, long seen, ReadOnlySpan<SlaveFact> facts, double now, FrameworkEffects effects)
     {
         var offers = new List<Offer>();
-        var asks = false;
+        var (asks, hasAsked) = (false, false);
         foreach (var fact in facts)
         {
+            hasAsked |= Search is not null && MayPredateSearch(fact) && AskOnce(slave, effects);
+            asks |= fact is SlaveFact.Offered offered && HasMissedRegistration(slave, offered.Offer.SlaveEpoch, offers, effects);
             switch (fact)
             {
                 case SlaveFact.Offered { Offer: var offer } when Active && _slaveSessions.IsNewest(slave, offer.SlaveEpoch):
@@ -87,7 +89,7 @@ public sealed partial class FrameworkMachine
             }
         }
 
-        if (asks)
+        if (asks && !hasAsked)
         {
             effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));
         }
@@ -97,6 +99,26 @@ public sealed partial class FrameworkMachine
         {
             effects.Events.Add(new SchedulerEvent.OffersMade([.. offers]));
         }
+    }
+
+    /// <summary>Once the search is complete, the known tasks on a slave that it did not find were all launched by this machine.</summary>
+    private bool MayPredateSearch(SlaveFact fact) => fact is SlaveFact.TasksListed
+        || (fact is SlaveFact.TaskUpdated updated && (IsSearching || !_tasks.ContainsKey(updated.Update.Status.TaskId)));
+
+    /// <summary>An offer may be the first news of a session. It ends the older offers. True if the slave must list the rest.</summary>
+    private bool HasMissedRegistration(SlaveId slave, Epoch session, List<Offer> unsent, FrameworkEffects effects)
+    {
+        if (session.Number <= _slaveSessions.NewestOf(slave) || !(_slaveSessions.Knows(slave) || _outages.ContainsKey(slave)))
+        {
+            return false;
+        }
+
+        foreach (var offer in _offers.Of(slave))
+        {
+            Rescind(offer.Id, unsent, effects);
+        }
+
+        return OldestSession(slave) < session.Number;
     }
 
     /// <summary>Ended tasks that this machine does not know: it is new. Of an ID that it knows, it knows more.</summary>
@@ -112,8 +134,8 @@ public sealed partial class FrameworkMachine
     }
 
     /// <summary>
-    /// Whether a list counts. One that has nothing to be compared with may be as old as its silo has stood still: then it counts only if the slave had heard of this machine, and answers. Every slave that
-    /// registers again lists to every framework, mostly nothing: that is not worth the question.
+    /// Whether a list counts. One that has nothing to be compared with may be as old as its silo has stood still: then it counts
+    /// only if the slave had heard of this machine, and answers. An empty list is not worth the question.
     /// </summary>
     /// <param name="slave">Which.</param>
     /// <param name="listed">What it says.</param>
@@ -254,6 +276,7 @@ public sealed partial class FrameworkMachine
         }
 
         var shown = new HashSet<TaskId>();
+        var unanswered = _reconcilesFoundTasks ? listed.Tasks.RemoveAll(task => _tasks.ContainsKey(task.TaskId)) : [];
         var former = listed.Pending.Where(IsFormerEnd).Select(update => update.Status.TaskId).ToHashSet();
         foreach (var task in listed.Tasks.Where(task => !former.Contains(task.TaskId)))
         {
@@ -315,6 +338,14 @@ public sealed partial class FrameworkMachine
                 // Its end was told, and acknowledged, by an activation that this one has taken over from.
                 _tasks.Remove(entry.Task.TaskId, out _);
                 effects.Moves.Add((entry.Task.State, entry.Task with { State = TaskState.Lost }));
+            }
+        }
+
+        foreach (var task in unanswered)
+        {
+            if (_tasks.TryGetValue(task.TaskId, out var entry))
+            {
+                AnswerOrAsk(entry, now, effects);
             }
         }
 

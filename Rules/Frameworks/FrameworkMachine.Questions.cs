@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Failover;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -25,6 +26,22 @@ public sealed partial class FrameworkMachine
     private int _askedOfSlaves;
     private int _ticks;
 
+    // The scheduler asked about all tasks before the slaves had listed them.
+    private bool _reconcilesFoundTasks;
+
+    /// <summary>Null unless <see cref="BeginSearch"/> was called.</summary>
+    internal SlaveSearch? Search { get; private set; }
+
+    internal bool IsSearching => Search is { IsComplete: false };
+
+    /// <summary>The slaves on which the framework has something, or whose answer it waits for.</summary>
+    internal IEnumerable<SlaveId> SlavesInUse =>
+        _tasks.Slaves.Union(_offers.Slaves).Union(Operations.Slaves).Union(_asked.Keys).Union(_unlisted).Union(_reportedOutages.Keys);
+
+    internal IEnumerable<SlaveId> UnreachableSlaves => _outages.Keys;
+
+    internal bool KnowsAllTasks => _unlisted.Count == 0 && !IsSearching;
+
     /// <summary>Questions that wait for what slaves say.</summary>
     public int QuestionCount => _killedAnywhere.Count + _askedAnywhere.Count + _askedOfSlaves;
 
@@ -42,10 +59,36 @@ public sealed partial class FrameworkMachine
         }
     }
 
-    /// <summary>Asks every slave with tasks of the framework for them: one that was removed while its grain could not tell answers so.</summary>
+    /// <summary>As <see cref="AskAll"/>, but the census names the slaves, apart from those that are known already.</summary>
+    internal void BeginSearch(IEnumerable<SlaveId> known, FrameworkEffects effects)
+    {
+        Search = new();
+        Search.Asked.UnionWith(known.Concat(_tasks.Slaves));
+        AskAll(Search.Asked, effects);
+    }
+
+    internal void ContinueSearch(CensusPage page, double now, FrameworkEffects effects)
+    {
+        Search!.Advance(page);
+        foreach (var slave in page.Slaves)
+        {
+            AskOnce(slave, effects);
+        }
+
+        SettleIfAllListed(now, effects);
+    }
+
+    /// <summary>The number of the oldest session that anything on the slave rests on; 0 while a list is awaited.</summary>
+    internal long OldestSession(SlaveId slave) =>
+        _unlisted.Contains(slave) || _asked.ContainsKey(slave) || _outages.ContainsKey(slave) || _reportedOutages.ContainsKey(slave)
+            ? 0
+            : _tasks.Of(slave).Select(entry => entry.SlaveEpoch).Concat(_offers.Of(slave).Select(offer => offer.SlaveEpoch))
+                .Concat(Operations.SessionsOn(slave)).Select(epoch => epoch.Number).Append(long.MaxValue).Min();
+
+    /// <summary>Asks the slaves in use after the loss of a silo, because their grains may have forgotten the framework.</summary>
     public void AskSlaves(FrameworkEffects effects)
     {
-        foreach (var slave in _tasks.Slaves)
+        foreach (var slave in SlavesInUse)
         {
             effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));
         }
@@ -70,6 +113,20 @@ public sealed partial class FrameworkMachine
         }
 
         _unreminded = offering;
+    }
+
+    /// <summary>Waits for the list of a slave that the search has not asked yet. False if there is no need.</summary>
+    private bool AskOnce(SlaveId slave, FrameworkEffects effects)
+    {
+        if (Search?.Asked.Add(slave) != true)
+        {
+            return false;
+        }
+
+        _unlisted.Add(slave);
+        // The scheduler may be using new offers of this slave by now.
+        effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));
+        return true;
     }
 
     /// <summary>Of all that slaves said, only what has ended long ago stays.</summary>
@@ -98,6 +155,11 @@ public sealed partial class FrameworkMachine
             // Its slave decides, also of a task that is unknown here.
             var (target, kill) = (entry?.Task.SlaveId ?? slave!.Value, new FrameworkCall.Kill(task, policy));
             entry?.Kill = kill;
+            if (!known)
+            {
+                AskOnce(target, effects);
+            }
+
             effects.Calls.Add((target, kill));
             if (_outages.ContainsKey(target))
             {
@@ -117,6 +179,7 @@ public sealed partial class FrameworkMachine
     {
         if (asked.IsEmpty)
         {
+            _reconcilesFoundTasks = !KnowsAllTasks;
             foreach (var entry in _tasks.Values.Where(entry => entry.Task.State != TaskState.Unreachable))
             {
                 AnswerOrAsk(entry, now, effects);
@@ -149,7 +212,7 @@ public sealed partial class FrameworkMachine
     /// <summary>A new question changes nothing about those that wait: there may be many, and each is not worth a look at all of them.</summary>
     private void SettleIfAllListed(double now, FrameworkEffects effects)
     {
-        if (_unlisted.Count == 0)
+        if (KnowsAllTasks)
         {
             Settle(now, effects);
         }
@@ -178,6 +241,7 @@ public sealed partial class FrameworkMachine
     /// <summary>Answers the questions that name no slave, once every slave has told what it has.</summary>
     private void Settle(double now, FrameworkEffects effects)
     {
+        _reconcilesFoundTasks &= !KnowsAllTasks;
         foreach (var (task, policy) in _killedAnywhere.ToArray())
         {
             if (_tasks.TryGetValue(task, out var entry))
@@ -185,7 +249,7 @@ public sealed partial class FrameworkMachine
                 _killedAnywhere.Remove(task);
                 effects.Calls.Add((entry.Task.SlaveId, new FrameworkCall.Kill(task, policy)));
             }
-            else if (_unlisted.Count == 0)
+            else if (KnowsAllTasks)
             {
                 // An answer, not an end: the ID may be in use again before it arrives (rule 9.4; like 9.6 it is not acknowledged).
                 _killedAnywhere.Remove(task);
@@ -193,7 +257,7 @@ public sealed partial class FrameworkMachine
             }
         }
 
-        foreach (var task in _unlisted.Count > 0 ? [] : _askedAnywhere.ToArray())
+        foreach (var task in KnowsAllTasks ? _askedAnywhere.ToArray() : [])
         {
             _askedAnywhere.Remove(task);
             AnswerFound(task, null, ("Reconciliation: Task is unknown", TaskStatusReason.TaskUnknown), now, effects);
@@ -247,7 +311,10 @@ public sealed partial class FrameworkMachine
         if (!_asked.TryGetValue(slave, out var tasks))
         {
             _asked.Add(slave, tasks = []);
-            effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));
+            if (!AskOnce(slave, effects))
+            {
+                effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));
+            }
         }
 
         _askedOfSlaves += tasks.Add(task) ? 1 : 0;

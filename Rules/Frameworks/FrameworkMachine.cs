@@ -95,7 +95,9 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
             }
         }
 
-        var asked = new HashSet<SlaveId>();
+        _reconcilesFoundTasks = false;
+        // A search that begins with this subscription has just asked these.
+        HashSet<SlaveId> asked = Search is not null && epoch == _firstEpoch ? [.. Search.Asked] : [];
         foreach (var task in unfinished)
         {
             if (!_tasks.TryGetValue(task.TaskId, out var entry))
@@ -115,6 +117,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
             }
             else if (asked.Add(task.SlaveId))
             {
+                AskOnce(task.SlaveId, effects);
                 effects.Calls.Add((task.SlaveId, new FrameworkCall.ListTasks()));
             }
         }

@@ -26,6 +26,11 @@ internal sealed class InverseOfferBook(FrameworkId framework, Func<OfferId> newI
 
     public ImmutableArray<InverseOfferAnswer> Answers => [.. _agents.Values.Select(entry => entry.Answer).OfType<InverseOfferAnswer>()];
 
+    public IEnumerable<SlaveId> Slaves => _agents.Keys;
+
+    /// <summary>The number of the agent's session in which its notice was sent.</summary>
+    public long? SessionOf(SlaveId slave) => _agents.GetValueOrDefault(slave)?.Notice.Session;
+
     /// <summary>Says whether a scheduler takes inverse offers. One that leaves loses its inverse offers and filters.</summary>
     public void SetActive(bool isActive)
     {

@@ -22,6 +22,11 @@ public sealed class SlaveAdmissions(SlaveRecovery recovery, SlaveHolders holders
             holders.Forget(operation.Slave);
         }
 
+        if (operation is RegistryOperation.Remove || verdict is RegistryVerdict.Refused)
+        {
+            holders.ForgetSession(operation.Slave);
+        }
+
         // A repeated admission changes nothing: the registrar already waits for that agent, or the agent has registered.
         if (operation is RegistryOperation.Admit && verdict is RegistryVerdict.Mutated admitted)
         {
@@ -43,12 +48,17 @@ public sealed class SlaveAdmissions(SlaveRecovery recovery, SlaveHolders holders
     {
         if (isConfirmed && holders.MayRemove(slave, activation))
         {
+            holders.ForgetSession(slave);
             return true;
         }
 
         recovery.Await(slave, now);
         return false;
     }
+
+    /// <summary>The number of each slave's newest registration: 0 if it is unknown, and the highest number for a removed slave.</summary>
+    public ImmutableArray<long> ReadSessions(Registry registry, ImmutableArray<SlaveId> slaves) =>
+        [.. slaves.Select(slave => registry.Removed.Contains(slave) ? long.MaxValue : holders.SessionOf(slave))];
 
     /// <summary>Says whether a slave is admitted, without waiting for its agent.</summary>
     public static AdmitAnswer Describe(Registry registry, SlaveId slave, ImmutableArray<FrameworkId> frameworks) =>

@@ -11,14 +11,23 @@ public sealed class SlaveHolders
 {
     private readonly Dictionary<SlaveId, Epoch> _holders = [];
 
+    // Unlike a holder, the number of an agent's newest registration stays true when a silo is lost.
+    private readonly Dictionary<SlaveId, long> _sessions = [];
+
     /// <summary>It registers the slave's agent, under the number of the agent's registration. Says nothing if a later one was registered by then.</summary>
     public void Take(SlaveId slave, Epoch holder)
     {
+        _sessions[slave] = Math.Max(SessionOf(slave), holder.Number);
         if (!_holders.TryGetValue(slave, out var before) || before.Number <= holder.Number)
         {
             _holders[slave] = holder;
         }
     }
+
+    /// <summary>0 if this registrar has seen no registration of the slave.</summary>
+    public long SessionOf(SlaveId slave) => _sessions.GetValueOrDefault(slave);
+
+    public void ForgetSession(SlaveId slave) => _sessions.Remove(slave);
 
     /// <summary>False: another activation holds the slave.</summary>
     public bool MayRemove(SlaveId slave, Guid activation) => !_holders.TryGetValue(slave, out var holder) || holder.Activation == activation;

@@ -25,6 +25,12 @@ public sealed class FrameworkOperations(FrameworkId id, Func<Guid> newUuid)
     /// <summary>False for a scheduler that would not understand the statuses, or the resources that operations make.</summary>
     public bool IsUnderstood { get; private set; }
 
+    public IEnumerable<SlaveId> Slaves => _entries.Slaves;
+
+    /// <summary>The slave's sessions in which the operations without an outcome were sent or last listed.</summary>
+    public IEnumerable<Epoch> SessionsOn(SlaveId slave) =>
+        _entries.Of(slave).Where(entry => !entry.Record.HasOutcome).Select(entry => entry.SlaveEpoch);
+
     public ResourceFeatures Features(FrameworkInfo info) => !IsUnderstood ? ResourceFeatures.None
         : ResourceFeatures.Reservations
             | (info.Has(FrameworkCapabilityType.ReservationRefinement) ? ResourceFeatures.Refinement : ResourceFeatures.None)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Failover;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
@@ -49,6 +50,9 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
 
     /// <summary>Timeouts wait in the registrar's <see cref="RemovalQueue"/>.</summary>
     public bool IsRateLimited { get; init; }
+
+    /// <summary>Set this while a silo of 0.1.0 runs. Its framework grains rely on a list after every re-registration.</summary>
+    public bool ListsToAll { get; set; }
 
     public bool HasSession => _session is not null;
 
@@ -133,7 +137,7 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         _returning = IsUnreachable ? new ReturningAgent(registration, _holdings.Stored, effects) : null;
         if (_returning is null)
         {
-            Register(registration, readmission.Frameworks, effects);
+            Register(registration, readmission.Frameworks, ListsToAll, effects);
         }
     }
 
@@ -167,7 +171,8 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
         if (_returning is { } returned && !IsUnreachable)
         {
             _returning = null;
-            Register(returned.Registration, answer.Frameworks, effects);
+            // Every framework was told of the outage.
+            Register(returned.Registration, answer.Frameworks, listsToAll: true, effects);
             Machine!.Hear(effects);
             Machine.Report([.. returned.HeldFacts], effects);
         }
@@ -223,6 +228,8 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     {
         if (judgement.Ready == 0)
         {
+            // The list makes the framework repeat its calls at once.
+            Machine?.ListWhenHeard(submission.Framework.Id!.Value);
             return new(Receipt.Busy);
         }
 
@@ -261,6 +268,13 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     public OperationRefusal? Apply(OperationRecord record, double now, SlaveEffects effects) => Machine is { Connected: true } && !IsLeaving
         ? Machine.Operations.Apply(record, now, effects)
         : new(RefusalKind.Unavailable, "The agent is not connected. Try again when it has registered");
+
+    /// <inheritdoc cref="SlaveMachine.AnswerCensus"/>
+    internal CensusAnswer AnswerCensus(Epoch round, out bool needsPing)
+    {
+        needsPing = false;
+        return IsLeaving || IsUnreachable ? CensusAnswer.AskDirectly : Machine!.AnswerCensus(round, out needsPing);
+    }
 
     public LedgerReport ReportLedger() => Machine?.ReportLedger() ?? new() { SlaveId = id, Activation = activation, Version = 0 };
 
@@ -426,9 +440,14 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
     private static bool KeepsId(AgentRegistration registration, AdmitAnswer readmission) =>
         readmission.IsOutOfService || readmission.Retention is not null || SlaveHoldings.HasReservations(registration.Total ?? default);
 
-    private void Register(AgentRegistration registration, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
+    private void Register(AgentRegistration registration, ImmutableArray<FrameworkId> frameworks, bool listsToAll, SlaveEffects effects)
     {
         Machine!.Register(registration, _session!.Value, frameworks, effects);
+        foreach (var framework in listsToAll ? frameworks : [])
+        {
+            Machine.ListWhenHeard(framework);
+        }
+
         foreach (var framework in registration.Frameworks)
         {
             _holdings.Add(framework);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -34,10 +35,17 @@ public sealed partial class SlaveMachine
                     effects.Facts.Add((id, new SlaveFact.Rescinded(offer)));
                 }
 
-                // Before its registration the slave knows nothing; after it, it tells every framework.
+                // Before its registration the slave knows nothing; after it, it tells those that have asked.
+                ListWhenHeard(id);
                 if (Epoch != Epoch.None)
                 {
                     effects.Facts.Add((id, List(id)));
+                }
+
+                // A new activation of the framework returns the offers that were made to its predecessor.
+                if (OffersOf(id) is { OfferIds.IsEmpty: false } offers)
+                {
+                    effects.Facts.Add((id, offers));
                 }
 
                 break;
@@ -88,7 +96,7 @@ public sealed partial class SlaveMachine
             }
         }
 
-        // Before its agent registers it has nothing to answer; then it tells everybody.
+        // Before its agent registers it has nothing to answer; then it tells those that have asked.
         if (!asks || Epoch == Epoch.None)
         {
             return new CallsJudgement(CallsVerdict.Take, calls.Items.Length);
@@ -96,6 +104,20 @@ public sealed partial class SlaveMachine
 
         var ready = _witness.Ready(calls, out var isNew);
         return new CallsJudgement(ready == calls.Items.Length ? CallsVerdict.Take : isNew ? CallsVerdict.AskAgent : CallsVerdict.Wait, ready);
+    }
+
+    /// <param name="round">Names the question.</param>
+    /// <param name="needsPing">Ping the agent, pass its answer to <see cref="Back"/>, and ask again.</param>
+    internal CensusAnswer AnswerCensus(Epoch round, out bool needsPing)
+    {
+        needsPing = false;
+        if (_untold is not null)
+        {
+            return CensusAnswer.Pending;
+        }
+
+        var isConfirmed = _witness.Ready(new(round.Activation, round.Number, [new FrameworkCall.ListTasks()]), out needsPing) > 0;
+        return new(isConfirmed ? CensusState.Confirmed : CensusState.Pending, [.. Users]);
     }
 
     private void Kill(FrameworkId framework, FrameworkCall.Kill call, double now, SlaveEffects effects)

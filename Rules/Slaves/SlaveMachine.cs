@@ -23,7 +23,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private readonly AgentWitness _witness = new();
     private readonly Dictionary<(FrameworkId, TaskId), KillPolicy?> _earlyKills = [];
     private readonly HashSet<FrameworkId> _offeredTo = [];
-    private HashSet<FrameworkId>? _untold;
+
+    // The frameworks that get a list when the agent is next heard for the first time in a session. Null from then on.
+    private HashSet<FrameworkId>? _untold = [];
     private LedgerReport? _lastReport;
     private ImmutableArray<TaskSummary> _history = [];
 
@@ -53,6 +55,12 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public IEnumerable<FrameworkId> Holders => _ledger.Holders;
 
+    /// <summary>The frameworks with tasks, executors, offers or operations here.</summary>
+    public IEnumerable<FrameworkId> Users => Held.Count == 0 && _tasks.IsEmpty && _executors.IsEmpty && Operations.Records.Count == 0
+        ? []
+        : Holders.Union(_tasks.Frameworks()).Union(_executors.Frameworks)
+            .Union(Operations.Records.Select(record => record.FrameworkId).OfType<FrameworkId>());
+
     /// <summary>The scheduled maintenance, which each offer shows.</summary>
     public Unavailability? Unavailability { get; internal set; }
 
@@ -72,10 +80,13 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// </summary>
     /// <param name="registration">The whole truth.</param>
     /// <param name="epoch">Of the new session.</param>
-    /// <param name="frameworks">All that the cluster knows: also those without a task here learn so, unless the slave is new and they cannot believe otherwise.</param>
+    /// <param name="frameworks">All that the cluster knows. The history of others is dropped.</param>
     /// <param name="effects">Filled.</param>
     public void Register(AgentRegistration registration, Epoch epoch, ImmutableArray<FrameworkId> frameworks, SlaveEffects effects)
     {
+        // The agent may have lost all that a framework had here.
+        _untold ??= [];
+        _untold.UnionWith(Users);
         RescindAll(effects);
         var killed = KillsAsked();
         Info = registration.Info;
@@ -113,13 +124,16 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         }
 
         EndTasks(effects);
-        _untold = [.. registration.IsFirst ? [] : frameworks, .. _tasks.Frameworks(), .. _executors.Frameworks];
+        _untold.UnionWith(Users);
         _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(OfThisSlave)];
         if (registration.IsFirst)
         {
             Hear(effects);
         }
     }
+
+    /// <summary>If the agent has yet to be heard in its session, the framework then gets a list even without tasks here.</summary>
+    public void ListWhenHeard(FrameworkId framework) => _untold?.Add(framework);
 
     /// <summary>The agent does not answer: nothing more is offered.</summary>
     public void Disconnect(SlaveEffects effects)
@@ -129,7 +143,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         RescindAll(effects);
     }
 
-    /// <summary>The agent is heard in its session, for the first time or again: it may be offered. The first time every framework is told of its tasks here.</summary>
+    /// <summary>The agent is heard, so it may be offered. The first time in a session, its frameworks get their lists.</summary>
     public void Hear(SlaveEffects effects)
     {
         Connected = true;
@@ -166,7 +180,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     {
         Disconnect(effects);
         Leave(frameworks, new SlaveFact.SlaveLost(Info.Hostname) { UnreachableSince = since }, effects);
-        (Removing, Epoch) = (false, Epoch.None);
+        (Removing, Epoch, _untold) = (false, Epoch.None, []);
     }
 
     private void Leave(ImmutableArray<FrameworkId> frameworks, SlaveFact.SlaveLost lost, SlaveEffects effects)
@@ -245,7 +259,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     {
         foreach (var framework in _offeredTo)
         {
-            effects.Facts.Add((framework, new SlaveFact.OffersStand(Epoch, [.. _ledger.Offers(framework).Select(offer => offer.Id)])));
+            effects.Facts.Add((framework, OffersOf(framework)));
         }
 
         _offeredTo.Clear();
@@ -328,6 +342,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     private bool IsOutdated(ReadOnlySpan<OfferRequest> requests) =>
         requests is [{ Basis: { } basis }, ..] && (basis.Activation != activation || basis.Number != _lastReport?.Version);
+
+    private SlaveFact.OffersStand OffersOf(FrameworkId framework) => new(Epoch, [.. _ledger.Offers(framework).Select(offer => offer.Id)]);
 
     private SlaveFact.TasksListed List(FrameworkId framework)
     {

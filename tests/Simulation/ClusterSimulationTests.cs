@@ -35,6 +35,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     }
 
     [Theory, Trait("Invariant", "3 no rogue slaves"), Trait("Invariant", "5 no lost word")]
+    [InlineData(3003)]
     [InlineData(12964)]
     [InlineData(17065)]
     [InlineData(30052)]

@@ -1,5 +1,6 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Bench.Simulation.Cluster;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -11,6 +12,23 @@ namespace MesosOrleans.Tests.Simulation;
 /// <summary>Ways to break the rules of a cluster, each of which the simulator has to notice. They exist here only.</summary>
 internal static class PlantedClusterFault
 {
+    public static readonly IReadOnlyDictionary<string, ClusterMachinery> OfFailover = new Dictionary<string, ClusterMachinery>
+    {
+        ["5: a framework never learns that a slave has registered without telling it"] = new()
+        {
+            Sessions = sessions => [.. sessions.Select(_ => 0L)],
+        },
+        ["7: the census does not wait for absent agents"] = new()
+        {
+            Census = answer => answer.State == CensusState.Pending ? answer with { State = CensusState.Confirmed } : answer,
+        },
+        ["7: a slave names only one of its frameworks to the census"] = new()
+        {
+            Census = answer => answer with { Frameworks = [.. answer.Frameworks.Take(1)] },
+        },
+        ["7: a framework does not wait for the census"] = new() { CensusPage = page => page with { IsComplete = true } },
+    };
+
     public static readonly IReadOnlyDictionary<string, ClusterMachinery> All = new Dictionary<string, ClusterMachinery>
     {
         ["3: a removed slave is readmitted"] = new()

@@ -72,7 +72,7 @@ internal sealed class AgentMachine
         _cluster.Model.Uses(Name, Used, Total);
         _cluster.World.After(_cluster.World.Between(10, 2_000), () => Change(id, task.TaskId, launch, TaskState.Running));
         // A service runs until it is killed.
-        if (!task.Labels.IsEmpty)
+        if (!task.Labels.IsEmpty || _cluster.Scenario.IsSteady)
             return;
         _cluster.World.After(_cluster.World.Between(1_000, 40_000), () => Change(id, task.TaskId, launch, _cluster.Chance(70) ? TaskState.Finished : TaskState.Failed));
     }

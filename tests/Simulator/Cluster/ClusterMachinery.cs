@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
@@ -31,6 +32,15 @@ internal sealed record ClusterMachinery
 
     /// <summary>What a slave grain does with a framework's calls.</summary>
     public Func<CallsJudgement, Batch<FrameworkCall>, CallsJudgement> Judge { get; init; } = (judged, _) => judged;
+
+    /// <summary>What the census hears from a slave.</summary>
+    public Func<CensusAnswer, CensusAnswer> Census { get; init; } = answer => answer;
+
+    /// <summary>What a framework grain reads from the census.</summary>
+    public Func<CensusPage, CensusPage> CensusPage { get; init; } = page => page;
+
+    /// <summary>What a framework grain hears from the registrar about the sessions of its slaves.</summary>
+    public Func<ImmutableArray<long>, ImmutableArray<long>> Sessions { get; init; } = sessions => sessions;
 
     /// <summary>What the allocator hears of a ledger.</summary>
     public Func<LedgerReport, LedgerReport> Report { get; init; } = report => report;

@@ -20,6 +20,8 @@ internal enum ClusterStepKind
     CutScheduler,
     Teardown,
     RebootKeepingDisk,
+    LoseSlaveGrain,
+    LoseFrameworkGrain,
 }
 
 /// <param name="At">When it begins.</param>
@@ -57,6 +59,12 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
     /// <summary>Machines have disks, and frameworks and an operator make reservations and volumes.</summary>
     public bool HasOperations { get; init; }
 
+    /// <summary>Tasks never end, and schedulers neither kill them nor ask about them.</summary>
+    public bool IsSteady { get; init; }
+
+    /// <summary>Until then the grains act as they do beside a silo of 0.1.0: every slave and every framework speak to each other.</summary>
+    public TimeSpan UpgradedAt { get; init; }
+
     /// <summary>Until then there are troubles; then everything heals.</summary>
     public TimeSpan Troubled { get; init; } = TimeSpan.FromSeconds(70);
 
@@ -85,7 +93,26 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
             HasOperations = seed % 5 == 3,
         };
         scenario = random.Next(3) == 0 ? scenario.WithLateNews(random) : scenario;
-        return random.Next(3) == 0 ? scenario.WithPartitions(random) : scenario;
+        scenario = random.Next(3) == 0 ? scenario.WithPartitions(random) : scenario;
+        scenario = random.Next(3) == 0 ? scenario.WithLostGrains(random) : scenario;
+        return random.Next(8) == 0 ? scenario with { UpgradedAt = At(random, whiles) } : scenario;
+    }
+
+    /// <summary>A framework loses its scheduler and its grain at once, so only the census can find its tasks.</summary>
+    public static ClusterScenario Failovers(int seed)
+    {
+        var random = new Random(seed);
+        var scenario = Of(seed).WithLostGrains(random);
+        var steps = scenario.Steps.ToList();
+        for (var at = TimeSpan.FromSeconds(10); at.TotalSeconds < 60; at += TimeSpan.FromSeconds(random.Next(8, 20)))
+        {
+            var framework = random.Next(scenario.Frameworks.Length);
+            steps.Add(new(at, ClusterStepKind.LoseSlaveGrain, random.Next(scenario.Slaves), default));
+            steps.Add(new(at, ClusterStepKind.LoseFrameworkGrain, framework, default));
+            steps.Add(new(at, ClusterStepKind.CrashScheduler, framework, TimeSpan.FromMilliseconds(100)));
+        }
+
+        return scenario with { Steps = [.. steps.OrderBy(step => step.At)] };
     }
 
     /// <summary>A cluster of 2,000 slaves, a part of which has trouble.</summary>
@@ -141,6 +168,23 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
             Frameworks = [.. Frameworks.Select((plan, i) => plan with { IsPartitionAware = i != 1 })],
             Steps = [.. Steps.Concat(outages).OrderBy(step => step.At)],
         };
+    }
+
+    /// <summary>Grains end while their silos live, so the registrar wakes nobody. An agent may restart at the same moment.</summary>
+    private ClusterScenario WithLostGrains(Random random)
+    {
+        var steps = Steps.ToList();
+        for (var i = random.Next(1, 4); i > 0; i--)
+        {
+            var (at, slave) = (TimeSpan.FromMilliseconds(random.Next(3_000, 68_000)), random.Next(Slaves));
+            steps.Add(new(at, ClusterStepKind.LoseSlaveGrain, slave, default));
+            if (random.Next(2) == 0)
+                steps.Add(new(at, ClusterStepKind.LoseFrameworkGrain, random.Next(Frameworks.Length), default));
+            if (random.Next(2) == 0)
+                steps.Add(new(at + TimeSpan.FromMilliseconds(1), ClusterStepKind.CrashAgent, slave, TimeSpan.FromSeconds(1)));
+        }
+
+        return this with { Steps = [.. steps.OrderBy(step => step.At)] };
     }
 
     private static FrameworkPlan Plan(Random random, int tasks) => new(

@@ -21,6 +21,15 @@ internal sealed class ClusterTroubles(SimulatedCluster cluster, IReadOnlyList<Ag
             case ClusterStepKind.MisjudgeSilo:
                 cluster.Silos.Misjudge(step.Actor, step.Lasts);
                 break;
+            case ClusterStepKind.LoseSlaveGrain when machines[step.Actor].Agent?.Id is { } slave:
+                cluster.Trace?.Invoke($"the grain of {slave} moves");
+                cluster.Silos.Find(slave)?.Deactivate();
+                cluster.Silos.Serving(slave);
+                break;
+            case ClusterStepKind.LoseFrameworkGrain:
+                cluster.Trace?.Invoke($"the grain of {users[step.Actor].Id} ends");
+                cluster.Silos.Find(users[step.Actor].Id)?.Deactivate();
+                break;
             case ClusterStepKind.CrashAgent:
                 machines[step.Actor].CrashAgent(step.Lasts);
                 break;

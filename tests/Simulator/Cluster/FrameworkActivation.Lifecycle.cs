@@ -18,6 +18,7 @@ internal sealed partial class FrameworkActivation
 
         Machine.Tick(_effects);
         CarryOut();
+        Audit();
         if (FrameworkTenure.ExcludeDowntime(_state, mastersWereDown: false, World.GetUtcNow()) && !Persist(_ => { }))
             return;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Allocation;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -16,6 +17,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     private readonly Dictionary<SlaveId, SimulatedLine<FrameworkCall>> _slaves = [];
     private readonly DeferredOverrulings _deferredOverrulings = new();
     private readonly FrameworkLifecycle _lifecycle;
+    private readonly SessionAudit _audit;
     private FrameworkState _state;
     private int _version;
     private SchedulerLine? _scheduler;
@@ -28,6 +30,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         Read();
         Machine = new FrameworkMachine(id, World.Draw);
         _lifecycle = new FrameworkLifecycle(id, Machine);
+        _audit = new SessionAudit(Machine);
         Every(FrameworkPings.Interval, Tick);
     }
 
@@ -130,7 +133,9 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 
     private SubscribeAnswer? Subscribe(SchedulerSubscription subscription, SchedulerProcess scheduler, ImmutableArray<SlaveId> admitted, bool isRegistered)
     {
-        HashSet<SlaveId> slaves = _lifecycle.NeedsSlaveList(Stored, subscription) ? [.. admitted] : [];
+        _lifecycle.UsesCensus = Cluster.IsUpgraded;
+        HashSet<SlaveId> slaves =
+            [.. _lifecycle.NeedsSlaveList(Stored) ? admitted : admitted.Intersect(subscription.Unfinished.Select(task => task.SlaveId))];
         var plan = _lifecycle.PlanSubscription(Stored, subscription, isRegistered, Cluster.Settings);
         if (plan.Refusal is { } refusal)
             return new SubscribeAnswer { Error = refusal };
@@ -146,7 +151,41 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         _lifecycle.OpenSession(subscription, plan, epoch, slaves, Cluster.Now, _effects);
         CarryOut();
         TellAllocator();
+        if (plan.AsksAllSlaves)
+            ReadCensus();
         return new SubscribeAnswer { Epoch = epoch };
+    }
+
+    private void ReadCensus()
+    {
+        if (Machine.Search is not { IsComplete: false, Cursor: var cursor } search)
+            return;
+        Ask(
+            () => Cluster.Silos.Census().Answers(census => census.Read(Id, cursor)),
+            page =>
+            {
+                if (FrameworkTenure.HasEnded(_state))
+                    return;
+                Machine.ContinueSearch(Cluster.Machinery.CensusPage(page), Cluster.Now, _effects);
+                CarryOut();
+                After(search.NextPause(), ReadCensus);
+            },
+            ReadCensus);
+    }
+
+    private void Audit()
+    {
+        if (!Cluster.IsUpgraded || _audit.NextBatch() is not { IsEmpty: false } batch)
+            return;
+        Ask(
+            () => Cluster.Silos.Registrar().Answers(registrar => registrar.ReadSessions(batch)),
+            sessions =>
+            {
+                if (FrameworkTenure.HasEnded(_state))
+                    return;
+                _audit.Compare(batch, Cluster.Machinery.Sessions(sessions), slave => _slaves.GetValueOrDefault(slave)?.Count > 0, _effects);
+                CarryOut();
+            });
     }
 
     private SimulatedLine<SchedulerEvent> LineTo(SchedulerProcess scheduler, Epoch epoch) => new(

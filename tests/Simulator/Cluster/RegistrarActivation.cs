@@ -81,6 +81,8 @@ internal sealed class RegistrarActivation : SimulatedActivation
     public AdmitAnswer Await(SlaveId slave) =>
         WithRetention(_admissions.Await(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks], World.GetUtcNow()));
 
+    public ImmutableArray<long> ReadSessions(ImmutableArray<SlaveId> slaves) => _admissions.ReadSessions(Cluster.Records.Registry, slaves);
+
     public void Find(SlaveId slave, Action<SlaveInfo?> answer) => Confirmed(() => answer(InfoOf(slave)));
 
     public void Read(Action<RegistryReading> answer) => Confirmed(() =>

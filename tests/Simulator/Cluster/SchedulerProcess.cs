@@ -194,6 +194,8 @@ internal sealed class SchedulerProcess
                 Answer(offer);
         }
 
+        if (_cluster.Scenario.IsSteady)
+            return;
         if (_user.Open.Count > 0 && _cluster.Chance(_user.IsContent ? 20 : _user.IsService ? 0 : 5))
         {
             var launch = _user.Open.ElementAt(_cluster.World.Random.Next(_user.Open.Count));

@@ -14,12 +14,15 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
     /// <summary>Whose call is being routed.</summary>
     public SimulatedProcess? Caller { get; private set; }
 
+    public long Calls { get; private set; }
+
     /// <param name="from">Who asks.</param>
     /// <param name="route">Looked up when the message arrives; null: nobody is there.</param>
     /// <param name="answered">The first answer, in the asker's process.</param>
     /// <param name="failed">No answer came in time; what became of the question is unknown.</param>
     public void Call<T>(SimulatedProcess from, Func<Route<T>?> route, Action<T> answered, Action? failed = null)
     {
+        Calls++;
         var open = true;
         Carry(from, () =>
         {

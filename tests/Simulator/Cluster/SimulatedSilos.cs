@@ -18,6 +18,7 @@ internal sealed class SimulatedSilos
     private readonly Dictionary<(SimulatedProcess Silo, SimulatedProcess Dead), TimeSpan> _hearsAt = [];
     private RegistrarActivation? _registrar;
     private AllocatorActivation? _allocator;
+    private CensusActivation? _census;
     private int _names;
 
     public SimulatedSilos(SimulatedCluster cluster, int count)
@@ -47,6 +48,8 @@ internal sealed class SimulatedSilos
     public RegistrarActivation Registrar() => _registrar ??= new RegistrarActivation(_cluster, Place());
 
     public AllocatorActivation Allocator() => _allocator ??= new AllocatorActivation(_cluster, Place());
+
+    public CensusActivation Census() => _census ??= new CensusActivation(_cluster, Place());
 
     public SlaveActivation Slave(SlaveId id)
     {
@@ -152,6 +155,8 @@ internal sealed class SimulatedSilos
             _registrar = null;
         if (_allocator?.Silo == silo)
             _allocator = null;
+        if (_census?.Silo == silo)
+            _census = null;
         foreach (var member in _members)
             _hearsAt[(member, silo)] = _cluster.World.Now + (_cluster.Scenario.NewsIsLate && _cluster.Chance(50) ? _cluster.World.Between(8_000, LateNews) : _cluster.World.Between(0, 3_000));
         foreach (var slave in _slaves.Values.Where(slave => slave.Silo == silo).ToArray())

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
@@ -93,27 +94,27 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         return Receipt.Taken;
     }
 
-    public void Submit(FrameworkSubmission submission, Action<Receipt> answer, Action done)
-    {
-        if (!_lifecycle.NeedsLookup)
+    public void Submit(FrameworkSubmission submission, Action<Receipt> answer, Action done) => LookUp(
+        () =>
         {
             answer(Submit(submission));
             done();
-            return;
-        }
+        },
+        done);
 
-        Ask(
-            () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<SlaveInfo?> reply) => registrar.Find(Id, reply)),
-            found =>
-            {
-                _lifecycle.RecordLookup(found);
-                if (Machine is not null)
-                    Await();
-                answer(Submit(submission));
-                done();
-            },
-            done);
-    }
+    public void ListFrameworks(Epoch round, Action<CensusAnswer> answer) => LookUp(() =>
+    {
+        var answered = _lifecycle.AnswerCensus(round, out var needsPing);
+        if (needsPing)
+        {
+            Ping();
+            After(TimeSpan.FromMilliseconds(50), () => ListFrameworks(round, answer));
+        }
+        else
+        {
+            answer(answered);
+        }
+    });
 
     public LedgerReport Offer(ImmutableArray<OfferRequest> requests)
     {
@@ -181,11 +182,36 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             line.Close();
     }
 
+    private void LookUp(Action next, Action? failed = null)
+    {
+        if (!_lifecycle.NeedsLookup)
+        {
+            next();
+            return;
+        }
+
+        Ask(
+            () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<SlaveInfo?> reply) => registrar.Find(Id, reply)),
+            found =>
+            {
+                if (_lifecycle.NeedsLookup)
+                {
+                    _lifecycle.RecordLookup(found);
+                    if (Machine is not null)
+                        Await();
+                }
+
+                next();
+            },
+            failed);
+    }
+
     private RegisterAnswer OpenSession(AgentRegistration registration, AdmitAnswer admitted, AgentProcess agent)
     {
         var epoch = new Epoch(World.Draw(), registration.Number);
         _agent?.Commands.Close();
         _agent = (epoch, agent, new SimulatedLine<AgentCommand>(World, Silo, (batch, receipt) => Deliver(agent, epoch, batch, receipt), _ => { }), new Inbox());
+        _lifecycle.ListsToAll = !Cluster.IsUpgraded;
         _lifecycle.OpenSession(Cluster.Machinery.Hear(registration), epoch, Cluster.Machinery.Readmitted(admitted), _effects);
         Cluster.Trace?.Invoke($"{Id} registers in {Silo.Name} with {registration.Tasks.Length} tasks, epoch {epoch.Number}");
         CarryOut();

@@ -208,10 +208,13 @@ public sealed class SlaveMachineOfferTests
     [Fact]
     public void A_framework_that_only_asks_about_tasks_keeps_its_offers()
     {
-        _slave.Offer(Ann, "cpus:1");
+        var offer = _slave.Offer(Ann, "cpus:1");
         _slave.Submit(Ann, new FrameworkCall.ListTasks(KeepsOffers: true));
 
-        Assert.IsType<SlaveFact.TasksListed>(Assert.Single(_slave.Facts).Fact);
+        Assert.Collection(
+            _slave.Facts.Select(told => told.Fact),
+            fact => Assert.IsType<SlaveFact.TasksListed>(fact),
+            fact => Assert.Equal([offer.Id], Assert.IsType<SlaveFact.OffersStand>(fact).OfferIds));
         Assert.Equal(Resources.Parse("cpus:1"), _slave.View().Offered);
     }
 

@@ -28,10 +28,11 @@ public sealed class SlaveMachineSessionTests
     }
 
     [Fact]
-    public void A_registration_lists_tasks_and_waiting_updates_to_every_framework_also_to_those_without_a_task()
+    public void A_registration_lists_tasks_and_waiting_updates_to_its_frameworks_and_to_those_that_have_asked()
     {
-        var slave = new ASlave().Register(
-            [ASlave.Shown(Ann, "t")], [ASlave.Update(Ann, "t", TaskState.Running, 1), ASlave.Update(Ann, "nobody's", TaskState.Running, 2)], null, Bob);
+        var slave = new ASlave().Submit(Bob, new FrameworkCall.ListTasks()).Register(
+            [ASlave.Shown(Ann, "t")], [ASlave.Update(Ann, "t", TaskState.Running, 1), ASlave.Update(Ann, "nobody's", TaskState.Running, 2)],
+            null, Bob, new FrameworkId("stranger"));
 
         var lists = slave.Facts.ToDictionary(fact => fact.Framework, fact => Assert.IsType<SlaveFact.TasksListed>(fact.Fact));
         Assert.Equal([Ann, Bob], lists.Keys.OrderBy(id => id.Value));
@@ -68,7 +69,7 @@ public sealed class SlaveMachineSessionTests
         Assert.False(slave.Machine.ReportLedger().Active);
 
         slave.Step(slave.Machine.Hear);
-        Assert.Equal([Ann, Bob], slave.Facts.Where(fact => fact.Fact is SlaveFact.TasksListed).Select(fact => fact.Framework).OrderBy(id => id.Value));
+        Assert.Equal([Ann], slave.Facts.Where(fact => fact.Fact is SlaveFact.TasksListed).Select(fact => fact.Framework));
         Assert.Empty(slave.Step(slave.Machine.Hear).Facts);
     }
 
