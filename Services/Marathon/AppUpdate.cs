@@ -29,6 +29,11 @@ internal static class AppUpdate
         return app.With([.. update.Select(one => (one.Key, one.Value?.DeepClone()))]);
     }
 
+    /// <summary>Whether an update asks for an earlier version and other changes. In a whole app, the version is only a report.</summary>
+    public static bool MixesVersions(ServiceDefinition stored, JsonFields update) =>
+        update.Text("version") is { } version && MarathonJson.ParseTime(version) != stored.Version
+        && update.Names.Except(["id", "version"]).Any() && !update.Names.Intersect(["cmd", "args", "container", "versionInfo"]).Any();
+
     /// <summary>The edit that puts a definition, unless the service has changed since <paramref name="stored"/> was read.</summary>
     public static ServiceEdit Edit(ServiceDefinition? stored, ServiceDefinition next) => new()
     {

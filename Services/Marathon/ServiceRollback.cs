@@ -17,9 +17,9 @@ internal static class ServiceRollback
         .Select(old => old.EveryAgent == current.EveryAgent ? old with { Instances = current.Instances } : old)
         .FirstOrDefault(old => !JsonNode.DeepEquals(AppWriter.WriteSettings(old), AppWriter.WriteSettings(current)));
 
-    /// <summary>Leaves out the versions whose deployment is known to have failed or been undone.</summary>
+    /// <summary>Leaves out the versions whose deployment is known to have failed or been cancelled.</summary>
     public static IEnumerable<ServiceDefinition> WithoutFailed(IEnumerable<ServiceDefinition> versions, IEnumerable<Deployment> history) =>
         versions.ExceptBy(
-            history.Where(one => one.State == DeploymentState.Failed || one.RevertedBy is not null).Select(one => one.Version),
+            history.Where(one => one.State is DeploymentState.Failed or DeploymentState.Cancelled).Select(one => one.Version),
             version => version.Version);
 }

@@ -18,7 +18,10 @@ internal enum Embed
 /// <summary>Writes the state of apps and their tasks.</summary>
 internal static class StatusWriter
 {
-    public static Embed ParseEmbed(IEnumerable<string> names) => names.Aggregate(Embed.None, (all, name) => all | name.Split('.')[^1] switch
+    public static Embed ParseEmbed(IEnumerable<string> names) =>
+        names.SelectMany(list => list.Split(',')).Aggregate(Embed.None, (all, name) => all | ParseOneEmbed(name));
+
+    private static Embed ParseOneEmbed(string name) => name.Split('.')[^1] switch
     {
         "tasks" => Embed.Tasks,
         "readiness" => Embed.Readiness,
@@ -28,7 +31,7 @@ internal static class StatusWriter
         "counts" or "deployments" => Embed.None,
         _ => throw new MarathonException(
             400, $"embed is '{name}': expected 'apps.' and tasks, counts, deployments, readiness, lastTaskFailure, failures or taskStats"),
-    });
+    };
 
     public static JsonObject App(ServiceStatus app, Embed embed, DateTimeOffset now, bool extras = false) =>
         AppWriter.Write(app.Definition, extras).With(

@@ -52,6 +52,8 @@ internal sealed class AppRoutes(MarathonRequest request)
             var isSame = ServiceIds.Resolve(named) == id || ServiceIds.Resolve(named, ServiceIds.Parent(id)) == id;
             given.Check(isSame, "id", $"is '{named}', but the URL names '{id}'");
 
+            var isMixed = stored is not null && AppUpdate.MixesVersions(stored, given);
+            given.Check(!isMixed, "version", "must be given alone to go back to it: make the other changes afterwards");
             var whole = given.Names.Except(["id"]).SequenceEqual(["version"]) && given.Text("version") is { } version
                 ? AppWriter.WriteSettings(await _scheduler.Version(id, version))
                 : partial && stored is not null ? AppUpdate.Merge(stored, update) : update.DeepClone().AsObject();

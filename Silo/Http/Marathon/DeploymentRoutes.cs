@@ -23,6 +23,8 @@ internal sealed class DeploymentRoutes(MarathonRequest request)
     {
         switch (request.Method, request.Parts)
         {
+            case ("GET", []) when request.Values("embed").FirstOrDefault(name => name != "lastUnusedOffers") is { } unknown:
+                throw new MarathonException(400, $"embed is '{unknown}': expected lastUnusedOffers");
             case ("GET", []):
                 var waiting = (await _scheduler.Read()).Services.Where(app => app.Queue is not null);
                 return Json(Fields(("queue", waiting.ToJson(app => StatusWriter.Queue(app.Definition, app.Queue!, request.Now)))));

@@ -39,11 +39,28 @@ public sealed class MarathonStatusTests
     }
 
     [Fact]
-    public void A_rollback_skips_failed_and_merely_scaled_versions_and_keeps_the_scale()
+    public void Every_embed_value_is_used_or_refused()
+    {
+        Assert.Equal(Embed.Tasks | Embed.Readiness, StatusWriter.ParseEmbed(["apps.tasks,apps.counts", "app.readiness"]));
+        Assert.Equal(400, Assert.Throws<MarathonException>(() => StatusWriter.ParseEmbed(["apps.task,apps.counts"])).Status);
+    }
+
+    [Theory]
+    [InlineData("'version':'1969-01-01T00:00:00.000Z','instances':2", true)]
+    [InlineData("'version':'1969-01-01T00:00:00.000Z','id':'web'", false)]
+    [InlineData("'version':'1969-01-01T00:00:00.000Z','cmd':'serve','instances':2", false)]
+    [InlineData("'version':'1970-01-01T00:00:00.000Z','instances':2", false)]
+    public void An_earlier_version_cannot_be_combined_with_a_partial_update(string fields, bool isMixed) => Assert.Equal(
+        isMixed, AppUpdate.MixesVersions(App() with { Version = DateTimeOffset.UnixEpoch }, new(Document(fields), "", new())));
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void A_rollback_skips_failed_cancelled_and_merely_scaled_versions_and_keeps_the_scale(bool failed)
     {
         ServiceDefinition[] given = [App("'cmd':'old'"), App(), App("'cmd':'broken'"), App(), App("'instances':5")];
         var versions = given.Select((app, day) => app with { Version = DateTimeOffset.UnixEpoch.AddDays(day) }).ToList();
-        Deployment[] history = [new() { Id = "d", Version = versions[2].Version, State = DeploymentState.Failed }];
+        var state = failed ? DeploymentState.Failed : DeploymentState.Cancelled;
+        Deployment[] history = [new() { Id = "d", Version = versions[2].Version, State = state }];
         var target = ServiceRollback.Previous(versions[^1], ServiceRollback.WithoutFailed(versions, history))!;
         Assert.Equal(("old", 5), (target.Task.Cmd, target.Instances));
     }
