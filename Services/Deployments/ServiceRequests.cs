@@ -39,9 +39,7 @@ internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deploy
 
     public ServiceResult Cancel(string id, bool revert, string? principal) => Steer(id, principal, deployment =>
     {
-        var targets = deployment.Record.Actions.Select(action => (action.ServiceId, action.Type == DeploymentActionType.Stop
-            ? action.From
-            : table.Services[action.ServiceId].Record.CanaryBase ?? action.From));
+        var targets = deployment.Record.Actions.Select(action => (action.ServiceId, UndoTarget(deployment.Record, action)));
         var result = revert ? Start(deployments.PlanRevert(deployment, targets, principal)) : null;
         if (result?.Refusal is null)
         {
@@ -89,7 +87,22 @@ internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deploy
         var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
         return Forbidden(plan.Change.Principal, plan.Edits.Select(edit => edit.After).Concat(touched.SelectMany(InUse)))
-            ?? deployments.Start(plan);
+            ?? Unlaunchable(plan) ?? deployments.Start(plan);
+    }
+
+    private ServiceResult? Unlaunchable(ChangePlan plan) =>
+        plan.Edits.Select(edit => edit.After is { } after ? access.LaunchError(after.Task) : null)
+            .FirstOrDefault(error => error is not null) is { } message ? Refusals.Of(ServiceRefusal.Forbidden, message) : null;
+
+    /// <summary>A forced change may have replaced a configuration that never became available. Undoing it skips that one.</summary>
+    private DateTimeOffset? UndoTarget(Deployment deployment, DeploymentAction action)
+    {
+        var service = table.Services[action.ServiceId];
+        var isUnproven = deployment.Reverts is null && service.Find(service.Record.StableVersion) is { } stable
+            && service.Find(action.From) is { } former && former.ConfigVersion != stable.ConfigVersion;
+        return action.Type == DeploymentActionType.Stop
+            ? action.From
+            : service.Record.CanaryBase ?? (isUnproven ? service.Record.StableVersion : action.From);
     }
 
     /// <summary>The versions that a change may stop, or start by failing.</summary>

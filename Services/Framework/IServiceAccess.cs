@@ -8,4 +8,7 @@ internal interface IServiceAccess
 
     /// <summary>Why the principal may not run such tasks, or null if it may.</summary>
     string? Refusal(string? principal, TaskTemplate task, bool hasVolumes);
+
+    /// <summary>Why the silos' flags let nobody launch such tasks, or null. They can still be stopped or replaced.</summary>
+    string? LaunchError(TaskTemplate task);
 }

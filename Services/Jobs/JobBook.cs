@@ -132,7 +132,9 @@ internal sealed class JobBook : IWorkload
             return JobResult.Refused(ServiceRefusal.NotFound, $"Job '{change.Id}' does not exist");
         }
 
-        if ((Denial(job?.Definition) ?? Denial(change.Definition)) is { } denial)
+        var launched = change.Action == JobAction.StartRun ? job!.Definition : change.Definition;
+        var launchError = launched is null ? null : _access.LaunchError(launched.Task);
+        if ((Denial(job?.Definition) ?? Denial(change.Definition) ?? launchError) is { } denial)
         {
             return JobResult.Refused(ServiceRefusal.Forbidden, denial);
         }

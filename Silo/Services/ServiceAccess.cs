@@ -18,14 +18,13 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes)
     {
         if (!MayChange(principal)) return "This cluster requires authentication: give a credential";
-        if (!settings.RootSubmissions && UserOf(task) == FrameworkValidation.Root)
-        {
-            return "Not authorized to launch as user 'root', because --root_submissions is off: set 'user'";
-        }
-
-        return ValidateRole(task.Role) ?? RoleRefusal(principal, task.Role) ?? Denial(AclAction.RunTasks, principal, "user", UserOf(task))
+        return RoleRefusal(principal, task.Role) ?? Denial(AclAction.RunTasks, principal, "user", UserOf(task))
             ?? (hasVolumes ? VolumeRefusal(principal, task.Role) : null);
     }
+
+    public string? LaunchError(TaskTemplate task) => !settings.RootSubmissions && UserOf(task) == FrameworkValidation.Root
+        ? "Not authorized to launch as user 'root', because --root_submissions is off: set 'user'"
+        : ValidateRole(task.Role);
 
     public string? ValidateRole(string role) => FrameworkValidation.JudgeRole(role, settings);
 

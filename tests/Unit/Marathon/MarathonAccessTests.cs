@@ -31,12 +31,19 @@ public sealed class MarathonAccessTests
     public void View_rules_hide_a_service(string action, string objects) =>
         Assert.Equal((true, false), (Denying(action, objects).Shows("ada", Web), Denying(action, objects).Shows("bob", Web)));
 
+    [Fact]
+    public void A_change_needs_a_login_if_frameworks_do() =>
+        Assert.Contains("requires authentication", Denying("run_tasks", "users").Refusal(null, Web, false), StringComparison.Ordinal);
+
     [Theory]
-    [InlineData(null, "www", "*", "requires authentication")]
-    [InlineData("ada", "root", "*", "--root_submissions")]
-    [InlineData("ada", "www", "a b", "Role 'a b' is not valid")]
-    public void The_silos_flags_apply(string? principal, string user, string role, string refusal) => Assert.Contains(
-        refusal, Denying("run_tasks", "users").Refusal(principal, new() { User = user, Role = role }, false), StringComparison.Ordinal);
+    [InlineData("root", "*", "--root_submissions")]
+    [InlineData("www", "a b", "Role 'a b' is not valid")]
+    public void The_silos_flags_forbid_only_launches(string user, string role, string error)
+    {
+        var (access, task) = (Denying("run_tasks", "users"), new TaskTemplate { User = user, Role = role });
+        Assert.Contains(error, access.LaunchError(task), StringComparison.Ordinal);
+        Assert.Null(access.Refusal("ada", task, hasVolumes: false));
+    }
 
     private static ServiceAccess Denying(string action, string objects) => new(
         new AuthenticationSettings(Frameworks: true, Slaves: false),

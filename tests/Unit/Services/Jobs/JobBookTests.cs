@@ -201,6 +201,16 @@ public sealed class JobBookTests
         Assert.Equal(ServiceRefusal.Forbidden, new JobHarness(Hourly).Change(JobAction.Put, asRoot, "guest"));
     }
 
+    [Fact]
+    public void A_job_whose_role_was_removed_can_be_deleted_but_not_started()
+    {
+        var job = new JobHarness(Hourly with { Task = Hourly.Task with { Role = "old" } }) { RemovedRole = "old" };
+        Assert.Equal(ServiceRefusal.Forbidden, job.Change(JobAction.StartRun));
+        Assert.Equal(ServiceRefusal.Forbidden, job.Change(JobAction.Put, job.Stored!.Definition));
+        Assert.Null(job.Change(JobAction.Delete));
+        Assert.Null(job.Stored);
+    }
+
     private static JobHarness Launched(JobDefinition definition)
     {
         var job = new JobHarness(definition);

@@ -31,7 +31,11 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
     /// <summary>The states of the stored runs, oldest first.</summary>
     public string Runs => string.Join(' ', Stored!.History.Concat(Stored.Active).OrderBy(run => run.Id).Select(run => run.State));
 
+    public string? RemovedRole { get; set; }
+
     public string DefaultUser => "nobody";
+
+    public string? LaunchError(TaskTemplate task) => task.Role == RemovedRole ? "no such role" : null;
 
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
         task.User == "root" && principal != "admin" ? "not as root" : null;

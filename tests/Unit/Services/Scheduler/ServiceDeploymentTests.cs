@@ -178,6 +178,30 @@ public sealed class ServiceDeploymentTests
     }
 
     [Fact]
+    public void Undoing_a_forced_update_skips_the_version_that_was_never_healthy()
+    {
+        _world.Deploy(App("v1"));
+        _world.Put(App("sick"));
+        var forced = _world.Change(new() { Force = true, Edits = [new() { Id = "/web", Definition = App("crash") }] });
+
+        var undoing = _world.Settle(_world.Ask(requests => requests.Cancel(forced.Deployment!.Id, revert: true, null)));
+
+        Assert.Equal((DeploymentState.Succeeded, "v1 v1 v1"), (undoing.State, _world.Commands));
+    }
+
+    [Fact]
+    public void A_service_whose_role_was_removed_can_be_deleted_but_not_updated_in_that_role()
+    {
+        _world.Deploy(App("v1") with { Task = App("v1").Task with { Role = "old" } });
+        _world.RemovedRole = "old";
+
+        Assert.Equal("no such role", _world.Put(_world.Web.Definition with { Instances = 4 }).Message);
+        _world.Settle(_world.Change(new() { Edits = [new() { Id = "/web" }] }));
+
+        Assert.Empty(_world.Running);
+    }
+
+    [Fact]
     public void Old_versions_are_forgotten_unless_a_copy_runs_them()
     {
         for (var round = 0; round < 60; round++)

@@ -45,6 +45,8 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
 
     public string Hosts => string.Join(' ', Running.Select(task => task.SlaveId.Value).Order());
 
+    public string? RemovedRole { get; set; }
+
     public string DefaultUser => "www";
 
     public static ServiceDefinition App(string command, int instances = 3, params PlacementConstraint[] constraints) => new()
@@ -55,6 +57,8 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
         HealthChecks = command == "crash" ? [] : [new()],
         Update = new() { DeadlineSeconds = 20, AutoRevert = true },
     };
+
+    public string? LaunchError(TaskTemplate task) => task.Role == RemovedRole ? "no such role" : null;
 
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
         principal == "guest" && task.User is null ? "no" : null;
