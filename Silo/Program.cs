@@ -54,7 +54,8 @@ try
     using var ports = SiloAddresses.Reserve(flags);
     var addresses = SiloAddresses.Of(flags, ports);
     using var tls = TlsFlags.IdentityOf(flags);
-    await using var startup = new StartupServer(addresses, tls, TimeProvider.System);
+    var hasDatabases = flags.Get(SiloFlags.ClusterDatabase) is not null || flags.Get(SiloFlags.LogReplicas) is not null;
+    await using var startup = new StartupServer(addresses, tls, TimeProvider.System, hasDatabases);
     var address = $"{(tls is null ? "http" : "https")}://{addresses.Local}:{addresses.Http}";
     using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
     await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } given
@@ -77,7 +78,7 @@ try
         kestrel.Limits.MaxRequestBodySize = flags.Get(SiloFlags.MaxRequestBody);
     });
     builder.Services.AddGrainsOfMesos(flags, addresses, work, database, started);
-    builder.Services.AddSystemd().AddHostedService<WarmUpService>();
+    builder.Services.AddSystemd();
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddMesosEndpoints();
     builder.Services.AddLibprocess(flags, tls);

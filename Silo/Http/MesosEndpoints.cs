@@ -56,6 +56,7 @@ internal static class MesosEndpoints
         app.MapLibprocess();
         app.UseUnavailableAnswers();
         app.UseMesosPipeline(MesosPath.Master);
+        app.UsePagesOnDemand();
         app.UseRouting();
         app.UseHttpDoor();
         app.UseActionAuthorization();

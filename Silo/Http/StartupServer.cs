@@ -20,7 +20,9 @@ internal sealed class StartupServer : IHostedService, IAsyncDisposable
     private readonly TaskCompletionSource _handover = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _serving;
 
-    public StartupServer(SiloAddresses addresses, TlsIdentity? tls, TimeProvider time) => _serving = Serve(addresses, tls, time);
+    /// <summary>A silo without databases waits only for the processor, and a second server would slow it further.</summary>
+    public StartupServer(SiloAddresses addresses, TlsIdentity? tls, TimeProvider time, bool hasDatabases) =>
+        _serving = hasDatabases ? Serve(addresses, tls, time) : Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 

@@ -64,6 +64,34 @@ internal static class WebHosting
             provider.GetRequiredService<SiloFacts>().Scheme);
     }
 
+    /// <summary>
+    /// Maps the pages and their files when a request first needs them. Otherwise the first agent would wait while Blazor inspects its
+    /// components and compiles its hub. Call it before routing.
+    /// </summary>
+    public static void UsePagesOnDemand(this WebApplication app)
+    {
+        var pages = new DeferredEndpoints(app, static routes =>
+        {
+            routes.MapStaticAssets();
+            routes.MapRazorComponents<App>()
+                .AddInteractiveServerRenderMode(options => options.ContentSecurityFrameAncestorsPolicy = null)
+                .WithStaticAssets();
+        });
+        ((IEndpointRouteBuilder)app).DataSources.Add(pages);
+        app.Use((http, next) => NeedsPages(http.Request.Path) ? LoadFirst(http, next) : next(http));
+
+        async Task LoadFirst(HttpContext http, RequestDelegate next)
+        {
+            await pages.Load();
+            await next(http);
+        }
+
+        // access.json lists every endpoint.
+        static bool NeedsPages(PathString path) =>
+            path.StartsWithSegments("/ui") || path.StartsWithSegments("/_blazor") || path.StartsWithSegments("/_framework")
+            || path.StartsWithSegments("/_content") || path.StartsWithSegments("/master/access.json");
+    }
+
     /// <summary>After routing, before the endpoints.</summary>
     public static void MapWebUi(this WebApplication app)
     {
@@ -81,10 +109,11 @@ internal static class WebHosting
         });
         app.UseCircuitEnd();
         app.Use(Viewer.NoteOrigin);
-        app.MapStaticAssets();
+        // A build's static assets bring such a fallback. With this one, the answer does not depend on whether they are loaded.
+        app.MapMethods("/{**path:file}", [HttpMethods.Get, HttpMethods.Head], TypedResults.NotFound().ExecuteAsync)
+            .WithOrder(int.MaxValue - 1);
         app.MapLogin();
         app.MapDownload();
-        app.MapRazorComponents<App>().AddInteractiveServerRenderMode(options => options.ContentSecurityFrameAncestorsPolicy = null).WithStaticAssets();
         app.Map("/master", static () => TypedResults.Redirect("/ui")).WithHelp("/", "The web UI, at /ui.");
         if (app.Services.GetRequiredService<WebOptions>().HasDashboard)
         {
