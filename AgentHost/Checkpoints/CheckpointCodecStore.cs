@@ -1,3 +1,4 @@
+using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using Orleans.Serialization;
 
@@ -8,7 +9,8 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// </summary>
 internal static class CheckpointCodecStore
 {
-    private static readonly Lazy<Serializer> Serializer = new(() => new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>());
+    private static readonly Lazy<Serializer> Serializer =
+        new(() => TravellingTypes.Services().BuildServiceProvider().GetRequiredService<Serializer>());
 
     /// <summary>Loads every type that can travel on another thread: that is a quarter of an agent's start, and its connection needs them too. A failure is thrown at the first use.</summary>
     public static void Prepare() => _ = Task.Run(() => Serializer.Value);
