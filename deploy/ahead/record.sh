@@ -28,6 +28,9 @@ while ! grep -q '^ready: ' "$scratch/out"; do
 done
 
 master="$(sed -n 's|^ready: http://||p' "$scratch/out")"
+timeout 120 dotnet "$cli" agents --master="$master" 8>&- > /dev/null
+timeout 120 dotnet "$cli" execute --master="$master" --name=recorded --command='echo recorded' 8>&- > /dev/null 2> "$scratch/execute" \
+    || { cat "$scratch/execute" >&2; exit 1; }
 printf 'true\n%.0s' {1..20} > "$scratch/tasks"
 timeout 120 dotnet "$cli" batch --master="$master" --out="$scratch/results" "$scratch/tasks" 8>&- > /dev/null
 end
