@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Flags;
 using MesosOrleans.Libprocess;
+using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Tasks;
@@ -29,6 +30,7 @@ internal static class TaskEnvironment
     /// <summary>The agent's environment without what configures the agent itself.</summary>
     public static ImmutableSortedDictionary<string, string> Cleaned(IEnumerable<KeyValuePair<string, string>> agent) => agent
         .Where(variable => Kept.Contains(variable.Key) || !OwnPrefixes.Any(prefix => variable.Key.StartsWith(prefix, StringComparison.Ordinal)))
+        .Where(variable => !LocalRuntime.Variables.Any(own => own.Key == variable.Key && own.Value == variable.Value))
         .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     /// <summary>All variables of one executor, or of the command of a task.</summary>

@@ -49,6 +49,11 @@ internal sealed class ChildProcess : IAsyncDisposable
             start.Environment.Remove(variable);
         }
 
+        foreach (var (variable, value) in LocalRuntime.Variables)
+        {
+            start.Environment.TryAdd(variable, value);
+        }
+
         start.Environment[ParentWatch.Variable] = "1";
         var log = new StreamWriter(logPath, append: true) { AutoFlush = true };
         try

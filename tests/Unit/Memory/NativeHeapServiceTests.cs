@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using MesosOrleans.Silo.Memory;
 using MesosOrleans.Tests.Support;
+using MesosOrleans.Web;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

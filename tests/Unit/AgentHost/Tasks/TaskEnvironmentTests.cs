@@ -33,6 +33,15 @@ public sealed class TaskEnvironmentTests
     }
 
     [Fact]
+    public void The_runtime_settings_of_a_local_cluster_do_not_reach_its_tasks()
+    {
+        var variables = Of([("COMPlus_EnableWriteXorExecute", "0"), ("COMPlus_gcServer", "1"), ("DOTNET_gcServer", "0")]);
+
+        Assert.DoesNotContain("COMPlus_EnableWriteXorExecute", variables.Keys);
+        Assert.Equal(("1", "0"), (variables["COMPlus_gcServer"], variables["DOTNET_gcServer"]));
+    }
+
+    [Fact]
     public void The_agent_s_own_flags_do_not_leak_but_its_other_variables_do()
     {
         var variables = Of([

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MesosOrleans.Silo.Memory;
+namespace MesosOrleans.Web;
 
 /// <summary>
 /// Has the C library give back what is free in its heaps. .NET's compiler works there, on whichever thread needs a method, and glibc keeps for each thread the most that it ever took: 35 MB of a
@@ -9,7 +9,7 @@ namespace MesosOrleans.Silo.Memory;
 internal sealed class NativeHeapService(TimeProvider time) : BackgroundService
 {
     /// <summary>Between two times; one took 0.1 to 3 ms in a silo under light load.</summary>
-    public static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
