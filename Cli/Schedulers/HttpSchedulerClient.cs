@@ -47,7 +47,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
 
     private HttpSchedulerClient(MasterHttp master, FrameworkInfo framework)
     {
-        (_api, _silos) = (new SchedulerApi(master), master.NewDirectory());
+        (_api, _silos) = (new SchedulerApi(master.Tls, master.Credential, TimeProvider.System), master.NewDirectory());
         _framework = framework with
         {
             User = Environment.UserName,

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Runtime.CompilerServices;
 using MesosOrleans.Authentication;
-using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
@@ -21,17 +21,22 @@ internal sealed class SchedulerApi : IDisposable
     private const int LargeCallBytes = 64 << 10;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Three of the silo's heartbeats. A firewall may drop the stream without closing it, while calls still get through.</summary>
+    private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(45);
 
     private readonly HttpClient _http;
     private readonly Credential? _credential;
+    private readonly TimeProvider _time;
 
-    public SchedulerApi(MasterHttp master)
+    public SchedulerApi(TlsIdentity? tls, Credential? credential, TimeProvider time)
     {
-        var handler = master.Tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
+        var handler = tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
         // An event stream never ends, so an abandoned one is closed and not drained.
         handler.MaxResponseDrainSize = 0;
         _http = new HttpClient(handler) { Timeout = RequestTimeout };
-        _credential = master.Credential;
+        (_credential, _time) = (credential, time);
         if (_credential is not null)
         {
             _http.DefaultRequestHeaders.Add("Authorization", BasicHeader.Write(_credential));
@@ -65,7 +70,7 @@ internal sealed class SchedulerApi : IDisposable
         ReadResult read;
         do
         {
-            read = await reader.ReadAsync(cancel);
+            read = await ReadUnlessSilent(reader, cancel);
             var arrived = read.Buffer;
             while (RecordIo.TryTake(ref arrived, MaxEventBytes, out var record))
             {
@@ -77,7 +82,37 @@ internal sealed class SchedulerApi : IDisposable
         while (!read.IsCompleted);
     }
 
+    /// <summary>Repeats the call while the silo is too busy to take it.</summary>
     public async Task Call(Uri silo, string streamId, SchedulerCallMessage call, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                await CallOnce(silo, streamId, call, cancel);
+                return;
+            }
+            catch (HttpRequestException e) when (IsBusy(e))
+            {
+                await Task.Delay(BusyPause, _time, cancel);
+            }
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>After any other 503 the outcome is unknown, so a launch must not be repeated.</summary>
+    private static bool IsBusy(HttpRequestException e) => e.StatusCode == HttpStatusCode.TooManyRequests
+        || (e.StatusCode == HttpStatusCode.ServiceUnavailable && e.Message.StartsWith("Too much waits", StringComparison.Ordinal));
+
+    private async Task<ReadResult> ReadUnlessSilent(PipeReader reader, CancellationToken cancel)
+    {
+        using var silence = new CancellationTokenSource(SilenceTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
+        return await reader.ReadAsync(either.Token);
+    }
+
+    private async Task CallOnce(Uri silo, string streamId, SchedulerCallMessage call, CancellationToken cancel)
     {
         using var request = Request(silo, call);
         request.Headers.Add(StreamIdHeader, streamId);
@@ -86,8 +121,6 @@ internal sealed class SchedulerApi : IDisposable
         using var answer = await _http.SendAsync(request, cancel);
         await EnsureSuccess(answer, cancel);
     }
-
-    public void Dispose() => _http.Dispose();
 
     private static HttpRequestMessage Request(Uri silo, SchedulerCallMessage call) =>
         new(HttpMethod.Post, new Uri(silo, "master/api/v1/scheduler"))

@@ -136,6 +136,7 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         var receipt = found.Verdict is StreamVerdict.Stands ? await Carry(http, call, id, found.Epoch, own) : Receipt.UnknownSession;
         if (receipt is Receipt.Busy)
         {
+            // The command line recognizes this answer by its first three words.
             await ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable, $"Too much waits that follows from earlier calls of framework {id}; read its events, and try again");
             return;
         }

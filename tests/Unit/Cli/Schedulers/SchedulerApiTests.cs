@@ -1,0 +1,71 @@
+using System.Net;
+using MesosOrleans.Cli.Schedulers;
+using MesosOrleans.Protocol;
+using MesosOrleans.Tests.Support;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.Cli.Schedulers;
+
+public sealed class SchedulerApiTests
+{
+    private readonly FakeTimeProvider _time = new();
+
+    [Theory]
+    [InlineData(429, "Principal ada has 6 requests under way", true)]
+    [InlineData(503, "Too much waits that follows from earlier calls", true)]
+    [InlineData(503, "The masters do not answer", false)]
+    public async Task A_call_is_repeated_only_if_the_silo_has_not_taken_it(int status, string text, bool isRepeated)
+    {
+        var requests = 0;
+        await using var silo = await Serve(http =>
+        {
+            http.Response.StatusCode = Interlocked.Increment(ref requests) == 1 ? status : 202;
+            return http.Response.WriteAsync(text);
+        });
+        using var api = new SchedulerApi(null, null, _time);
+
+        var failure = await FailureOf(api.Call(new(silo.Urls.Single()), "stream", new() { Type = SchedulerCallType.Revive }, default));
+
+        Assert.Equal(isRepeated ? (2, null) : (1, text), (requests, failure?.Message));
+    }
+
+    [Fact]
+    public async Task A_stream_without_heartbeats_is_given_up()
+    {
+        await using var silo = await Serve(async http =>
+        {
+            http.Response.Headers["Mesos-Stream-Id"] = "stream";
+            await http.Response.Body.FlushAsync();
+            await Task.Delay(Timeout.Infinite, http.RequestAborted);
+        });
+        using var api = new SchedulerApi(null, null, _time);
+
+        var reading = api.Subscribe(new(silo.Urls.Single()), new() { Name = "test" }, default).CountAsync().AsTask();
+
+        Assert.IsAssignableFrom<OperationCanceledException>(await FailureOf(reading));
+    }
+
+    private static async Task<WebApplication> Serve(RequestDelegate answer)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        var app = builder.Build();
+        app.Run(answer);
+        await app.StartAsync();
+        return app;
+    }
+
+    private async Task<Exception?> FailureOf(Task request)
+    {
+        await Eventually.Holds("the request has ended", () =>
+        {
+            _time.Advance(TimeSpan.FromMinutes(1));
+            return request.IsCompleted;
+        });
+        return await Record.ExceptionAsync(() => request);
+    }
+}
