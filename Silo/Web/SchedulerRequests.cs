@@ -8,7 +8,10 @@ internal sealed partial class SchedulerRequests(IDialogService dialogs, ISnackba
 {
     public static readonly DialogOptions Dialog = new()
     {
-        MaxWidth = MaxWidth.ExtraSmall, FullWidth = true, CloseOnEscapeKey = true, DefaultFocus = DefaultFocus.FirstChild,
+        MaxWidth = MaxWidth.ExtraSmall,
+        FullWidth = true,
+        CloseOnEscapeKey = true,
+        DefaultFocus = DefaultFocus.FirstChild,
     };
 
     public async Task<bool> Confirm(string title, string question, string yes) =>

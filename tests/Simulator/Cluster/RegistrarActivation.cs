@@ -12,7 +12,8 @@ internal readonly record struct RegistryReading(
     ImmutableArray<SlaveId> Slaves, ImmutableArray<FrameworkId> Frameworks, Registry Registry, ImmutableArray<SlaveId> Unreachable);
 
 /// <summary>
-/// What the registrar grain does, around the same rules. Its log is one value here that takes from the newest activation only: what an older one is asked is never answered, as its append fails.
+/// What the registrar grain does, around the same rules. Its log is one value here that takes from the newest activation only:
+/// what an older one is asked is never answered, as its append fails.
 /// </summary>
 internal sealed class RegistrarActivation : SimulatedActivation
 {
@@ -43,7 +44,8 @@ internal sealed class RegistrarActivation : SimulatedActivation
     }
 
     public void Remove(RegistryOperation operation, Guid activation, Action<AdmitAnswer> answer) => Ask(
-        () => Cluster.Silos.Slave(operation.Slave).Hears((SlaveActivation grain, Action<bool> reply) => reply(grain.ConfirmRemoval(activation))),
+        () => Cluster.Silos.Slave(operation.Slave)
+            .Hears((SlaveActivation grain, Action<bool> reply) => reply(grain.ConfirmRemoval(activation))),
         confirmed =>
         {
             if (_admissions.TryApproveRemoval(operation.Slave, activation, confirmed, World.GetUtcNow()))
@@ -96,7 +98,8 @@ internal sealed class RegistrarActivation : SimulatedActivation
         answer(true);
     });
 
-    public void RemoveFramework(FrameworkId framework, Action<bool> answer) => Confirmed(() => answer(Cluster.Records.Frameworks.Remove(framework)));
+    public void RemoveFramework(FrameworkId framework, Action<bool> answer) =>
+        Confirmed(() => answer(Cluster.Records.Frameworks.Remove(framework)));
 
     public void Wake()
     {

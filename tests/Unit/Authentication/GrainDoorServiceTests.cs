@@ -89,6 +89,11 @@ public sealed class GrainDoorServiceTests : IDisposable
         }
     }
 
+    public class NullArguments : DispatchProxy
+    {
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
+    }
+
     private sealed class FromClient(MethodInfo method, string? owner) : IIncomingGrainCallContext, IOwned
     {
         public bool HasPassed { get; private set; }
@@ -111,7 +116,7 @@ public sealed class GrainDoorServiceTests : IDisposable
 
         public GrainInterfaceType InterfaceType => default;
 
-        public IInvokable Request => throw new NotSupportedException();
+        public IInvokable Request => DispatchProxy.Create<IInvokable, NullArguments>();
 
         public IGrainContext TargetContext => throw new NotSupportedException();
 
