@@ -143,7 +143,7 @@ public sealed partial class FrameworkMachine
             }
 
             // Recorded before the slave gets it (design, "Offers and launches").
-            Add(TaskSummary.Of(id, task), offers[0].SlaveEpoch, effects);
+            Add(TaskSummary.Of(id, task), offers[0].SlaveEpoch, effects).ReusesId = formerEnd != Guid.Empty;
             sound.Add(task);
             kept?.Add(index);
         }

@@ -333,7 +333,7 @@ public sealed partial class FrameworkMachine
             {
                 Lose(entry, "Task is unknown to the slave", TaskStatusReason.TaskUnknown, now, effects);
             }
-            else if (entry.HasArrived)
+            else if (entry.HasArrived && !entry.ReusesId)
             {
                 // Its end was told, and acknowledged, by an activation that this one has taken over from.
                 _tasks.Remove(entry.Task.TaskId, out _);

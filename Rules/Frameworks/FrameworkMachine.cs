@@ -341,6 +341,9 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
         /// <summary>Its slave has spoken of it in that session: it has arrived there.</summary>
         public bool HasArrived { get; set; }
 
+        /// <summary>This machine launched it under the ID of an ended task, whose repeated updates can look like its arrival.</summary>
+        public bool ReusesId { get; set; }
+
         /// <summary>The scheduler's last kill of the task, if any.</summary>
         public FrameworkCall.Kill? Kill { get; set; }
 

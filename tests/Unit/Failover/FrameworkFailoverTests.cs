@@ -56,6 +56,14 @@ public sealed class FrameworkFailoverTests
         Assert.Equal([Question], _framework.Calls);
     }
 
+    [Fact, Trait("Invariant", "5 no lost word")]
+    public void A_launch_in_flight_survives_a_repeated_update_of_its_IDs_former_task_and_a_list_without_it()
+    {
+        _framework.Subscribe().Launch("t").Told("t", TaskState.Running, 1).Told("t", TaskState.Killed, 2).Acknowledge("t", 2);
+        _framework.Launch("t").Told("t", TaskState.Running, 1).Listed(AFramework.First, []);
+        Assert.Single(_framework.Told("t", TaskState.Finished, 3).Updates);
+    }
+
     [Theory, InlineData(0, false, 0), InlineData(1, false, 0), InlineData(2, true, 0), InlineData(2, false, 1)]
     public void The_audit_asks_a_slave_that_has_a_newer_session_and_no_calls_waiting(long session, bool isBusy, int questions)
     {
