@@ -37,6 +37,7 @@ internal static class SiloHosting
         services.AddSingleton(Settings(flags));
         services.AddSingleton<PoolClient>();
         services.AddSingleton<PartitionSupport>();
+        services.AddSingleton<Failover.MembershipFence>();
         services.AddSingleton(new Turnstile(static () => ThreadPool.PendingWorkItemCount, SlottedTime.Shared));
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();

@@ -13,9 +13,11 @@ public sealed partial class CensusGrain(PartitionSupport upgrade, TimeProvider t
 
     private readonly SlaveCensus _census = new(Guid.NewGuid);
     private Exception? _failure;
+    private long _membershipVersion;
 
-    public Task<CensusPage> Read(FrameworkId framework, CensusCursor cursor)
+    public Task<CensusPage> Read(FrameworkId framework, CensusCursor cursor, long membershipVersion)
     {
+        _membershipVersion = Math.Max(_membershipVersion, membershipVersion);
         var page = _census.Read(framework, cursor, time.GetUtcNow());
         if (_census.TryBeginPass(time.GetUtcNow()))
         {
@@ -58,7 +60,7 @@ public sealed partial class CensusGrain(PartitionSupport upgrade, TimeProvider t
             try
             {
                 answer = upgrade.IsComplete
-                    ? await GrainFactory.Slave(slave).AsReference<ISlaveCensusGrain>().ListFrameworks(_census.Round)
+                    ? await GrainFactory.Slave(slave).AsReference<ISlaveCensusGrain>().ListFrameworks(_census.Round, _membershipVersion)
                     : CensusAnswer.AskDirectly;
             }
             catch (Exception e)

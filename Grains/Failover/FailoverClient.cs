@@ -25,7 +25,7 @@ internal sealed class FailoverClient(FrameworkId id, FrameworkMachine machine, S
     }
 
     /// <summary>Reads the census until the machine's search, if it has one, is complete.</summary>
-    public void Search() => _searching = _searching.IsCompleted ? ReadCensus() : _searching;
+    public void Search(long membershipVersion) => _searching = _searching.IsCompleted ? ReadCensus(membershipVersion) : _searching;
 
     public void Audit(Func<SlaveId, bool> hasCallsWaiting)
     {
@@ -37,13 +37,14 @@ internal sealed class FailoverClient(FrameworkId id, FrameworkMachine machine, S
 
     public void Stop() => _isStopped = true;
 
-    private async Task ReadCensus()
+    private async Task ReadCensus(long membershipVersion)
     {
         while (!_isStopped && machine.Search is { IsComplete: false } search)
         {
             try
             {
-                var page = await grains.GetGrain<ICensusGrain>(grains.Registrar().GetPrimaryKeyString()).Read(id, search.Cursor);
+                var page = await grains.GetGrain<ICensusGrain>(grains.Registrar().GetPrimaryKeyString())
+                    .Read(id, search.Cursor, membershipVersion);
                 if (!_isStopped && search == machine.Search)
                 {
                     machine.ContinueSearch(page, time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0, Effects);

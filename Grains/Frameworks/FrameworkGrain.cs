@@ -166,7 +166,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _scheduler.TakesInverseOffers = subscription.TakesInverseOffers;
         _inverseOffers.SetActive(false);
         _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
-        _failover.Search();
+        _failover.Search(ServiceProvider.GetRequiredService<MembershipFence>().Version);
         _metrics.CountSubscription();
         if (driver is not null)
         {

@@ -9,6 +9,7 @@ using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Slaves;
@@ -227,8 +228,13 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         return result.Receipt;
     }
 
-    public async Task<CensusAnswer> ListFrameworks(Epoch round)
+    public async Task<CensusAnswer> ListFrameworks(Epoch round, long membershipVersion)
     {
+        if (!await ServiceProvider.GetRequiredService<MembershipFence>().Reaches(membershipVersion))
+        {
+            return CensusAnswer.AskDirectly;
+        }
+
         if (_lifecycle.NeedsLookup)
         {
             await LookUp();

@@ -1,3 +1,4 @@
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -46,6 +47,25 @@ public sealed class LostGrainTests
             silo.Time.Advance(TimeSpan.FromMilliseconds(500));
             return (await framework.FindTask(task.TaskId, null))?.State == state;
         });
+    }
+
+    [Fact]
+    public async Task A_slave_whose_silo_is_behind_in_the_membership_must_be_asked_directly()
+    {
+        await using var silo = await OneSilo.Start(new MasterSettings { SlavePingTimeout = TimeSpan.FromHours(1) });
+        await silo.WakesUntil("the registrar has looked at its registry", () => Task.FromResult(true));
+        var info = ASlave.Info() with { Id = (await silo.Grains.Registrar().Admit(Guid.NewGuid(), ASlave.Info())).SlaveId };
+        var (slave, round) = (silo.Grains.Slave(info.Id!.Value).AsReference<ISlaveCensusGrain>(), new Epoch(Guid.NewGuid(), 1));
+        Assert.Equal(CensusState.Pending, (await slave.ListFrameworks(round, membershipVersion: 0)).State);
+
+        var answer = slave.ListFrameworks(round, long.MaxValue);
+        await silo.WakesUntil("the slave answers", () =>
+        {
+            silo.Time.Advance(TimeSpan.FromMilliseconds(500));
+            return Task.FromResult(answer.IsCompleted);
+        });
+
+        Assert.Equal(CensusState.AskDirectly, (await answer).State);
     }
 
     private sealed class Peer : IAgentObserver, ISchedulerObserver
