@@ -24,6 +24,7 @@ internal sealed class BatchPlan
     private readonly int _retriesMax;
     private readonly Queue<Attempt> _waiting;
     private readonly Dictionary<TaskId, Attempt> _live = [];
+    private int _launchTasksMax = int.MaxValue;
 
     /// <param name="lines">What to run.</param>
     /// <param name="wanted">What each needs.</param>
@@ -53,7 +54,8 @@ internal sealed class BatchPlan
         var tasks = ImmutableArray.CreateBuilder<TaskInfo>();
         var left = offer.Resources;
         var bytes = 0;
-        while (_waiting.Count > 0 && _live.Count < _jobsMax && bytes < LaunchBytesMax && left.Find(_wanted, Resource.AnyRole) is { } parts)
+        bool IsFull() => _live.Count >= _jobsMax || bytes >= LaunchBytesMax || tasks.Count >= _launchTasksMax;
+        while (_waiting.Count > 0 && !IsFull() && left.Find(_wanted, Resource.AnyRole) is { } parts)
         {
             var attempt = _waiting.Dequeue();
             _live.Add(attempt.TaskId, attempt);
@@ -69,8 +71,13 @@ internal sealed class BatchPlan
             bytes += TaskInfoCodec.Instance.ToProtobuf(tasks[^1], Dialect.V1).Length;
         }
 
+        foreach (var task in tasks)
+        {
+            _live[task.TaskId].LaunchTasks = tasks.Count;
+        }
+
         // What could be used but for these limits shall come back soon; what is too small only with more beside it.
-        var filters = _waiting.Count == 0 ? NotNeeded : _live.Count >= _jobsMax || bytes >= LaunchBytesMax ? Filters.None : Filters.Default;
+        var filters = _waiting.Count == 0 ? NotNeeded : IsFull() ? Filters.None : Filters.Default;
         return (tasks.ToImmutable(), filters);
     }
 
@@ -89,10 +96,13 @@ internal sealed class BatchPlan
         }
 
         _live.Remove(status.TaskId);
-        if (status.State == TaskState.Lost && attempt.Number <= _retriesMax)
+        // A launch above the master's limit started nothing, so its lines come again in smaller launches and keep their retries.
+        var splits = status.Message == Schedulers.HttpSchedulerClient.TooLarge && attempt.LaunchTasks > 1;
+        _launchTasksMax = splits ? Math.Min(_launchTasksMax, attempt.LaunchTasks / 2) : _launchTasksMax;
+        if (splits || (status.State == TaskState.Lost && attempt.Number - attempt.Splits <= _retriesMax))
         {
             var wasIdle = _waiting.Count == 0;
-            _waiting.Enqueue(new Attempt(attempt.Line, attempt.Number + 1));
+            _waiting.Enqueue(new Attempt(attempt.Line, attempt.Number + 1) { Splits = attempt.Splits + (splits ? 1 : 0) });
             return new BatchStep.Again(attempt.Line, attempt.Number + 1, status.Message, wasIdle);
         }
 
@@ -107,6 +117,11 @@ internal sealed class BatchPlan
         public BatchLine Line { get; } = line;
 
         public int Number { get; } = number;
+
+        /// <summary>How many earlier attempts were part of a launch that was too large.</summary>
+        public int Splits { get; init; }
+
+        public int LaunchTasks { get; set; }
 
         // An ID that was used is not used again: a late word about the former attempt must not be taken for this one's.
         public TaskId TaskId { get; } = new(string.Create(CultureInfo.InvariantCulture, $"{line.Number:D4}{(number > 1 ? $"-{number}" : "")}"));

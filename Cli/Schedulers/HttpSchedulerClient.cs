@@ -16,6 +16,8 @@ namespace MesosOrleans.Cli.Schedulers;
 /// </summary>
 internal sealed class HttpSchedulerClient : ISchedulerClient
 {
+    public const string TooLarge = "the call is larger than the master's --max_request_body";
+
     public static readonly TimeSpan SubscribeTimeout = TimeSpan.FromSeconds(30);
 
     private const int MaxParallelCalls = 16;
@@ -275,7 +277,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
         }
         catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.RequestEntityTooLarge)
         {
-            Refuse(call, "the call is larger than the master's --max_request_body");
+            Refuse(call, TooLarge);
         }
         catch (HttpRequestException e)
             when (e.StatusCode == HttpStatusCode.BadRequest && e.Message.StartsWith("Failed to ", StringComparison.Ordinal))

@@ -142,6 +142,23 @@ public sealed class BatchPlanTests
         Assert.Equal(Enumerable.Range(1, Lines), ended.Order());
     }
 
+    [Fact]
+    public void A_launch_that_is_too_large_is_halved_until_one_line_alone_is_too_large()
+    {
+        var plan = Plan(4, retries: 0);
+        foreach (var size in new[] { 4, 2, 1 })
+        {
+            var tasks = plan.Take(Offer("cpus:8;mem:800")).Tasks;
+            Assert.Equal((size, 0), (tasks.Length, plan.Ended));
+            foreach (var task in tasks)
+            {
+                plan.Take(Status(task.TaskId.Value, TaskState.Lost, 1, MesosOrleans.Cli.Schedulers.HttpSchedulerClient.TooLarge));
+            }
+        }
+
+        Assert.Equal((1, 3), (plan.Ended, plan.Waiting));
+    }
+
     private static BatchPlan Plan(int lines, int? jobs = null, int retries = 3) => new(
         [.. Enumerable.Range(1, lines).Select(number => new BatchLine(number, $"echo {number}"))], Resources.Parse("cpus:1;mem:100"), jobs, retries);
 
