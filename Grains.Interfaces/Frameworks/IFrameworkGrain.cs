@@ -127,6 +127,10 @@ public sealed record SchedulerSubscription
     [Id(20)]
     public bool TakesInverseOffers { get; init; }
 
+    /// <summary>True if the scheduler is likely to suppress offers at once. Its offers wait a few seconds for that call.</summary>
+    [Id(21)]
+    public bool ExpectsSuppress { get; init; }
+
     /// <summary>True if the scheduler understands dynamic reservations, volumes and the statuses of operations.</summary>
     [Id(30)]
     public bool TakesOperations { get; init; }

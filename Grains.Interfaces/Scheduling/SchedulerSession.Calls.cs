@@ -12,6 +12,8 @@ internal sealed partial class SchedulerSession
     {
         lock (_gate)
         {
+            _hasSuppressedAll = call is SchedulerCall.Suppress { Roles.IsEmpty: true }
+                || (_hasSuppressedAll && call is not SchedulerCall.Revive);
             if (_session is null)
             {
                 _early.Enqueue(call);

@@ -27,7 +27,7 @@ internal sealed partial class SchedulerSession
             _session = session;
             subscription = SchedulerSessionRules.Subscription(_ledger, Info, _id, isFirst: !_subscribedBefore);
             subscription = subscription with { PendingOperations = _operations.All };
-            subscription = subscription with { TakesInverseOffers = true };
+            subscription = subscription with { TakesInverseOffers = true, ExpectsSuppress = _hasSuppressedAll };
             _hasInverseOffers = false;
         }
 

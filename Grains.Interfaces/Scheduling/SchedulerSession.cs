@@ -32,6 +32,7 @@ internal sealed partial class SchedulerSession : ISchedulerObserver, IDisposable
     private bool _subscribedBefore;
     private bool _mastersLackOperations;
     private bool _hasInverseOffers;
+    private bool _hasSuppressedAll;
     private volatile bool _tearingDown;
     private volatile bool _refused;
 

@@ -50,6 +50,11 @@ public sealed partial class FrameworkGrain
             }
         }
 
+        if (_machine.TickOfferHold())
+        {
+            _allocator.Raise();
+        }
+
         _machine.Tick(_effects);
         CarryOut();
         if (_upgrade.IsComplete)

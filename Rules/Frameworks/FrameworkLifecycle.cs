@@ -65,6 +65,11 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         var unfinished = subscription.Unfinished.Select(task =>
             unreachable.Contains(task.TaskId) ? task with { State = TaskState.Unreachable } : task);
         machine.Subscribe(epoch.Number, [.. unfinished], subscription.FormerEnds, slave => !admitted.Contains(slave), now, effects);
+        if (subscription.ExpectsSuppress)
+        {
+            machine.HoldOffers();
+        }
+
         machine.Operations.Subscribe(subscription, effects);
         _hasSubscribed = true;
     }

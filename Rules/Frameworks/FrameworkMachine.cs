@@ -59,10 +59,17 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     public ImmutableArray<RoleReport> Wishes(FrameworkInfo info)
     {
         ArgumentNullException.ThrowIfNull(info);
-        return [.. info.AllRoles().Select(role => new RoleReport(role, Active && !IsBehind && !_wishes.IsSuppressed(role), _wishes.RevivedAt(role)))];
+        return [.. info.AllRoles().Select(role =>
+            new RoleReport(role, Active && !IsBehind && _wishes.WantsOffers(role), _wishes.RevivedAt(role)))];
     }
 
     public bool IsSuppressed(string role) => _wishes.IsSuppressed(role);
+
+    /// <inheritdoc cref="RoleWishes.Hold"/>
+    public void HoldOffers() => _wishes.Hold();
+
+    /// <inheritdoc cref="RoleWishes.Tick"/>
+    public bool TickOfferHold() => _wishes.Tick();
 
     /// <summary>A scheduler subscribes with the tasks of whose end it does not know. All offers are given back; everything that it has not acknowledged comes again.</summary>
     /// <param name="epoch">The number of the new session.</param>

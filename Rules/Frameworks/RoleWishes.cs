@@ -9,6 +9,18 @@ internal sealed class RoleWishes
 {
     private readonly Dictionary<string, Wish> _named = new(StringComparer.Ordinal);
     private Wish _others;
+    private int _ticksHeld;
+
+    /// <summary>
+    /// Holds all offers until the next suppress or revive, or for at least one whole tick. A subscription revives, so after a failover
+    /// each idle framework in turn would otherwise be offered every free agent.
+    /// </summary>
+    public void Hold() => _ticksHeld = 2;
+
+    /// <returns>True if this tick ends a hold.</returns>
+    public bool Tick() => _ticksHeld > 0 && --_ticksHeld == 0;
+
+    public bool WantsOffers(string role) => _ticksHeld == 0 && !IsSuppressed(role);
 
     /// <summary>The count of revives at the role's newest one: a refusal that carries less is void.</summary>
     public long RevivedAt(string role) => Of(role).RevivedAt;
@@ -26,6 +38,7 @@ internal sealed class RoleWishes
 
     private void Change(ImmutableArray<string> roles, Func<Wish, Wish> change)
     {
+        _ticksHeld = 0;
         if (roles.IsEmpty)
         {
             _others = change(_others);

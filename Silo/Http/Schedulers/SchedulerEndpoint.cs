@@ -58,11 +58,12 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         try
         {
             var subscription = new SchedulerSubscription { Info = info, Scheduler = Guid.NewGuid(), First = true, Http = new HttpScheduler(http.Principal()) };
+            var suppress = SchedulerCalls.Suppress(subscribe);
             session = await stream.Open(
-                subscription with { TakesInverseOffers = true, TakesOperations = true }, self,
+                subscription with { TakesInverseOffers = true, TakesOperations = true, ExpectsSuppress = !suppress.IsEmpty }, self,
                 SchedulerEvents.Subscribed(id, silo, HeartbeatInterval));
             if (session is { } epoch)
-                await Stream(http, stream, id, epoch, SchedulerCalls.Suppress(subscribe));
+                await Stream(http, stream, id, epoch, suppress);
             else
                 await Refuse(http, stream.Events);
         }

@@ -25,6 +25,24 @@ public sealed class FrameworkFailoverTests
     }
 
     [Fact]
+    public void Held_offers_resume_at_the_second_tick_or_with_a_revive()
+    {
+        var machine = Search().Machine;
+        var info = ASlave.Framework(AFramework.Id);
+        var wanted = machine.Wishes(info)[0];
+        machine.HoldOffers();
+        Assert.False(machine.TickOfferHold());
+        Assert.NotEqual(wanted, machine.Wishes(info)[0]);
+        Assert.True(machine.TickOfferHold());
+        Assert.Equal(wanted, machine.Wishes(info)[0]);
+
+        machine.HoldOffers();
+        _framework.Submit(new SchedulerCall.Revive());
+        var (_, isOffered, _) = machine.Wishes(info)[0];
+        Assert.True(isOffered);
+    }
+
+    [Fact]
     public void An_implicit_reconciliation_covers_tasks_that_are_found_later()
     {
         Search().Submit(new SchedulerCall.Reconcile([]));
