@@ -23,6 +23,9 @@ namespace MesosOrleans.Frameworks;
 [GrainType("framework")]
 public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrain, IOwned
 {
+    private const int FloodCost = 5_000;
+    private static readonly TimeSpan FloodTurn = TimeSpan.FromSeconds(1);
+
     private readonly FrameworkStore _state;
     private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
@@ -187,7 +190,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
             return Receipt.UnknownSession;
         }
 
-        var hasNews = false;
+        var (hasNews, cost, began) = (false, 0L, _time.GetTimestamp());
         while (!IsCrowded && line.Calls.TryTakeOne(calls, out var call))
         {
             _instruments.Count(call);
@@ -196,6 +199,11 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
             _inverseOffers.Submit(call, _time.GetUtcNow());
             _allowance.Spend(result.Cost);
             hasNews |= result.ConcernsAllocator;
+            // On a slow silo the allowance refills as fast as it is spent, and a flood would hold the grain until calls time out.
+            if ((cost += result.Cost) > FloodCost && _time.GetElapsedTime(began) > FloodTurn)
+            {
+                break;
+            }
         }
 
         CarryOut();
