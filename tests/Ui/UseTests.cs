@@ -202,7 +202,7 @@ public sealed class UseTests(WatchedCluster watched)
         await window.Reads("This cluster has no slaves yet");
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Behind_one_address_a_page_lives_on_another_silo_than_made_it_and_goes_on_without_a_login_when_that_is_lost()
     {
         using var folder = new TemporaryFolder();
