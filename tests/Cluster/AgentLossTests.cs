@@ -101,7 +101,7 @@ public sealed class AgentLossTests
         Assert.Empty(await cluster.Slaves());
     }
 
-    [Fact, Trait("Invariant", "3 no rogue slaves")]
+    [Fact, Trait("Invariant", "3 no rogue slaves"), Trait("Category", "Long")]
     public async Task An_agent_whose_slave_was_removed_while_it_slept_is_told_to_shut_down_and_its_tasks_end()
     {
         await using var cluster = await TestCluster.Start(1, "--slave_ping_timeout=700ms", "--max_slave_ping_timeouts=3");

@@ -49,7 +49,7 @@ public sealed class AuthenticationFailoverTests
         Assert.Equal(TaskState.Finished, (await framework.Reaches("one", TaskState.Finished)).State);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_session_that_one_silo_gave_counts_at_all()
     {
         using var folder = new TemporaryFolder();

@@ -166,7 +166,7 @@ public sealed class AuthenticationTests(GuardedCluster guarded) : IClassFixture<
         await Cluster.Silo.Says("of principal bob was refused: Not authorized to use role 'ads'");
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_task_of_root_is_refused_by_name_where_root_may_run_none()
     {
         await using var cluster = await TestCluster.Start(1, "--root_submissions=false");

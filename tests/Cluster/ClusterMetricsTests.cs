@@ -11,7 +11,7 @@ public sealed class ClusterMetricsTests
         ("master/slaves_active", 3), ("master/tasks_running", 10), ("master/slave_registrations", 3), ("master/cpus_total", 24), ("master/frameworks_active", 1),
     ];
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Whichever_silo_is_asked_the_numbers_are_those_of_the_cluster_also_after_the_other_is_lost()
     {
         await using var cluster = await TestSilos.Start(2, agents: 3, "--slave_ping_timeout=1secs", "--allocation_interval=200ms");

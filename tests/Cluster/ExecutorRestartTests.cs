@@ -13,6 +13,7 @@ public sealed class ExecutorRestartTests
     private static readonly string ManyTasks = $"exec dotnet {TestProgram.PathOf("ManyTasksExecutor")}";
 
     [Theory, InlineData("python3 executor.py --socket"), InlineData("node executor.js --socket"), Trait("Invariant", "5 no lost word"), Trait("Invariant", "6 no orphan")]
+    [Trait("Category", "Long")]
     public async Task What_an_executor_says_while_its_agent_is_away_the_next_one_tells_and_its_tasks_go_on(string program)
     {
         await using var tasks = new MarkedTasks();

@@ -37,7 +37,7 @@ public sealed class ExternalContainerizerTests
         Assert.Empty(tasks.All);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_executor_of_Mesos_runs_the_command_in_the_container_and_tells_how_it_fares()
     {
         await using var tasks = new MarkedTasks();
@@ -105,7 +105,7 @@ public sealed class ExternalContainerizerTests
         Assert.Equal("instead\n", Outputs(cluster, "instead"));
     }
 
-    [Fact, Trait("Invariant", "6 no orphan"), Trait("Invariant", "5 no lost word")]
+    [Fact, Trait("Invariant", "6 no orphan"), Trait("Invariant", "5 no lost word"), Trait("Category", "Long")]
     public async Task After_a_restart_of_the_agent_what_the_program_knows_goes_on_and_what_it_does_not_is_lost()
     {
         await using var tasks = new MarkedTasks();

@@ -59,7 +59,7 @@ public sealed class FrameworkEndTests
         Assert.Equal(["ended TASK_FINISHED", "runs TASK_KILLED"], tasks.Select(task => $"{task!["id"]} {task["state"]}").Order());
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_history_of_a_task_outlives_the_masters_with_a_time_for_each_state()
     {
         await using var cluster = await TestCluster.Start();

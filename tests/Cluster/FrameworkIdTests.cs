@@ -48,7 +48,7 @@ public sealed class FrameworkIdTests : IAsyncLifetime
         Assert.Equal(1, await _cluster.Metric("master/messages_register_framework"));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Only_one_ID_is_given_out_ahead_of_the_database_and_it_is_confirmed_once_it_is_written()
     {
         await using var holder = await HoldWrites();
@@ -66,7 +66,7 @@ public sealed class FrameworkIdTests : IAsyncLifetime
         Assert.Equal(Number(first) + 1, Number(await second));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_scheduler_whose_ID_could_not_be_written_gets_another_and_never_hears_of_the_first()
     {
         // As if another activation of the registrar had written meanwhile.

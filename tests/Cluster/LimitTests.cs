@@ -63,7 +63,7 @@ public sealed class LimitTests : IAsyncLifetime
         Assert.DoesNotContain(" 429 ", await Answer(other, "\n"), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_principal_has_so_many_frameworks_whether_or_not_they_speak_HTTP()
     {
         await using var connection = await MasterConnection.Connect(_cluster.Master, new MasterConnectionOptions { Credential = GuardedCluster.Ada });

@@ -61,7 +61,7 @@ public sealed class LogReplicasTests
         await Refuses("an empty registry would shut every slave down", Flag([log]), $"--cluster_database={shared}");
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_new_cluster_does_not_take_the_registry_of_another_one_until_it_is_told_that_it_is_its_own()
     {
         await using var server = await PostgresServer.Start();

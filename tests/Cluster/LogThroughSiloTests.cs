@@ -9,7 +9,7 @@ public sealed class LogThroughSiloTests
 {
     private const string Rules = """{"change_log": [{"principals": {"values": ["ada"]}, "replicas": {"type": "ANY"}}]}""";
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_silo_changes_the_replicas_of_its_log_for_whom_a_rule_allows_it_and_for_nobody_else()
     {
         await using var server = await PostgresServer.Start();

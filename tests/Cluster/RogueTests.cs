@@ -210,7 +210,7 @@ public sealed class RogueTests(GuardedCluster guarded) : IClassFixture<GuardedCl
         await AdaIsWell();
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_framework_that_asks_and_does_not_listen_is_heard_again_once_it_does()
     {
         // It gets what else there is, and keeps it: offers are events, too.
@@ -247,7 +247,7 @@ public sealed class RogueTests(GuardedCluster guarded) : IClassFixture<GuardedCl
         await AdaIsWell();
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_framework_that_asks_without_end_is_not_heard_all_at_once()
     {
         var scheduler = new RogueScheduler(_ => { });

@@ -13,7 +13,7 @@ public sealed class SlowSchedulerTests
 {
     private static readonly SchedulerOptions Slow = new() { AutoAcknowledge = false };
 
-    [Fact, Trait("Invariant", "5 no lost word")]
+    [Fact, Trait("Invariant", "5 no lost word"), Trait("Category", "Long")]
     public async Task Updates_beyond_the_window_wait_with_the_agent_through_a_failover_and_then_come_in_order()
     {
         await using var cluster = await TestCluster.Start(agents: 0);

@@ -15,7 +15,7 @@ public sealed class TraceExportTests
     private static readonly string[] Exported =
         ["agent.fork", "agent.launch", "agent.update", "framework.launch", "framework.update", "slave.launch", "slave.update"];
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_way_of_a_task_is_one_trace_from_its_launch_to_its_fork_and_back()
     {
         using var collector = new Collector();

@@ -14,6 +14,7 @@ public sealed class ContainerExecutorTests(DockerEngine engine) : IClassFixture<
 
     /// <summary>An executor in Python that shares no code with the agent. The image has the machine's Python for a volume.</summary>
     [Theory, InlineData("docker", " --socket"), InlineData("docker", ""), InlineData("oci", " --socket"), InlineData("oci", "")]
+    [Trait("Category", "Long")]
     public async Task An_executor_in_a_container_reaches_the_agent_by_the_socket_and_by_the_network(string kind, string way)
     {
         await using var scene = await Scene.Start(kind, engine);

@@ -69,7 +69,7 @@ public sealed class EverythingOnTests : IAsyncLifetime
         _folder.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Who_has_a_certificate_and_a_secret_runs_a_task_and_who_lacks_either_gets_nowhere()
     {
         string[] task = ["execute", "--name=one", "--command=echo out", "--resources=cpus:1;mem:64"];

@@ -7,7 +7,7 @@ namespace MesosOrleans.Tests.EndToEnd;
 [Collection(SharedLocalCluster.Name)]
 public sealed class JobQueueTests(LocalCluster cluster)
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Killed_and_started_again_a_queue_goes_on_with_what_runs_and_each_job_succeeds_once()
     {
         using var folder = new TemporaryFolder();

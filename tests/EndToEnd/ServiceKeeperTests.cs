@@ -7,7 +7,7 @@ namespace MesosOrleans.Tests.EndToEnd;
 [Collection(SharedLocalCluster.Name)]
 public sealed class ServiceKeeperTests(LocalCluster cluster)
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Killed_and_started_again_a_keeper_keeps_what_runs_and_rolls_it_to_another_version()
     {
         using var folder = new TemporaryFolder();

@@ -20,7 +20,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     public void Whatever_fails_in_a_small_cluster_the_invariants_hold_and_it_comes_to_rest() => Run(1_500, MaintenancePlan.Mixed, 10);
 
     [Fact, Trait("Invariant", "3 no rogue slaves"), Trait("Invariant", "4 no double use"), Trait("Invariant", "5 no lost word"), Trait("Invariant", "6 no orphan")]
-    [Trait("Invariant", "7 no silent loss of input")]
+    [Trait("Category", "Long"), Trait("Invariant", "7 no silent loss of input")]
     public void Whatever_fails_in_a_cluster_of_2000_slaves_the_invariants_hold_and_it_comes_to_rest() => Run(2, ClusterScenario.Large, 1_000);
 
     [Fact, Trait("Category", "Long")]

@@ -12,12 +12,17 @@ public sealed class FuzzTests
     public static TheoryData<string> Parsers => [.. FuzzTargets.All.Select(target => target.Name)];
 
     [Theory, MemberData(nameof(Parsers))]
-    public void A_parser_takes_or_refuses_whatever_it_is_given(string name)
+    public void A_parser_takes_or_refuses_whatever_it_is_given(string name) => Fuzz(name, Inputs / 4);
+
+    [Theory, MemberData(nameof(Parsers)), Trait("Category", "Long")]
+    public void A_parser_takes_or_refuses_four_times_as_many_inputs(string name) => Fuzz(name, Inputs);
+
+    private static void Fuzz(string name, int inputs)
     {
-        var outcome = FuzzRun.Run(FuzzTargets.All.Single(target => target.Name == name), 1, Inputs);
+        var outcome = FuzzRun.Run(FuzzTargets.All.Single(target => target.Name == name), 1, inputs);
 
         Assert.Null(outcome.Failure);
-        Assert.Equal(Inputs, outcome.Inputs);
+        Assert.Equal(inputs, outcome.Inputs);
         // Else they are too far from what is sound to get anywhere.
         Assert.NotEqual(0, outcome.Accepted);
     }

@@ -53,7 +53,7 @@ public sealed class LogSimulationTests(ITestOutputHelper output)
         Assert.DoesNotContain(answers, answer => answer is LogReply.Accepted or LogReply.Promised);
     }
 
-    [Theory, MemberData(nameof(Faults))]
+    [Theory, MemberData(nameof(Faults)), Trait("Category", "Long")]
     public void A_planted_fault_is_found(string fault)
     {
         var failed = LogSimulationCommand.Search(1, Seeds, PlantedFault.All[fault], out var outcomes);

@@ -30,7 +30,7 @@ public sealed class FirstRowsTests(WatchedCluster watched) : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _emulated.DisposeAsync();
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_first_task_stands_first_from_the_first_moment_on_and_the_last_one_last()
     {
         await using (var still = await watched.Open(_emulated.Silo, runsScripts: false))

@@ -9,7 +9,7 @@ namespace MesosOrleans.Tests.Cluster.Operators;
 /// <summary>An operator empties an agent.</summary>
 public sealed class DrainTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task An_agent_is_emptied_also_by_new_silos_activated_again_and_marked_gone_when_it_is_empty()
     {
         using var folder = new TemporaryFolder();

@@ -118,7 +118,7 @@ public sealed class OperatorAccessTests(GuardedCluster guarded) : IClassFixture<
             && (await OperatorApi.Ask(cluster.Master, "GET_AGENTS"))["get_agents"]?["agents"]?.AsArray().Any(one => (bool?)one!["deactivated"] is true) is true);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task An_agent_that_is_marked_gone_is_removed_and_its_tasks_are_lost()
     {
         var agent = await guarded.Cluster.StartAgent($"--credential={Path.Combine(Path.GetDirectoryName(guarded.Credentials)!, "agent")}", "--attributes=leaves:yes");

@@ -9,7 +9,7 @@ public sealed class RunbookTests
 {
     private const string Database = "MESOS_CLUSTER_DATABASE", Replicas = "MESOS_LOG_REPLICAS";
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_lost_replica_and_a_lost_cluster_database_cost_no_task_and_no_decision()
     {
         await using var server = await PostgresServer.Start();

@@ -6,7 +6,7 @@ namespace MesosOrleans.Tests.Cluster.Schedulers;
 /// <summary>Schedulers that were written from what is known of the HTTP API of Mesos 1.x alone, on real silos and agents.</summary>
 public sealed class ForeignSchedulerTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task They_run_kill_speak_ask_and_go_on_at_another_silo()
     {
         await using var cluster = await TestSilos.Start(2, 1, "--allocation_interval=200ms", "--slave_ping_timeout=1secs");

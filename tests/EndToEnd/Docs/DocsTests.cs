@@ -44,10 +44,17 @@ public sealed partial class DocsTests
 
     private static readonly string[] Booted = ["bash", Path.Combine(Repository.Root, "tests/EndToEnd/Docs/booted.sh")];
 
-    public static TheoryData<string> Pages => [.. DocsPages.Blocks(Repository.Root)
-        .Where(block => block.NotRun is null && block.Page != DocsPages.Runbook).Select(block => block.Page).Distinct()];
+    /// <summary>Most pages need a cluster of their own, so only those that a newcomer reads first are in the ordinary run.</summary>
+    private static readonly string[] FirstPages = ["README.md", "docs/getting-started.md", "docs/services.md", "docs/jobs.md"];
 
-    [Theory, MemberData(nameof(Pages))]
+    public static TheoryData<string> Pages(bool first) => [.. DocsPages.Blocks(Repository.Root)
+        .Where(block => block.NotRun is null && block.Page != DocsPages.Runbook).Select(block => block.Page).Distinct()
+        .Where(page => FirstPages.Contains(page) == first)];
+
+    [Theory, MemberData(nameof(Pages), false), Trait("Category", "Long")]
+    public Task The_commands_of_a_further_page_work(string page) => What_a_page_tells_to_do_works(page);
+
+    [Theory, MemberData(nameof(Pages), true)]
     public async Task What_a_page_tells_to_do_works(string page)
     {
         Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");

@@ -51,7 +51,7 @@ public sealed class InterruptedChangeTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    [Fact, Trait("Invariant", "1 registry durability")]
+    [Fact, Trait("Invariant", "1 registry durability"), Trait("Category", "Long")]
     public async Task Adding_and_removing_a_replica_goes_on_wherever_it_was_killed()
     {
         string[] additions = [Promise, Forget, Learn, Configure, Install];
