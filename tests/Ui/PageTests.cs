@@ -95,6 +95,9 @@ public sealed class PageTests(WatchedCluster watched)
         await window.Turn("/ui/tasks?q=bold", "Tasks");
         await Window.Sees(window.Page.GetByRole(AriaRole.Link, new() { Name = "<b>bold<b>", Exact = true }));
         await Window.SeesNo(window.Page.Locator("td b"));
+
+        await window.Turn("/ui/tasks", "Tasks");
+        await Assertions.Expect(window.Page.GetByRole(AriaRole.Searchbox)).ToHaveValueAsync("");
     }
 
     [Theory]

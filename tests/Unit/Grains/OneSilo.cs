@@ -83,7 +83,9 @@ public sealed class OneSilo : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _host.StopAsync();
+        // A grain that waits on the stopped clock would hold up a graceful stop for 30 s.
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(2));
+        await _host.StopAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _host.Dispose();
         _states.Dispose();
     }
