@@ -43,7 +43,8 @@ public static class Authorizer
     }
 
     /// <summary>Whether no object is denied. A request for ANY does not tell, because it skips the rules that name objects.</summary>
-    public static bool AllowsAll(Acls acls, AclAction action, string? principal) => RightsOf(acls, action, principal) is (true, []);
+    public static bool AllowsAll(Acls acls, AclAction action, string? principal) =>
+        acls.Rules.ContainsKey(action) ? RightsOf(acls, action, principal) is (true, []) : acls.AllowsByDefault(action);
 
     private static (bool Others, string[] Exceptions) RightsOf(Acls acls, AclAction action, string? principal)
     {
