@@ -13,6 +13,10 @@ internal interface IServicesGrain : IGrainWithIntegerKey
     [Alias("Read")]
     Task<ServicesView> Read(string? serviceId = null);
 
+    /// <summary>Reads as many of the services after this ID as fit in one answer. The last page has none.</summary>
+    [Alias("ReadPage")]
+    Task<ServicesView> ReadPage(string after);
+
     /// <summary>The last 50 versions, newest first. An unknown service has none.</summary>
     [Alias("Versions")]
     Task<ImmutableArray<ServiceDefinition>> Versions(string serviceId);
@@ -56,3 +60,7 @@ internal static class ServicesGrainKey
 /// <summary>The scheduler cannot answer now, and the caller should try again. A change may or may not have been stored.</summary>
 [GenerateSerializer, Alias("mesos.ServicesUnavailableException")]
 internal sealed class ServicesUnavailableException(string message) : Exception(message);
+
+/// <summary>The services or jobs do not fit in one answer, so the caller must read pages.</summary>
+[GenerateSerializer, Alias("mesos.AnswerTooLargeException")]
+internal sealed class AnswerTooLargeException() : Exception("The answer is too large for one message. Upgrade all silos.");

@@ -72,6 +72,10 @@ internal sealed record ServiceDefinition
     /// <summary>Who made this version.</summary>
     [Id(18)]
     public string? Principal { get; init; }
+
+    /// <summary>The backup lacked this definition, so it was rebuilt from a running task. It has no command and launches nothing.</summary>
+    [Id(19)]
+    public bool IsRecovered { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.UpdatePolicy")]

@@ -68,6 +68,18 @@ internal sealed record ServiceStatus
     /// <summary>The last version that was deployed successfully.</summary>
     [Id(8)]
     public DateTimeOffset? StableVersion { get; init; }
+
+    /// <summary>The configurations that have had available copies, the latest last.</summary>
+    [Id(9)]
+    public ImmutableArray<DateTimeOffset> ServedConfigs { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Why the scheduler cannot work with the definition. The copies that run go on.</summary>
+    [Id(10)]
+    public string? Failure { get; init; }
+
+    /// <summary>Why the scheduler holds back a launch or a stop, if offers do not explain it.</summary>
+    [Id(11)]
+    public string? HoldReason { get; init; }
 }
 
 /// <summary>One copy of a service.</summary>
@@ -139,6 +151,10 @@ internal sealed record ServiceTask
     /// <summary>From the last status update.</summary>
     [Id(18)]
     public string? Message { get; init; }
+
+    /// <summary>The copy's number, from 0. It is null only in what a silo of format version 2 has stored or sent.</summary>
+    [Id(19)]
+    public int? Index { get; init; }
 
     public string Id => $"{InstanceId}._app.{Incarnation}";
 }

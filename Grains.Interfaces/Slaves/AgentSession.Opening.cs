@@ -10,6 +10,7 @@ namespace MesosOrleans.Slaves;
 public sealed partial class AgentSession
 {
     private volatile bool _takesMachineReports;
+    private long? _firstNumber;
 
     /// <summary>Where reports about the machine go. Null while there is no session that takes them.</summary>
     internal (IMachineAgentGrain Grain, Epoch Epoch)? MachineLine =>
@@ -60,6 +61,7 @@ public sealed partial class AgentSession
             RetryLater();
             (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _recovered, _time.GetUtcNow());
             registration = _ledger.Registration(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
+            registration = registration with { FirstNumber = _firstNumber ??= _number };
         }
 
         registration = registration with { IsAfterReboot = _isAfterReboot, EnforcesLimits = EnforcesLimits };

@@ -156,6 +156,10 @@ public sealed record AgentRegistration
     /// <summary>Who made each reservation and volume, and since when it is unused.</summary>
     [Id(33)]
     public ImmutableArray<ReservationUse> Usage { get; init; } = [];
+
+    /// <summary>The <see cref="Number"/> of this process's first registration. The agent has not restarted or rebooted since.</summary>
+    [Id(70)]
+    internal long? FirstNumber { get; init; }
 }
 
 /// <summary>The answer to <see cref="ISlaveGrain.Register"/>.</summary>
@@ -256,4 +260,16 @@ public sealed record SlaveView
 
     [Id(30)]
     internal Values.Resources? ConvertedTotal { get; init; }
+
+    /// <summary>The number of the agent's session. This and the following fields are not in a summary.</summary>
+    [Id(70)]
+    internal long Session { get; init; }
+
+    /// <inheritdoc cref="AgentRegistration.FirstNumber"/>
+    [Id(71)]
+    internal long? FirstSession { get; init; }
+
+    /// <summary>The service scheduler's frameworks among those with which the agent registered.</summary>
+    [Id(72)]
+    internal ImmutableArray<FrameworkId> HostedFrameworks { get => field.IsDefault ? [] : field; init; }
 }

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+
 namespace MesosOrleans.Frameworks;
 
 /// <summary>
@@ -12,4 +15,8 @@ internal static class HostedFramework
 
     /// <summary>The gateways refuse such a subscription, and those of HTTP and libmesos schedulers never look like this.</summary>
     public static bool IsClaimedBy(SchedulerSubscription subscription) => subscription is { Http: null, Info.Principal: Principal };
+
+    /// <summary>A restored scheduler finds its tasks by the principal, because any framework could imitate their IDs and labels.</summary>
+    public static ImmutableArray<FrameworkId> Among(ImmutableArray<FrameworkInfo> frameworks) =>
+        frameworks.IsEmpty ? [] : [.. frameworks.Where(one => one.Principal == Principal).Select(one => one.Id).OfType<FrameworkId>()];
 }

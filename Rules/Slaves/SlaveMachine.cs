@@ -28,6 +28,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private HashSet<FrameworkId>? _untold = [];
     private LedgerReport? _lastReport;
     private ImmutableArray<TaskSummary> _history = [];
+    private ImmutableArray<FrameworkId> _hostedFrameworks = [];
+    private long? _firstSession;
 
     public SlaveInfo Info { get; private set; } = info;
 
@@ -94,6 +96,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Connected = false;
         _witness.Clear();
         _tasks.Clear();
+        (_firstSession, _hostedFrameworks) = (registration.FirstNumber, HostedFramework.Among(registration.Frameworks));
         _enforcesLimits = registration.EnforcesLimits;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
@@ -312,6 +315,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     {
         Tasks = _tasks.All(),
         Executors = _executors.All,
+        Session = Epoch.Number,
+        FirstSession = _firstSession,
+        HostedFrameworks = _hostedFrameworks,
     };
 
     public SlaveView Summarize(DateTimeOffset? registeredAt, DateTimeOffset? reregisteredAt) => new()

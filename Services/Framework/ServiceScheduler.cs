@@ -1,4 +1,6 @@
 using System.Threading.Channels;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Services;
@@ -17,43 +19,35 @@ internal sealed partial class ServiceScheduler(
 
     private static readonly TimeSpan EventsWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromSeconds(3), SleepMax = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan AgentsPause = TimeSpan.FromSeconds(1), PausePerAgent = TimeSpan.FromMilliseconds(1);
 
     private readonly Channel<Action<Turn>> _inputs = Channel.CreateUnbounded<Action<Turn>>(new() { SingleReader = true });
     private readonly List<Action> _answers = [];
     private readonly TaskCompletionSource _started = NewSignal(), _ended = NewSignal();
     private volatile TaskCompletionSource _published = NewSignal();
     private volatile ServiceSnapshot? _snapshot;
-    private ServiceBook _services = null!;
-    private IWorkload[] _workloads = [];
-    private bool _isReadingAgents;
-
-    /// <summary>Builds the workloads that share the framework with the services.</summary>
-    public Func<IStoredRecords, IEnumerable<IWorkload>> OtherWorkloads { get; init; } = _ => [];
+    private SchedulerMachine _machine = null!;
+    private SchedulerDriver? _driver;
 
     /// <summary>Null unless the scheduler runs.</summary>
     public ServiceSnapshot? Snapshot => _snapshot;
 
     public async Task Run(CancellationToken cancel)
     {
-        FrameworkSession? session = null;
         try
         {
             var stored = await store.Load(cancel);
-            var turn = new Turn(time.GetUtcNow());
-            _workloads = [_services = new(stored, access, cluster.Principal, turn), .. OtherWorkloads(stored)];
-            var id = stored.All(ServiceRecords.Framework).GetValueOrDefault("");
-            session = new(id, cluster, _services, _workloads, Post, log);
+            var turn = NewTurn();
+            _machine = new(stored, access, cluster.Settings, turn);
             using var timer = time.CreateTimer(_ => Post(_ => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             while (true)
             {
-                await Finish(turn, session, cancel);
-                var sleep = _workloads.Select(workload => workload.NextWake).Append(session.NextWake).Min() - time.GetUtcNow();
+                await Finish(turn, cancel);
+                var sleep = _machine.NextWake - time.GetUtcNow();
                 var milliseconds =
                     sleep is { } span ? Math.Clamp(span.TotalMilliseconds + 1, 0, SleepMax.TotalMilliseconds) : Timeout.Infinite;
                 timer.Change(TimeSpan.FromMilliseconds(milliseconds), Timeout.InfiniteTimeSpan);
                 await _inputs.Reader.WaitToReadAsync(cancel);
-                _services.Begin(turn = new(time.GetUtcNow()));
+                _machine.Begin(turn = NewTurn());
                 for (var count = 0; count < InputsPerTurn && _inputs.Reader.TryRead(out var input); count++)
                 {
                     input(turn);
@@ -68,12 +62,12 @@ internal sealed partial class ServiceScheduler(
             _inputs.Writer.Complete();
             _ended.SetException(e as ServicesUnavailableException ?? new("The service scheduler is restarting. Try again."));
             _ended.Task.Ignore();
-            session?.DisposeAsync().AsTask().Ignore();
+            _driver?.Close().Ignore();
         }
     }
 
     /// <summary>Runs a request in the next turn, and answers when that turn is stored.</summary>
-    public async Task<T> Ask<TWorkload, T>(Func<TWorkload, Turn, T> request)
+    public async Task<T> Ask<T>(Func<SchedulerMachine, Turn, T> request)
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var begin = time.GetTimestamp();
@@ -82,7 +76,7 @@ internal sealed partial class ServiceScheduler(
             // A request must not begin after its caller was told that it failed.
             if (time.GetElapsedTime(begin) < RequestTimeout)
             {
-                var result = request(_workloads.OfType<TWorkload>().Single(), turn);
+                var result = request(_machine, turn);
                 _answers.Add(() => answer.SetResult(result));
             }
         });
@@ -119,9 +113,11 @@ internal sealed partial class ServiceScheduler(
         return snapshot.EventsAfter(after ?? snapshot.Cursor);
     }
 
-    public void ExcuseOutage() => Post(_ => _services.ExcuseOutage());
+    public void ExcuseOutage() => Post(_ => _machine.Services.ExcuseOutage());
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Turn NewTurn() => new(time.GetUtcNow(), Random.Shared);
 
     private void Post(Action<Turn> input) => _inputs.Writer.TryWrite(input);
 
@@ -137,42 +133,79 @@ internal sealed partial class ServiceScheduler(
         }
     }
 
-    private async Task Finish(Turn turn, FrameworkSession session, CancellationToken cancel)
+    private async Task Finish(Turn turn, CancellationToken cancel)
     {
-        foreach (var workload in _workloads)
+        _machine.Decide(turn);
+        if (_machine.Session.MustSubscribe(turn.Now))
         {
-            workload.Advance(turn);
-            if (session.Offers.Count > 0)
-            {
-                session.Offers.ToList().ForEach(offer => workload.Offer(offer, turn));
-                workload.Advance(turn);
-            }
+            await PrepareSubscription(turn);
         }
 
-        await session.Prepare(turn);
-        // A scheduler that was replaced would take its successor's tasks for unknown ones, so a kill needs a write too.
-        if (turn.Writes.Count + turn.Kills.Count > 0)
+        if (turn.MustBeStored)
         {
             await store.Write(turn.Writes, cancel);
         }
 
-        Publish(session.FrameworkId);
-        await session.Send(turn);
+        Publish(_machine.Session.FrameworkId);
+        if (_machine.Session.Send(_driver, turn) is { } framework)
+        {
+            await Subscribe(framework);
+        }
+
         if (time.GetUtcNow() - turn.Now > SlowWrite)
         {
             ExcuseOutage();
         }
 
-        if (!_isReadingAgents && !_services.IsEmpty)
+        if (_machine.BeginSurvey(time.GetUtcNow()) is { } query)
         {
-            _isReadingAgents = true;
-            _ = ReadAgents(_services.NeedsAgents);
+            _ = ReadAgents(query);
         }
+    }
+
+    private async Task PrepareSubscription(Turn turn)
+    {
+        try
+        {
+            _machine.Session.PrepareSubscription(_machine.Session.FrameworkId ?? (await cluster.NewFrameworkId()).Value, turn);
+        }
+        catch (Exception e)
+        {
+            LogRetry(log, e.Message);
+            _machine.Session.RetryLater(turn);
+        }
+    }
+
+    private async Task Subscribe(FrameworkInfo framework)
+    {
+        (var former, _driver) = (_driver, null);
+        await (former?.Close() ?? Task.CompletedTask);
+        var driver = _driver = new(await cluster.Subscribe(framework, new() { AutoAcknowledge = false }));
+        _ = driver.Listen(happening => Post(turn => Handle(driver, happening, turn)));
+    }
+
+    private void Handle(SchedulerDriver driver, SchedulerEvent happening, Turn turn)
+    {
+        if (driver != _driver)
+        {
+            return;
+        }
+
+        if (happening is SchedulerEvent.Subscribed subscribed)
+        {
+            LogSubscribed(log, subscribed.FrameworkId.Value);
+        }
+        else if (happening is SchedulerEvent.Error error)
+        {
+            LogRetry(log, error.Message);
+        }
+
+        _machine.Session.Handle(happening, turn);
     }
 
     private void Publish(string? frameworkId)
     {
-        var (snapshot, probes) = _services.Publish(time.GetUtcNow());
+        var (snapshot, probes) = _machine.Services.Publish(time.GetUtcNow());
         var hasEvents = snapshot.Cursor != _snapshot?.Cursor;
         _snapshot = snapshot with { FrameworkId = frameworkId };
         _started.TrySetResult();
@@ -189,27 +222,29 @@ internal sealed partial class ServiceScheduler(
     private async Task Check(Probe probe)
     {
         var problem = await Prober.Run(probe, time);
-        Post(_ => _services.Probed(probe, problem));
+        Post(_ => _machine.Services.Probed(probe, problem));
     }
 
-    private async Task ReadAgents(bool listsAll)
+    private async Task ReadAgents(AgentQuery query)
     {
-        var pause = AgentsPause;
+        AgentFacts? facts = null;
         try
         {
-            var facts = await cluster.ReadAgents(listsAll);
-            Post(_ => _services.Observe(facts));
-            pause += PausePerAgent * (facts.Agents?.Count ?? 0);
+            facts = await cluster.ReadAgents(query);
         }
         catch (Exception e)
         {
             LogNoAgents(log, e.Message);
-            ExcuseOutage();
         }
 
-        await Task.Delay(pause, time);
-        Post(_ => _isReadingAgents = false);
+        Post(turn => _machine.EndSurvey(facts, turn));
     }
+
+    [LoggerMessage(6400, LogLevel.Information, "The service scheduler has subscribed as framework {FrameworkId}")]
+    private static partial void LogSubscribed(ILogger log, string frameworkId);
+
+    [LoggerMessage(6401, LogLevel.Warning, "The service scheduler will subscribe again: {Reason}")]
+    private static partial void LogRetry(ILogger log, string reason);
 
     [LoggerMessage(EventId = 6402, Message = "The service scheduler has stopped")]
     private static partial void LogEnded(ILogger log, LogLevel level, Exception reason);

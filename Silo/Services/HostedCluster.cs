@@ -1,21 +1,32 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Services;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Services;
 
 /// <summary>Connects the service scheduler through the silo's own client, which needs no credential or certificate.</summary>
 internal sealed class HostedCluster(IClusterClient client, MasterSettings settings, IServiceAccess access) : IServiceCluster
 {
+    private const int CallsAtOnce = 32;
+
+    /// <summary>Grains on a lost silo must not hold up the news of the others.</summary>
+    private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(5);
+
     public MasterConnection Connection { get; } = new(client);
 
-    public string Principal => HostedFramework.Principal;
+    public SchedulerSettings Settings { get; } = SettingsOf(settings);
 
-    public bool HasRole(string role) => FrameworkValidation.JudgeRole(role, settings) is null;
+    public static SchedulerSettings SettingsOf(MasterSettings masters) => new(
+        HostedFramework.Principal, role => FrameworkValidation.JudgeRole(role, masters) is null,
+        new[] { masters.SlavePingTimeout * (masters.MaxSlavePingTimeouts - 1), masters.SlaveReregisterTimeout }.Min());
 
-    public Task<FrameworkId> NewFrameworkId() => client.Registrar().AddFramework(Principal);
+    public Task<FrameworkId> NewFrameworkId() => client.Registrar().AddFramework(HostedFramework.Principal);
 
     public Task<MesosScheduler> Subscribe(FrameworkInfo framework, SchedulerOptions options)
     {
@@ -23,14 +34,26 @@ internal sealed class HostedCluster(IClusterClient client, MasterSettings settin
         return MesosScheduler.Subscribe(Connection, framework with { User = user }, options);
     }
 
-    public async Task<AgentFacts> ReadAgents(bool listsAll)
+    public async Task<AgentFacts> ReadAgents(AgentQuery query)
     {
+        var views = await Inspect(query.Inspect);
         var orders = await client.Allocator().ReadOrders();
-        var registry = listsAll ? await client.Registrar().Read() : null;
-        return new(
-            [.. orders.Cordons, .. orders.Drains.Keys.Select(id => id.Value)],
-            [.. orders.Deactivated.Select(id => id.Value)],
-            registry?.Slaves.Where(agent => !registry.Unreachable.ContainsKey(agent.Id!.Value))
-                .ToDictionary(agent => agent.Id!.Value.Value));
+        var usage = query.ReadsQuota ? await client.Allocator().AsReference<IQuotaGrain>().ReadUsage() : null;
+        var registry = query.ListsAll ? await client.Registrar().Read() : null;
+        return AgentFacts.Of(orders, registry?.Slaves, agent => registry!.Unreachable.ContainsKey(agent), views, usage);
+    }
+
+    /// <summary>Leaves out an agent whose grain does not answer. The scheduler asks again.</summary>
+    private async Task<IEnumerable<SlaveView>> Inspect(ImmutableArray<string> agents)
+    {
+        ConcurrentQueue<SlaveView> views = [];
+        using var limit = new CancellationTokenSource(InspectionTimeout);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = limit.Token };
+        await Parallel.ForEachAsync(
+                agents, options, async (id, cancel) => await Add(id, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return views;
+
+        async Task Add(string id, CancellationToken cancel) => views.Enqueue(await client.Slave(new(id)).Describe().WaitAsync(cancel));
     }
 }

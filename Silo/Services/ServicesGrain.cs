@@ -17,6 +17,7 @@ internal sealed class ServicesGrain(
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly AnswerPages _pages = new(serializer);
     private volatile ServiceScheduler _scheduler = null!;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
@@ -36,7 +37,17 @@ internal sealed class ServicesGrain(
 
     public void Dispose() => _stop.Dispose();
 
-    public async Task<ServicesView> Read(string? serviceId) => (await _scheduler.Read()).View(serviceId);
+    public async Task<ServicesView> Read(string? serviceId)
+    {
+        var view = (await _scheduler.Read()).View(serviceId);
+        return _pages.After("", view.Services).Length == view.Services.Length ? view : throw new AnswerTooLargeException();
+    }
+
+    public async Task<ServicesView> ReadPage(string after)
+    {
+        var view = (await _scheduler.Read()).View(null);
+        return view with { Services = _pages.After(after, view.Services) };
+    }
 
     public async Task<ImmutableArray<ServiceDefinition>> Versions(string serviceId) =>
         (await _scheduler.Read()).Services.TryGetValue(serviceId, out var service) ? service.Versions : [];
@@ -45,7 +56,7 @@ internal sealed class ServicesGrain(
 
     public async Task<Deployment?> FindDeployment(string id) => (await _scheduler.Read()).Deployments.GetValueOrDefault(id);
 
-    public Task<ServiceEvents> Events(long? after) => _scheduler.Events(after);
+    public async Task<ServiceEvents> Events(long? after) => _pages.Cut(await _scheduler.Events(after));
 
     public Task<ServiceResult> Change(ServiceChange change) => Ask(requests => requests.Change(change));
 
@@ -62,22 +73,27 @@ internal sealed class ServicesGrain(
 
     public async Task<ImmutableArray<Job>> ReadJobs(string? id)
     {
-        await _scheduler.Read(); // This fails if another scheduler has taken over.
-        return await _scheduler.Ask((JobBook jobs, Turn _) => jobs.Read(id));
+        var jobs = await FindJobs(id);
+        return _pages.After("", jobs).Length == jobs.Length ? jobs : throw new AnswerTooLargeException();
     }
 
-    public Task<JobResult> ChangeJob(JobChange change) => _scheduler.Ask((JobBook jobs, Turn turn) => jobs.Change(change, turn));
+    public async Task<ImmutableArray<Job>> ReadJobsPage(string after) => _pages.After(after, await FindJobs(null));
+
+    public Task<JobResult> ChangeJob(JobChange change) => _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn));
+
+    private async Task<ImmutableArray<Job>> FindJobs(string? id)
+    {
+        await _scheduler.Read(); // This fails if another scheduler has taken over.
+        return await _scheduler.Ask((machine, _) => machine.Jobs.Read(id));
+    }
 
     private Task<ServiceResult> Ask(Func<ServiceRequests, ServiceResult> request) =>
-        _scheduler.Ask<ServiceBook, ServiceResult>((book, _) => request(book.Requests));
+        _scheduler.Ask((machine, _) => request(machine.Services.Requests));
 
     private ServiceScheduler NewScheduler()
     {
         var store = new RegistryServiceStore(registry, serializer, [.. ServiceRecords.Names, JobBook.Kind.Name], TimeProvider.System);
-        return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log)
-        {
-            OtherWorkloads = stored => [new JobBook(stored, access)],
-        };
+        return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log);
     }
 
     private async Task Run(CancellationToken stop)

@@ -10,6 +10,10 @@ internal interface IJobsGrain : IGrainWithIntegerKey
     [Alias("ReadJobs")]
     Task<ImmutableArray<Job>> ReadJobs(string? id = null);
 
+    /// <summary>Reads as many of the jobs after this ID as fit in one answer. The last page has none.</summary>
+    [Alias("ReadJobsPage")]
+    Task<ImmutableArray<Job>> ReadJobsPage(string after);
+
     [Alias("ChangeJob"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<JobResult> ChangeJob(JobChange change);
 }

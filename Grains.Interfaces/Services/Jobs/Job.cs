@@ -40,6 +40,18 @@ internal sealed record Job
     /// <summary>The job disappears when its last run has ended.</summary>
     [Id(9)]
     public bool Deleting { get; init; }
+
+    /// <summary>Why the scheduler cannot work with the definition. The runs that have started go on.</summary>
+    [Id(10)]
+    public string? Failure { get; init; }
+
+    /// <summary>The time of the last restore. A planned time before it may have run without a record.</summary>
+    [Id(11)]
+    public DateTimeOffset? RestoredAt { get; init; }
+
+    /// <summary>Why no run can start now. It is set in answers, and not stored.</summary>
+    [Id(12)]
+    public string? HoldReason { get; init; }
 }
 
 /// <summary>One run of a job. The task, agent and message are those of its latest attempt.</summary>
@@ -101,6 +113,25 @@ internal sealed record JobRun
     /// <summary>The agent has begun to kill the task, so an exit status of 0 does not mean that the work is done.</summary>
     [Id(15)]
     public bool Interrupted { get; init; }
+
+    /// <summary>Nobody knows whether the command ran, or how it ended.</summary>
+    [Id(16)]
+    public bool OutcomeUnknown { get; init; }
+
+    /// <summary>The number of the agent's session in which the task was launched.</summary>
+    [Id(17)]
+    public long? AgentSession { get; init; }
+
+    [Id(18)]
+    public string? FrameworkId { get; init; }
+
+    /// <summary>The run is older than a restore. It may have had attempts without a record, so it gets no more.</summary>
+    [Id(19)]
+    public bool IsRestored { get; init; }
+
+    /// <summary>How many further skipped times share this entry.</summary>
+    [Id(20)]
+    public long Repeats { get; init; }
 
     public bool HasTask => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
 }

@@ -53,6 +53,10 @@ internal sealed record JobDefinition
     /// <summary>Who made this version.</summary>
     [Id(13)]
     public string? Principal { get; init; }
+
+    /// <inheritdoc cref="ServiceDefinition.IsRecovered"/>
+    [Id(14)]
+    public bool IsRecovered { get; init; }
 }
 
 /// <summary>What happens when a run is due while another is active.</summary>

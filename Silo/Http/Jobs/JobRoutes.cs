@@ -87,7 +87,8 @@ internal sealed class JobRoutes(MarathonRequest request)
         return Json(JobJson.Write(job), old is null ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
-    private Task<ImmutableArray<Job>> Read(string? id) => new SchedulerClient(request).Ask(_ => _jobs.ReadJobs(id));
+    private Task<ImmutableArray<Job>> Read(string? id) =>
+        new SchedulerClient(request).Ask(_ => id is null ? _jobs.ReadAll() : _jobs.ReadJobs(id));
 
     private bool IsVisible(Job job) => _access.Shows(request.Principal, job.Definition.Task);
 

@@ -41,7 +41,7 @@ internal sealed class SchedulerClient(MarathonRequest request)
 
     public async Task<ServicesView> Read(string? id = null)
     {
-        var view = await Ask(grain => grain.Read(id));
+        var view = await Ask(grain => id is null ? grain.ReadAll() : grain.Read(id));
         if (!_access.HidesAny(request.Principal)) return view;
 
         var shown = view.Services.Where(app => Shows(app.Definition)).ToList();
@@ -124,7 +124,7 @@ internal sealed class SchedulerClient(MarathonRequest request)
         if (groups.Count == 0) return;
 
         // A group's dependencies steer all services below it, also those that the request omits or may not see.
-        var members = (await Ask(grain => grain.Read())).Services.Select(app => app.Definition)
+        var members = (await Ask(grain => grain.ReadAll())).Services.Select(app => app.Definition)
             .Where(app => groups.Exists(group => ServiceIds.IsBelow(app.Id, group))).ToList();
         var refusal = members.Count == 0 && change.Edits.IsEmpty ? _access.RoleRefusal(request.Principal, "*")
             : !members.TrueForAll(Shows) ? "Not authorized: the group has apps that --acls hides from this principal"

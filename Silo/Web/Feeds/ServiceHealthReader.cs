@@ -1,6 +1,7 @@
 using MesosOrleans.Http;
 using MesosOrleans.Pages;
 using MesosOrleans.Services;
+using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Web.Feeds;
 
@@ -20,7 +21,7 @@ internal sealed class ServiceHealthReader(IGrainFactory grains, TimeProvider tim
         }
 
         // A slow answer is used by a later reading.
-        var reading = _reading ?? grains.Services().Read();
+        var reading = _reading ?? grains.Services().ReadAll();
         await ((Task)reading).WaitAsync(ReadTimeout, time, cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _reading = reading.IsCompleted ? null : reading;
         return _last = reading.IsCompletedSuccessfully ? new(await reading) : _last;

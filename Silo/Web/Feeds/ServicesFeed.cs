@@ -1,6 +1,7 @@
 using MesosOrleans.Pages;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
+using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Web.Feeds;
 
@@ -8,7 +9,7 @@ namespace MesosOrleans.Silo.Web.Feeds;
 internal sealed class ServicesFeed(IGrainFactory grains, TimeProvider time, ILogger<ServicesFeed> log) : Feed<ServicesModel>(time, log)
 {
     protected override async Task<ServicesModel> Read(CancellationToken cancelled) =>
-        new(await grains.Services().Read().WaitAsync(cancelled), await grains.Services().Deployments().WaitAsync(cancelled));
+        new(await grains.Services().ReadAll().WaitAsync(cancelled), await grains.Services().Deployments().WaitAsync(cancelled));
 }
 
 /// <summary>All jobs with their runs.</summary>
@@ -16,5 +17,5 @@ internal sealed class JobsFeed(IGrainFactory grains, TimeProvider time, ILogger<
 {
     // No service is named "/", so the second call reads only the framework's ID.
     protected override async Task<JobsModel> Read(CancellationToken cancelled) =>
-        new(await grains.Jobs().ReadJobs().WaitAsync(cancelled), (await grains.Services().Read("/").WaitAsync(cancelled)).FrameworkId);
+        new(await grains.Jobs().ReadAll().WaitAsync(cancelled), (await grains.Services().Read("/").WaitAsync(cancelled)).FrameworkId);
 }

@@ -46,7 +46,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
 
     public ServiceRefusal? Change(JobAction action, JobDefinition? definition = null, string? principal = null)
     {
-        var turn = new Turn(_now);
+        var turn = new Turn(_now, Random.Shared);
         var change = new JobChange(action, Hourly.Id) { Definition = definition, Principal = principal, RunId = 1 };
         var result = Book.Change(change with { ExpectedVersion = Stored?.Definition.Version }, turn);
         Commit(turn);
@@ -56,7 +56,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
     /// <summary>Moves the clock, and makes an offer.</summary>
     public void At(double minutes)
     {
-        var turn = new Turn(_now = Start.AddMinutes(minutes));
+        var turn = new Turn(_now = Start.AddMinutes(minutes), Random.Shared);
         var pool = new OfferPool(new Offer
         {
             Id = new("offer"),
@@ -64,7 +64,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
             SlaveId = new("agent"),
             Hostname = "host",
             Resources = Resources.Parse("cpus:4;mem:1024"),
-        });
+        }, Random.Shared);
         Book.Advance(turn);
         Book.Offer(pool, turn);
         Commit(turn);
@@ -74,7 +74,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
     /// <summary>Reports on the latest task, and returns whether the book knows it.</summary>
     public bool Report(TaskState state, string? message = null)
     {
-        var turn = new Turn(_now);
+        var turn = new Turn(_now, Random.Shared);
         var known = Book.Update(
             new() { TaskId = Launches[^1].TaskId, State = state, Message = message, Source = TaskStatusSource.Master }, turn);
         Commit(turn);

@@ -16,8 +16,8 @@ public sealed class SchedulerTurnTests
         var scheduler = new ServiceScheduler(masters, masters, new ServiceWorld(), new FakeTimeProvider(), NullLogger.Instance);
         var running = scheduler.Run(CancellationToken.None);
         var cursor = (await scheduler.Read()).Cursor;
-        var change = scheduler.Ask<ServiceBook, ServiceResult>((book, _) =>
-            book.Requests.Change(new() { Edits = [new() { Id = "/web", Definition = ServiceWorld.App("v1") }] }));
+        var change = scheduler.Ask((machine, _) =>
+            machine.Services.Requests.Change(new() { Edits = [new() { Id = "/web", Definition = ServiceWorld.App("v1") }] }));
 
         await masters.Writing.Task;
         Assert.Empty((await scheduler.Read()).Services);
@@ -42,7 +42,7 @@ public sealed class SchedulerTurnTests
 
         public bool HasSuccessor { get; set; }
 
-        public string Principal => "scheduler";
+        public SchedulerSettings Settings => new("scheduler", _ => true, TimeSpan.FromMinutes(1));
 
         public Task<IStoredRecords> Load(CancellationToken cancel) => Task.FromResult<IStoredRecords>(new ServiceWorld());
 
@@ -54,12 +54,10 @@ public sealed class SchedulerTurnTests
             return Written.Task;
         }
 
-        public bool HasRole(string role) => true;
-
         public Task<FrameworkId> NewFrameworkId() => throw new TimeoutException();
 
         public Task<MesosScheduler> Subscribe(FrameworkInfo framework, SchedulerOptions options) => throw new TimeoutException();
 
-        public Task<AgentFacts> ReadAgents(bool listsAll) => throw new TimeoutException();
+        public Task<AgentFacts> ReadAgents(AgentQuery query) => throw new TimeoutException();
     }
 }

@@ -143,11 +143,11 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
         Attributes = agent.Attributes,
         Resources = Running.Where(task => task.SlaveId.Value == agent.Hostname)
             .Aggregate(agent.Resources, (left, task) => left - task.Resources),
-    });
+    }, Random.Shared);
 
     public void Turn(Action<Turn> input)
     {
-        var turn = new Turn(Now);
+        var turn = new Turn(Now, Random.Shared);
         Book?.Begin(turn);
         input(turn);
         Book!.Advance(turn);

@@ -14,7 +14,7 @@ internal sealed class DeploymentRules
     public DeploymentRules(ServiceTable table)
     {
         _table = table;
-        var stored = table.Draft.Deployments.Values.OrderBy(one => one.EndedAt).ToLookup(one => one.EndedAt is null);
+        var stored = table.Draft.Deployments.Values.OrderBy(one => (one.EndedAt, one.Version)).ToLookup(one => one.EndedAt is null);
         _ended = new(stored[false].Select(one => one.Id));
         foreach (var record in stored[true])
         {

@@ -33,6 +33,7 @@ internal sealed class ServiceTable
         var deployments = stored.All(ServiceRecords.Deployment);
         Draft = Draft with
         {
+            Cursor = turn.Random.NextInt64(1L << 62),
             Groups = Draft.Groups.AddRange(stored.All(ServiceRecords.Group)),
             Deployments = Draft.Deployments.AddRange(deployments),
             Version = deployments.Values.Select(one => one.Version).Append(Draft.Version).Max(),

@@ -4,9 +4,12 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Services;
 
 /// <summary>An offer, and what has been taken from it in this turn.</summary>
-internal sealed class OfferPool(Offer offer)
+internal sealed class OfferPool(Offer offer, Random random)
 {
     public Offer Offer => offer;
+
+    /// <summary>Chooses among the free ports.</summary>
+    public Random Random => random;
 
     public AgentPlace Place { get; } = new(offer.Hostname, offer.Attributes);
 

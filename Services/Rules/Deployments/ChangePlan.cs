@@ -68,7 +68,7 @@ internal sealed class ChangePlan
             Definitions = [.. Edits.Select(edit => edit.After).OfType<ServiceDefinition>()],
             Deployment = new()
             {
-                Id = Guid.NewGuid().ToString(),
+                Id = _table.Turn.NewId().ToString(),
                 Version = Version,
                 Principal = Change.Principal,
                 Reverts = Reverts,

@@ -1,20 +1,6 @@
-using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Services;
-
-/// <summary>What offers do not tell, and a framework outside the silos would read from <c>/machines</c> and <c>/slaves</c>.</summary>
-/// <param name="Draining">Agent IDs, and host names in lower case.</param>
-/// <param name="Deactivated">Agent IDs.</param>
-/// <param name="Agents">The reachable agents by ID. It is null unless a service runs on every agent.</param>
-internal sealed record AgentFacts(
-    ImmutableHashSet<string> Draining, ImmutableHashSet<string> Deactivated, IReadOnlyDictionary<string, SlaveInfo>? Agents)
-{
-    public bool IsSameAs(AgentFacts other) => Draining.SetEquals(other.Draining) && Deactivated.SetEquals(other.Deactivated)
-        && Agents?.Count == other.Agents?.Count
-        && Agents?.All(pair => other.Agents!.TryGetValue(pair.Key, out var agent)
-            && agent.Resources == pair.Value.Resources && agent.Attributes.Equals(pair.Value.Attributes)) != false;
-}
 
 /// <summary>Knows which agents copies must leave, and which agents a service on every agent needs.</summary>
 internal sealed class AgentDirectory

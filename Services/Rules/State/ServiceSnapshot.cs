@@ -20,7 +20,7 @@ internal sealed record ServiceSnapshot
     public DateTimeOffset Version { get; init; } = DateTimeOffset.UnixEpoch;
 
     /// <summary>It starts at a random number, so that a cursor of an earlier scheduler is not taken for one of this.</summary>
-    public long Cursor { get; private init; } = Random.Shared.NextInt64(1L << 62);
+    public long Cursor { get; init; }
 
     private ImmutableList<ServiceEvent> Events { get; init; } = [];
 

@@ -1,14 +1,11 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
-using MesosOrleans.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Services;
 
 /// <summary>Keeps the framework subscribed with the workloads' roles, gives them its events, and sends their decisions.</summary>
-internal sealed partial class FrameworkSession(
-    string? frameworkId, IServiceCluster cluster, ServiceBook services, IReadOnlyList<IWorkload> workloads, Action<Action<Turn>> post,
-    ILogger log) : IAsyncDisposable
+internal sealed class FrameworkSession(
+    string? frameworkId, SchedulerSettings settings, ServiceBook services, IReadOnlyList<IWorkload> workloads)
 {
     public const string FrameworkName = "services";
 
@@ -24,7 +21,7 @@ internal sealed partial class FrameworkSession(
     private readonly Dictionary<OfferId, OfferPool> _offers = [];
     private readonly List<StatusUpdate> _updates = [];
     private readonly List<TaskId> _kills = [];
-    private MesosScheduler? _scheduler;
+    private readonly List<(InverseOffer Offer, bool CanLeave)> _inverseOffers = [];
     private HashSet<string> _roles = [], _offeredRoles = [];
     private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt;
     private DateTimeOffset _revivedAt;
@@ -39,92 +36,38 @@ internal sealed partial class FrameworkSession(
 
     public IReadOnlyCollection<OfferPool> Offers => _offers.Values;
 
-    private IEnumerable<string> NeededRoles => workloads.SelectMany(workload => workload.Roles).Distinct().Where(cluster.HasRole);
+    private IEnumerable<string> NeededRoles => workloads.SelectMany(workload => workload.Roles).Distinct().Where(settings.HasRole);
 
-    /// <summary>
-    /// Adds the framework's ID to the turn before each new attempt, so that a scheduler that was replaced cannot subscribe.
-    /// </summary>
-    public async Task Prepare(Turn turn)
-    {
-        // Even without services, a registered framework must kill the tasks that return from a partition.
-        var isAbsent = FrameworkId is not null && _scheduler is null;
-        if (_retryAt is { } retry ? retry > turn.Now : !isAbsent && NeededRoles.All(_roles.Contains))
-        {
-            return;
-        }
+    /// <summary>Even without services, a registered framework must kill the tasks that return from a partition.</summary>
+    public bool MustSubscribe(DateTimeOffset now) =>
+        _retryAt is { } retry ? retry <= now : (FrameworkId is not null && _roles.Count == 0) || !NeededRoles.All(_roles.Contains);
 
-        try
-        {
-            turn.Put(ServiceRecords.Framework, "", FrameworkId ??= (await cluster.NewFrameworkId()).Value);
-        }
-        catch (Exception e)
-        {
-            Retry(e.Message, turn);
-        }
-    }
+    /// <summary>Stores the framework's ID before each attempt, so that a scheduler that was replaced cannot subscribe.</summary>
+    public void PrepareSubscription(string id, Turn turn) => turn.Put(ServiceRecords.Framework, "", FrameworkId = id);
 
-    /// <summary>Call this when the turn is stored.</summary>
-    public async Task Send(Turn turn)
+    public void RetryLater(Turn turn) => _retryAt = turn.Now + RetryPause;
+
+    /// <summary>Call this when the turn is stored. If it returns a framework, replace the driver with one for that framework.</summary>
+    public FrameworkInfo? Send(ISchedulerDriver? driver, Turn turn)
     {
         _kills.AddRange(turn.Kills);
-        if (_scheduler is { } scheduler && _retryAt is null)
+        if (driver is not null && _retryAt is null)
         {
-            Answer(scheduler, turn);
-            Reconcile(scheduler, turn.Now);
+            Answer(driver, turn);
+            Reconcile(driver, turn.Now);
         }
 
         _offers.Clear();
         _updates.Clear();
-        if (turn.Writes.ContainsKey((ServiceRecords.Framework.Name, "")))
-        {
-            await Subscribe();
-        }
+        _inverseOffers.Clear();
+        return turn.Writes.ContainsKey((ServiceRecords.Framework.Name, "")) ? Subscribe() : null;
     }
 
-    public async ValueTask DisposeAsync()
+    public void Handle(SchedulerEvent happening, Turn turn)
     {
-        (var scheduler, _scheduler) = (_scheduler, null);
-        await (scheduler?.DisposeAsync() ?? ValueTask.CompletedTask);
-    }
-
-    private async Task Subscribe()
-    {
-        // A working session first delivers its launches. One that has failed has nothing to wait for.
-        var closing = DisposeAsync().AsTask();
-        await (_retryAt is null ? closing : Task.CompletedTask);
-        (_roles, _offeredRoles, _retryAt, _reconcileAt) = ([.. NeededRoles.DefaultIfEmpty("*")], [], null, null);
-        var info = new FrameworkInfo
-        {
-            Id = new(FrameworkId!),
-            Name = FrameworkName,
-            Principal = cluster.Principal,
-            Role = _roles.First(),
-            Roles = [.. _roles],
-            Checkpoint = true,
-            FailoverTimeout = FailoverTimeout.TotalSeconds,
-            Capabilities =
-            [
-                new(FrameworkCapabilityType.MultiRole), new(FrameworkCapabilityType.PartitionAware),
-                new(FrameworkCapabilityType.TaskKillingState), new(FrameworkCapabilityType.GpuResources),
-            ],
-        };
-        _ = Listen(_scheduler = await cluster.Subscribe(info, new() { AutoAcknowledge = false }));
-    }
-
-    private async Task Listen(MesosScheduler scheduler)
-    {
-        await foreach (var happening in scheduler.Events())
-        {
-            post(turn => Handle(scheduler, happening, turn));
-        }
-    }
-
-    private void Handle(MesosScheduler scheduler, SchedulerEvent happening, Turn turn)
-    {
-        switch (scheduler == _scheduler ? happening : null)
+        switch (happening)
         {
             case SchedulerEvent.Subscribed subscribed:
-                LogSubscribed(log, subscribed.FrameworkId.Value);
                 _offers.Clear();
                 (_offeredRoles, _reconcileAt, turn.Revive) = ([.. _roles], turn.Now, true);
                 if (subscribed.Again)
@@ -136,7 +79,8 @@ internal sealed partial class FrameworkSession(
             case SchedulerEvent.OffersMade made:
                 foreach (var offer in made.Offers)
                 {
-                    _offers[offer.Id] = new(offer) { IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now) };
+                    _offers[offer.Id] =
+                        new(offer, turn.Random) { IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now) };
                 }
 
                 break;
@@ -144,9 +88,7 @@ internal sealed partial class FrameworkSession(
                 _offers.Remove(rescinded.OfferId);
                 break;
             case SchedulerEvent.InverseOffersMade made:
-                var canLeave = made.InverseOffers.ToLookup(services.Observe);
-                canLeave[true].ToList().ForEach(offer => scheduler.AcceptInverseOffer(offer));
-                canLeave[false].ToList().ForEach(offer => scheduler.DeclineInverseOffer(offer));
+                _inverseOffers.AddRange(made.InverseOffers.Select(offer => (offer, services.Observe(offer))));
                 break;
             case SchedulerEvent.TaskUpdated { Update: { Status: var status } update }:
                 _updates.Add(update);
@@ -160,12 +102,32 @@ internal sealed partial class FrameworkSession(
             case SchedulerEvent.Error error:
                 _offers.Clear();
                 FrameworkId = error.Message == SubscribeAnswer.Removed ? null : FrameworkId;
-                Retry(error.Message, turn);
+                RetryLater(turn);
                 break;
         }
     }
 
-    private void Answer(MesosScheduler scheduler, Turn turn)
+    private FrameworkInfo Subscribe()
+    {
+        (_roles, _offeredRoles, _retryAt, _reconcileAt) = ([.. NeededRoles.DefaultIfEmpty("*")], [], null, null);
+        return new()
+        {
+            Id = new(FrameworkId!),
+            Name = FrameworkName,
+            Principal = settings.Principal,
+            Role = _roles.First(),
+            Roles = [.. _roles],
+            Checkpoint = true,
+            FailoverTimeout = FailoverTimeout.TotalSeconds,
+            Capabilities =
+            [
+                new(FrameworkCapabilityType.MultiRole), new(FrameworkCapabilityType.PartitionAware),
+                new(FrameworkCapabilityType.TaskKillingState), new(FrameworkCapabilityType.GpuResources),
+            ],
+        };
+    }
+
+    private void Answer(ISchedulerDriver scheduler, Turn turn)
     {
         var wanted = workloads.SelectMany(workload => workload.WantedRoles).Where(_roles.Contains).ToHashSet();
         if (_offeredRoles.Except(wanted).ToList() is [_, ..] idle)
@@ -178,10 +140,11 @@ internal sealed partial class FrameworkSession(
         {
             // After a launch, a filter on the rest would also hide the same amount when a task frees it.
             var filters = pool.Launches.Count + pool.Operations.Count == 0 ? Declined : Filters.None;
-            scheduler.AcceptOperations([pool.Offer], [.. pool.Operations, OfferOperation.Launch(pool.Launches)], filters);
+            scheduler.Accept(pool.Offer, [.. pool.Operations, OfferOperation.Launch(pool.Launches)], filters);
         }
 
-        _kills.ForEach(task => scheduler.Kill(task));
+        _inverseOffers.ForEach(inverse => scheduler.Answer(inverse.Offer, inverse.CanLeave));
+        _kills.ForEach(scheduler.Kill);
         _kills.Clear();
         _updates.FindAll(update => !update.Status.IsReconciliation).ForEach(scheduler.Acknowledge);
         _offersSinceRevive += _offers.Count;
@@ -195,7 +158,7 @@ internal sealed partial class FrameworkSession(
         }
     }
 
-    private void Reconcile(MesosScheduler scheduler, DateTimeOffset now)
+    private void Reconcile(ISchedulerDriver scheduler, DateTimeOffset now)
     {
         if (_reconcileAt <= now)
         {
@@ -204,19 +167,7 @@ internal sealed partial class FrameworkSession(
             scheduler.Reconcile(workloads.SelectMany(workload => workload.Tasks)
                 .Select(known => new TaskStatus { TaskId = known.Task, SlaveId = known.Agent, State = TaskState.Staging }));
             // This finds tasks that are not stored, as after a restore.
-            scheduler.Reconcile();
+            scheduler.Reconcile([]);
         }
     }
-
-    private void Retry(string reason, Turn turn)
-    {
-        LogRetry(log, reason);
-        _retryAt = turn.Now + RetryPause;
-    }
-
-    [LoggerMessage(6400, LogLevel.Information, "The service scheduler has subscribed as framework {FrameworkId}")]
-    private static partial void LogSubscribed(ILogger log, string frameworkId);
-
-    [LoggerMessage(6401, LogLevel.Warning, "The service scheduler will subscribe again: {Reason}")]
-    private static partial void LogRetry(ILogger log, string reason);
 }

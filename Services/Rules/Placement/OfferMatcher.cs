@@ -19,7 +19,7 @@ internal static class OfferMatcher
             return null;
         }
 
-        return Pick(task, pool.Offer, Resources.Empty, Usable(task, pool), out why);
+        return Pick(task, pool, Resources.Empty, Usable(task, pool), out why);
     }
 
     /// <summary>Why the agent is ruled out, whatever it offers.</summary>
@@ -45,12 +45,12 @@ internal static class OfferMatcher
         && (task.AcceptedResourceRoles.IsEmpty || task.AcceptedResourceRoles.Contains(entry.Role));
 
     /// <summary>Takes the task's resources from its own reservation first, and the rest from the free ones.</summary>
-    public static Placement? Pick(TaskTemplate task, Offer offer, Resources own, Resources free, out OfferMismatch why)
+    public static Placement? Pick(TaskTemplate task, OfferPool pool, Resources own, Resources free, out OfferMismatch why)
     {
         var all = (own + free).Where(entry => entry.Disk is null);
         var shortage = Shortage(task, all);
         why = shortage ?? OfferMismatch.InsufficientPorts;
-        if (shortage is not null || PickPorts(task, own, all) is not { } ports)
+        if (shortage is not null || PickPorts(task, own, all, pool.Random) is not { } ports)
         {
             return null;
         }
@@ -59,12 +59,12 @@ internal static class OfferMatcher
             Resource.Scalar("cpus", Milli(task.Cpus)), Resource.Scalar("mem", Milli(task.Mem)), Resource.Scalar("disk", Milli(task.Disk)),
             Resource.Scalar("gpus", Milli(task.Gpus)), Resource.OfRanges(PortsName, RangesOf(ports))).Allocatable;
         var reused = own.Find(wanted.Intersect(own.Flatten()), task.Role) ?? Resources.Empty;
-        return free.Find(wanted - reused.Flatten(), task.Role) is { } added ? new(offer, reused + added, ports) : null;
+        return free.Find(wanted - reused.Flatten(), task.Role) is { } added ? new(pool.Offer, reused + added, ports) : null;
     }
 
     public static long Milli(double value) => (long)Math.Round(value * 1000);
 
-    private static ImmutableArray<int?>? PickPorts(TaskTemplate task, Resources own, Resources all)
+    private static ImmutableArray<int?>? PickPorts(TaskTemplate task, Resources own, Resources all, Random random)
     {
         var (offered, required) = (all.RangesOf(PortsName) ?? Ranges.Empty, RangesOf(task.Ports.Select(port => port.HostPort)));
         if (!offered.Contains(required))
@@ -74,19 +74,20 @@ internal static class OfferMatcher
 
         var reserved = own.RangesOf(PortsName) ?? Ranges.Empty;
         var count = task.Ports.Count(port => port.HostPort == 0);
-        var chosen = new Queue<int>(Numbers(reserved - required).Concat(FromRandom(offered - required - reserved)).Take(count).Order());
+        var others = FromRandom(offered - required - reserved, random);
+        var chosen = new Queue<int>(Numbers(reserved - required).Concat(others).Take(count).Order());
         return chosen.Count < count ? null : [.. task.Ports.Select(port => port.HostPort == 0 ? chosen.Dequeue() : port.HostPort)];
     }
 
     /// <summary>A port that was just freed may still get another service's requests, so the lowest free port is a bad choice.</summary>
-    private static IEnumerable<int> FromRandom(Ranges ranges)
+    private static IEnumerable<int> FromRandom(Ranges ranges, Random random)
     {
         if (ranges.IsEmpty)
         {
             return [];
         }
 
-        var start = Random.Shared.Next(Clamp(ranges.Span[0].Begin), Clamp(ranges.Span[^1].End) + 1);
+        var start = random.Next(Clamp(ranges.Span[0].Begin), Clamp(ranges.Span[^1].End) + 1);
         var upper = ranges - Ranges.Of(new ValueRange(0, (ulong)start));
         return Numbers(upper).Concat(Numbers(ranges - upper));
     }

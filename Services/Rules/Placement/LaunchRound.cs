@@ -73,7 +73,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
         return objection is not null ? null
             : !service.Volumes.IsEmpty ? TryLaunchResident(demand, pool, out why)
             : OfferMatcher.Match(service.Task, pool, demand.Peers, out why) is { } placement
-                ? Launch(demand, pool, placement, ServiceTaskBuilder.NewInstanceId(service), null)
+                ? Launch(demand, pool, placement, ServiceTaskBuilder.NewInstanceId(service, table.Turn), null)
             : null;
     }
 
@@ -99,7 +99,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
             }
         }
 
-        var instance = former?.Task.InstanceId ?? ServiceTaskBuilder.NewInstanceId(service);
+        var instance = former?.Task.InstanceId ?? ServiceTaskBuilder.NewInstanceId(service, table.Turn);
         return VolumeMatcher.Match(service, instance, mayCreate: former is null, pool, principal, out why) is { } placement
             ? Launch(demand, pool, placement, instance, former)
             : null;

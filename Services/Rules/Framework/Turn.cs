@@ -5,9 +5,11 @@ namespace MesosOrleans.Services;
 /// <summary>
 /// Collects decisions. The scheduler stores the writes atomically, and only then launches, kills, acknowledges and answers.
 /// </summary>
-internal sealed class Turn(DateTimeOffset now)
+internal sealed class Turn(DateTimeOffset now, Random random)
 {
     public DateTimeOffset Now => now;
+
+    public Random Random => random;
 
     /// <summary>A null value deletes the record.</summary>
     public Dictionary<(string Kind, string Key), object?> Writes { get; } = [];
@@ -17,6 +19,21 @@ internal sealed class Turn(DateTimeOffset now)
 
     /// <summary>Set when there is something new to launch, so that declined resources are offered again.</summary>
     public bool Revive { get; set; }
+
+    /// <summary>Set when the turn drops something that a successor of this scheduler might know.</summary>
+    public bool NeedsFence { get; set; }
+
+    /// <summary>A scheduler that was replaced would take its successor's tasks for unknown ones, so a kill needs a write too.</summary>
+    public bool MustBeStored => NeedsFence || Writes.Count + Kills.Count > 0;
+
+    /// <summary>Draws a UUID of version 4.</summary>
+    public Guid NewId()
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        random.NextBytes(bytes);
+        (bytes[6], bytes[8]) = ((byte)((bytes[6] & 0x0f) | 0x40), (byte)((bytes[8] & 0x3f) | 0x80));
+        return new(bytes, bigEndian: true);
+    }
 
     public void Put<T>(StoredKind<T> kind, string key, T value)
         where T : class => Writes[(kind.Name, key)] = value;

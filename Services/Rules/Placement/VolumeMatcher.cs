@@ -43,7 +43,7 @@ internal static class VolumeMatcher
         }
 
         own = own.Where(entry => entry.Disk is null);
-        if (OfferMatcher.Pick(service.Task, pool.Offer, own, free, out why) is not { } placement)
+        if (OfferMatcher.Pick(service.Task, pool, own, free, out why) is not { } placement)
         {
             return null;
         }

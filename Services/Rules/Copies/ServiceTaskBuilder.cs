@@ -11,8 +11,8 @@ internal static class ServiceTaskBuilder
     /// <summary>Task IDs and volume IDs become file names.</summary>
     private const int PrefixMax = 150;
 
-    public static string NewInstanceId(ServiceDefinition service) =>
-        $"{service.Id[1..Math.Min(service.Id.Length, PrefixMax)].Replace('/', '_')}.instance-{Guid.NewGuid()}";
+    public static string NewInstanceId(ServiceDefinition service, Turn turn) =>
+        $"{service.Id[1..Math.Min(service.Id.Length, PrefixMax)].Replace('/', '_')}.instance-{turn.NewId()}";
 
     public static TaskInfo Build(ServiceDefinition service, ServiceTask copy, Placement placement, string defaultUser)
     {

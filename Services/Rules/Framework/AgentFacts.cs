@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using MesosOrleans.Allocation;
+using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
+using MesosOrleans.Slaves;
+
+namespace MesosOrleans.Services;
+
+/// <summary>What the scheduler needs to know besides the operators' orders. Each part has a cost in a large cluster.</summary>
+/// <param name="ListsAll">The scheduler needs the list of agents.</param>
+/// <param name="ReadsQuota">The scheduler needs the roles' usage.</param>
+/// <param name="Inspect">The agents whose tasks and volumes the scheduler needs.</param>
+internal sealed record AgentQuery(bool ListsAll, bool ReadsQuota, ImmutableArray<string> Inspect);
+
+/// <summary>What offers do not tell, and a framework outside the silos would read from <c>/machines</c> and <c>/slaves</c>.</summary>
+/// <param name="Draining">Agent IDs, and host names in lower case.</param>
+/// <param name="Deactivated">Agent IDs.</param>
+/// <param name="Agents">The reachable agents by ID. It is null unless the query asked for them.</param>
+internal sealed record AgentFacts(
+    ImmutableHashSet<string> Draining, ImmutableHashSet<string> Deactivated, IReadOnlyDictionary<string, SlaveInfo>? Agents)
+{
+    /// <summary>The facts are no older than this.</summary>
+    public DateTimeOffset AskedAt { get; init; }
+
+    public ImmutableArray<SlaveInfo> Unreachable { get; init; } = [];
+
+    /// <summary>The inspected agents that are connected. Any other agent's view proves nothing.</summary>
+    public ImmutableArray<SlaveView> Inspected { get; init; } = [];
+
+    /// <summary>The roles that use more than their limit, and so would not get back what they free. Null unless asked for.</summary>
+    public ImmutableHashSet<string>? OverQuota { get; init; }
+
+    public static AgentFacts Of(
+        AllocationOrders orders, IEnumerable<SlaveInfo>? agents, Func<SlaveId, bool> isUnreachable, IEnumerable<SlaveView> views,
+        UsageReport? usage)
+    {
+        var byOutage = agents?.ToLookup(agent => isUnreachable(agent.Id!.Value));
+        return new(
+            [.. orders.Cordons, .. orders.Drains.Keys.Select(id => id.Value)], [.. orders.Deactivated.Select(id => id.Value)],
+            byOutage?[false].ToDictionary(agent => agent.Id!.Value.Value))
+        {
+            Unreachable = [.. byOutage?[true] ?? []],
+            Inspected = [.. views.Where(view => view.Connected)],
+            OverQuota = usage?.Roles
+                .Where(role => role.Value.Quota.Limits.Any(limit => role.Value.Consumed.GetValueOrDefault(limit.Key) > limit.Value))
+                .Select(role => role.Key).ToImmutableHashSet(),
+        };
+    }
+
+    public bool IsSameAs(AgentFacts other) => Draining.SetEquals(other.Draining) && Deactivated.SetEquals(other.Deactivated)
+        && (OverQuota ?? []).SetEquals(other.OverQuota ?? []) && Agents?.Count == other.Agents?.Count
+        && (Agents == other.Agents || Agents!.All(pair => other.Agents!.TryGetValue(pair.Key, out var agent)
+            && agent.Resources == pair.Value.Resources && agent.Attributes.Equals(pair.Value.Attributes)));
+}
