@@ -17,13 +17,14 @@ internal sealed class AgentMachine
     private AgentRegistration? _kept;
     private int _starts;
 
-    public AgentMachine(SimulatedCluster cluster, int number, Resources total, bool checkpoint)
+    public AgentMachine(SimulatedCluster cluster, int number, Resources total, bool checkpoint, string attributes = "")
     {
         _cluster = cluster;
         Name = $"machine {number}";
         total += cluster.Scenario.HasOperations ? RandomOperations.Disks : default;
         Disk = new SimulatedDisk(cluster);
         _info = new SlaveInfo { Hostname = $"host{number}", Resources = total, Checkpoint = checkpoint };
+        _info = attributes.Length == 0 ? _info : _info with { Attributes = Attributes.Parse(attributes) };
         cluster.World.After(cluster.World.Between(0, 2_000), Start);
     }
 
@@ -47,7 +48,7 @@ internal sealed class AgentMachine
 
     public IEnumerable<LaunchModel> Running => _tasks.Values.Select(task => task.Launch);
 
-    private Resources Used
+    public Resources Used
     {
         get
         {
@@ -70,6 +71,11 @@ internal sealed class AgentMachine
         if (task.Executor is { } executor)
             _executors.TryAdd((id, executor.ExecutorId), executor.Resources);
         _cluster.Model.Uses(Name, Used, Total);
+        if (_cluster.Services is { } services)
+        {
+            services.Tasks.Start(launch, this);
+            return;
+        }
         _cluster.World.After(_cluster.World.Between(10, 2_000), () => Change(id, task.TaskId, launch, TaskState.Running));
         // A service runs until it is killed.
         if (!task.Labels.IsEmpty || _cluster.Scenario.IsSteady)
@@ -136,7 +142,7 @@ internal sealed class AgentMachine
     }
 
     /// <summary>All that ran ends. An agent that keeps its disk asks for its former ID.</summary>
-    public void Reboot(TimeSpan lasts, bool keepsDisk = false)
+    public void Reboot(TimeSpan lasts, bool keepsDisk = false, bool keepsId = true)
     {
         if (Agent is not { } agent)
             return;
@@ -149,7 +155,7 @@ internal sealed class AgentMachine
         EndAll();
         (Agent, _kept) = (null, null);
         Disk = keepsDisk ? Disk : new SimulatedDisk(_cluster);
-        if (keepsDisk && _info.Checkpoint && agent.Id is not null)
+        if (keepsDisk && keepsId && _info.Checkpoint && agent.Id is not null)
             _kept = agent.Snapshot() with { Tasks = [], Pending = [], Frameworks = [], Executors = [], IsAfterReboot = true };
         _cluster.World.After(lasts, Start);
     }
@@ -222,13 +228,13 @@ internal sealed class AgentMachine
         agent.Register();
     }
 
-    private void Change(FrameworkId framework, TaskId task, LaunchModel launch, TaskState state)
+    public void Change(FrameworkId framework, TaskId task, LaunchModel launch, TaskState state, bool? isHealthy = null)
     {
         if (!_tasks.TryGetValue((framework, task), out var process) || process.Launch != launch)
             return;
         if (state.IsTerminal())
             End(framework, task);
-        Agent?.Tell(framework, task, launch, state);
+        Agent?.Tell(framework, task, launch, state, isHealthy);
         if (state.IsTerminal() && process.Executor is { } executor)
             _cluster.World.After(_cluster.World.Between(10, 5_000), () => EndIdle(framework, executor));
     }

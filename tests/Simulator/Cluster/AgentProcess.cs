@@ -20,6 +20,7 @@ internal sealed class AgentProcess : IAgentWork
     private TimeSpan _heardAt;
     private TimeSpan _openedAt;
     private long _number;
+    private long? _firstNumber;
     private bool _isAfterReboot;
     private bool _opening;
     private bool _confirming;
@@ -129,9 +130,10 @@ internal sealed class AgentProcess : IAgentWork
         return Receipt.Taken;
     }
 
-    public void Tell(FrameworkId framework, TaskId task, LaunchModel launch, TaskState state)
+    public void Tell(FrameworkId framework, TaskId task, LaunchModel launch, TaskState state, bool? isHealthy = null)
     {
-        var status = new TaskStatus { TaskId = task, State = state, SlaveId = _info.Id };
+        var status = new TaskStatus { TaskId = task, State = state, SlaveId = _info.Id, Healthy = isHealthy };
+        status = _cluster.Services is null ? status : status with { Timestamp = _cluster.Now };
         if (_ledger.Update(framework, status, _cluster.World.Draw()) is not { } update)
             return;
         _cluster.Model.Made(launch, update);
@@ -174,6 +176,7 @@ internal sealed class AgentProcess : IAgentWork
         (_session, _openedAt) = (session, _cluster.World.Now);
         (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _isRecovered, _cluster.World.GetUtcNow());
         var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst, IsAfterReboot = _isAfterReboot };
+        registration = registration with { FirstNumber = _firstNumber ??= _number };
         _cluster.Network.Call<RegisterAnswer>(
             Process,
             () => _cluster.Silos.Slave(_info.Id!.Value).HearsLong((SlaveActivation grain, Action<RegisterAnswer> reply, Action done) =>
@@ -280,7 +283,8 @@ internal sealed class AgentProcess : IAgentWork
                 TellDue();
                 break;
             case AgentCommandResult.OperationApplied applied:
-                _cluster.Model.Operations.AgentHandled(Id!.Value, applied.Record);
+                if (_cluster.Scenario.HasOperations)
+                    _cluster.Model.Operations.AgentHandled(Id!.Value, applied.Record);
                 Complete(applied.Record);
                 break;
             case AgentCommandResult.LaunchRefused refused:

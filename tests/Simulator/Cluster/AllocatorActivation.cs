@@ -57,10 +57,15 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     public AllocationOrders ReadOrders() => _orders;
 
+    public bool IsReady => _pacing.IsReady;
+
+    public UsageReport ReadUsage() => _allocator.MeasureUsage();
+
     public void RefreshOrders()
     {
-        if (Cluster.Maintenance is { } maintenance)
-            _allocator.SetOrders(_orders = _orders.WithCordons(maintenance.Stored.Cordons()));
+        _orders = _orders with { Deactivated = [.. Cluster.Records.Deactivated] };
+        if (Cluster.Maintenance is not null || Cluster.Services is not null)
+            _allocator.SetOrders(_orders = _orders.WithCordons(Cluster.Maintenance?.Stored.Cordons() ?? []));
         Raise();
     }
 

@@ -7,6 +7,7 @@ using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Reservations;
+using MesosOrleans.Services;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 
@@ -82,4 +83,16 @@ internal sealed record ClusterMachinery
 
     /// <summary>Updates of a task that an agent tells before one is acknowledged. Simulated tasks have too few to fill the product's window.</summary>
     public int UpdateWindow { get; init; } = StatusUpdateStream.Window;
+
+    /// <summary>What a slave grain hears about the masters' downtime.</summary>
+    public Func<bool, bool> MastersWereDown { get; init; } = wereDown => wereDown;
+
+    /// <summary>What the service scheduler reads of a stored record.</summary>
+    public Func<object, object> ServiceRecord { get; init; } = record => record;
+
+    /// <summary>What the service scheduler hears from its framework.</summary>
+    public Func<SchedulerEvent, SchedulerEvent> ServiceEvent { get; init; } = happening => happening;
+
+    /// <summary>What the service scheduler hears about the agents.</summary>
+    public Func<AgentFacts, AgentFacts> AgentFacts { get; init; } = facts => facts;
 }

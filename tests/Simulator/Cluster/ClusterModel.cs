@@ -48,6 +48,17 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
 
     public void Ended(FrameworkId framework) => _ended.Add(framework);
 
+    /// <summary>Returns what makes the model forget the removals and outages that a restore undoes.</summary>
+    public Action Backup()
+    {
+        var removed = _removed.ToList();
+        return () =>
+        {
+            _removed.IntersectWith(removed);
+            _outages.Clear();
+        };
+    }
+
     /// <summary>The registry has judged (invariant 3).</summary>
     public void Registered(Registry registry, RegistryOperation operation, RegistryVerdict verdict)
     {
@@ -166,7 +177,7 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
         (launch.Ended, launch.Answer, launch.MadeBeforeAnswer) = (true, state, launch.Made);
     }
 
-    private bool IsOut(SlaveId slave) => _removed.Contains(slave) || _outages.ContainsKey(slave);
+    public bool IsOut(SlaveId slave) => _removed.Contains(slave) || _outages.ContainsKey(slave);
 
     private void End(LaunchModel launch, StatusUpdate update)
     {

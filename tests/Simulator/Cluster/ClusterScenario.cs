@@ -22,6 +22,19 @@ internal enum ClusterStepKind
     RebootKeepingDisk,
     LoseSlaveGrain,
     LoseFrameworkGrain,
+
+    // The following kinds occur only beside the service scheduler.
+    RebootAsNewAgent,
+    CrashAllSilos,
+    StallRegistry,
+    Backup,
+    Restore,
+    TeardownServices,
+    CrashCopy,
+    MaintenanceWindow,
+    MachineDown,
+    Deactivate,
+    UserChange,
 }
 
 /// <param name="At">When it begins.</param>
@@ -50,6 +63,8 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
     public ImmutableArray<FrameworkPlan> Frameworks { get; init; } = [];
 
     public MaintenancePlan? Maintenance { get; init; }
+
+    public ServicePlan? Services { get; init; }
 
     public QuotaPlan? Quota { get; init; }
 

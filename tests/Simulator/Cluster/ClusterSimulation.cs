@@ -38,10 +38,15 @@ internal sealed class ClusterSimulation
         }
 
         var random = _cluster.World.Random;
-        for (var i = 0; i < scenario.Slaves; i++)
+        for (var i = 0; i < scenario.Slaves && scenario.Services is null; i++)
             _machines.Add(new AgentMachine(_cluster, i, Resources.Parse($"cpus:{random.Next(2, 6)};mem:{random.Next(2, 6) * 128}"), random.Next(4) > 0));
         for (var i = 0; i < scenario.Frameworks.Length; i++)
             _users.Add(new FrameworkUser(_cluster, i, scenario.Frameworks[i]));
+        if (scenario.Services is { } services)
+        {
+            _machines.AddRange(Enumerable.Range(0, scenario.Slaves).Select(i => services.NewMachine(_cluster, i)));
+            _cluster.Services = new SimulatedServices(_cluster, _machines);
+        }
         if (scenario.HasOperations)
             new RandomOperations(_cluster).StartOperator(_machines);
     }
@@ -81,11 +86,16 @@ internal sealed class ClusterSimulation
             () =>
             {
                 if (Model.Violation is null && World.Now >= next)
-                    (next, unsettled) = (World.Now + Look, ClusterAftermath.Unsettled(_cluster, _machines, _users));
+                    (next, unsettled) = (World.Now + Look, Unsettled());
                 return Model.Violation is not null || unsettled is null;
             },
             _scenario.Troubled + Healed,
             EventsMax);
-        return Model.Violation ?? (unsettled is null ? ClusterAftermath.Broken(_cluster, _machines) : $"after everything had healed, until {World.Now.TotalSeconds:0} s and {World.Events} events: {unsettled}");
+        return Model.Violation ?? (unsettled is null ? Broken() : $"after everything had healed, until {World.Now.TotalSeconds:0} s and {World.Events} events: {unsettled}");
     }
+
+    private string? Unsettled() =>
+        _cluster.Services is { } services ? services.Unsettled() : ClusterAftermath.Unsettled(_cluster, _machines, _users);
+
+    private string? Broken() => _cluster.Services is null ? ClusterAftermath.Broken(_cluster, _machines) : null;
 }

@@ -8,10 +8,14 @@ internal static class ClusterSimulationCommand
 {
     private static readonly Flag<bool> Large = Flag.Bool("large", false, "Simulates clusters of 2,000 agents and 40 frameworks.");
     private static readonly Flag<bool> Quota = Flag.Bool("quota", false, "Simulates small clusters with nested roles and quota.");
+    private static readonly Flag<bool> Services =
+        Flag.Bool("services", false, "Simulates services, jobs and volumes under users' changes, maintenance and restores.");
+
     private static readonly FlagSet Flags = new(
         "mesos sim cluster",
         "Simulates a cluster with crashes, pauses, partitions, and delayed, lost or duplicated messages. On a violation, prints the "
-        + "seed and the shortest trace found, and exits with 1.", [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota]);
+        + "seed and the shortest trace found, and exits with 1.",
+        [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota, Services]);
 
     /// <param name="args">Flags.</param>
     /// <param name="machinery">The product as it is, or as tests have broken it.</param>
@@ -20,11 +24,12 @@ internal static class ClusterSimulationCommand
     {
         if (!ProgramFlags.Read(Flags, args, out var flags, out var exitCode))
             return exitCode;
-        if (flags.Get(Quota) && flags.Get(Large))
-            return ProgramFlags.Refuse(Flags.Name, "give either --quota or --large");
+        if (new[] { Quota, Large, Services }.Count(flags.Get) > 1)
+            return ProgramFlags.Refuse(Flags.Name, "give only one of --quota, --large and --services");
 
         var (from, count) = (flags.Get(SimulationCommand.From), flags.Get(SimulationCommand.Seeds));
         Func<int, ClusterScenario> scenario = flags.Get(Quota) ? QuotaPlan.Scenario
+            : flags.Get(Services) ? ServicePlan.Scenario
             : flags.Get(Large) ? ClusterScenario.Large : MaintenancePlan.Mixed;
         var began = Stopwatch.GetTimestamp();
         var failed = Search(from, count, scenario, machinery, out var outcomes);

@@ -9,6 +9,9 @@ internal sealed class ClusterTroubles(SimulatedCluster cluster, IReadOnlyList<Ag
     {
         switch (step.Kind)
         {
+            case >= ClusterStepKind.RebootAsNewAgent:
+                cluster.Services!.Troubles.Begin(step);
+                break;
             case ClusterStepKind.CrashSilo:
                 cluster.Silos.Crash(step.Actor);
                 break;

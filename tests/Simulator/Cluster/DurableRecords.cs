@@ -1,4 +1,5 @@
 using MesosOrleans.Frameworks;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 
@@ -8,7 +9,7 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 /// What outlives every silo: the registry (the log under it has a simulation of its own, so here it is one value), the list of frameworks, and each framework's state, which is written only over the version
 /// that was read.
 /// </summary>
-internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, ClusterModel model)
+internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, ClusterModel model, SimulatedWorld world)
 {
     private readonly Dictionary<FrameworkId, (FrameworkState State, int Version)> _states = [];
     private readonly Dictionary<SlaveId, SlaveRetention> _retention = [];
@@ -30,6 +31,41 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
 
     /// <summary>The newest activation of the registrar: the log takes nothing from others.</summary>
     public RegistrarActivation? Registrar { get; set; }
+
+    public HashSet<SlaveId> Deactivated { get; } = [];
+
+    /// <summary>The maintenance schedule, by host name.</summary>
+    public Dictionary<string, MaintenanceNotice> Schedule { get; } = [];
+
+    /// <summary>When the log has no quorum.</summary>
+    public (TimeSpan From, TimeSpan Until) Stall { get; set; }
+
+    public bool IsStalled => world.Now < Stall.Until;
+
+    public bool IsRestored { get; private set; }
+
+    /// <summary>Takes a backup, and returns what restores it.</summary>
+    public Action Backup()
+    {
+        var (registry, retention, restoreModel) = (Registry, _retention.ToList(), model.Backup());
+        var frameworks = Frameworks.Select(id => (id, Read(id).State)).Where(framework => framework.State.Info is not null).ToList();
+        return () =>
+        {
+            (Registry, Registrar, IsRestored) = (registry, null, true);
+            restoreModel();
+            Unreachable.Clear();
+            _retention.Clear();
+            retention.ForEach(pair => _retention[pair.Key] = pair.Value with { UnreachableSince = null });
+            _states.Clear();
+            Frameworks.Clear();
+            foreach (var (id, state) in frameworks)
+            {
+                state.Scheduler = Guid.Empty;
+                _states[id] = (state.CopyForLog(), 1);
+                Frameworks.Add(id);
+            }
+        };
+    }
 
     public RegistryVerdict Apply(RegistryOperation operation)
     {

@@ -17,12 +17,14 @@ internal sealed partial class FrameworkActivation
         }
 
         Machine.Tick(_effects);
+        _inverseOffers.Tick(World.GetUtcNow(), _effects.Events);
         CarryOut();
         Audit();
-        if (FrameworkTenure.ExcludeDowntime(_state, mastersWereDown: false, World.GetUtcNow()) && !Persist(_ => { }))
+        var mastersWereDown = Cluster.Downtime.HasGrown(ref _downtimeSeen);
+        if (FrameworkTenure.ExcludeDowntime(_state, mastersWereDown, World.GetUtcNow()) && !Persist(_ => { }))
             return;
 
-        switch (_lifecycle.Tick(_state, mastersWereDown: false, World.GetUtcNow()))
+        switch (_lifecycle.Tick(_state, mastersWereDown, World.GetUtcNow()))
         {
             case TenureVerdict.Ping:
                 Ping(_scheduler!);
@@ -64,7 +66,7 @@ internal sealed partial class FrameworkActivation
 
     private void Expire(Action done)
     {
-        Ask(Registry, _ => Confirm(mastersWereDown: false), () => Confirm(mastersWereDown: true));
+        Ask(Registry, _ => Confirm(Cluster.Downtime.HasGrown(ref _downtimeSeen)), () => Confirm(mastersWereDown: true));
 
         void Confirm(bool mastersWereDown)
         {

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using MesosOrleans.Allocation;
 using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
@@ -18,6 +19,8 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     private readonly DeferredOverrulings _deferredOverrulings = new();
     private readonly FrameworkLifecycle _lifecycle;
     private readonly SessionAudit _audit;
+    private readonly InverseOfferBook _inverseOffers;
+    private TimeSpan _downtimeSeen;
     private FrameworkState _state;
     private int _version;
     private SchedulerLine? _scheduler;
@@ -30,7 +33,9 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         Read();
         Machine = new FrameworkMachine(id, World.Draw);
         _lifecycle = new FrameworkLifecycle(id, Machine);
-        _audit = new SessionAudit(Machine);
+        _inverseOffers = new InverseOfferBook(id, cluster.NewOfferId, cluster.Settings.OfferTimeout);
+        _audit = new SessionAudit(Machine, _inverseOffers);
+        _downtimeSeen = cluster.Downtime.Total;
         Every(FrameworkPings.Interval, Tick);
     }
 
@@ -41,11 +46,12 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
     /// <summary>Everything that it wanted to tell has arrived.</summary>
     public bool HasTold => _slaves.Values.All(line => line.Count == 0) && (_scheduler?.Events.Count ?? 0) == 0;
 
-    private StoredFramework Stored => new(_state, IsCleared: _state.Info is null && _version > 0);
+    private StoredFramework Stored =>
+        new(_state, IsCleared: _state.Info is null && _version > 0, MayBeMissing: _version == 0 && Cluster.Records.IsRestored);
 
     private int EventsWaiting => (_scheduler?.Events.Count ?? 0) + _effects.Events.Count;
 
-    public void Subscribe(SchedulerSubscription subscription, SchedulerProcess scheduler, Action<SubscribeAnswer> answer, Action done) => Ask(
+    public void Subscribe(SchedulerSubscription subscription, SimulatedScheduler scheduler, Action<SubscribeAnswer> answer, Action done) => Ask(
         Registry,
         registry =>
         {
@@ -62,6 +68,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         var (inbox, callsWaiting) = (_scheduler!.Calls, _slaves.Values.Sum(line => line.Count));
         while (!Machine.IsCrowded(EventsWaiting, callsWaiting + _effects.Calls.Count) && inbox.TryTakeOne(calls, out var call))
         {
+            _inverseOffers.Submit(call, World.GetUtcNow());
             if (_lifecycle.Submit(_state, call, Cluster.Now, _effects).ConcernsAllocator)
                 TellAllocator();
         }
@@ -79,8 +86,12 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         return receipt != Receipt.Taken || End("its scheduler asked for it") ? receipt : Receipt.UnknownSession;
     }
 
+    public bool Shutdown() => !FrameworkTenure.HasEnded(_state) && End("an operator asked for it");
+
     public Receipt Report(SlaveId slave, long epoch, Batch<SlaveFact> facts)
     {
+        if (_lifecycle.PrepareReport(Stored) == ReportReadiness.AwaitScheduler)
+            return Receipt.Busy;
         if (_lifecycle.PrepareReport(Stored) == ReportReadiness.ReloadState)
             Read();
         switch (_lifecycle.Report(_state, slave, epoch, facts, Cluster.Now, _effects))
@@ -95,6 +106,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
                 return Receipt.Gone;
         }
 
+        _inverseOffers.Report(slave, facts.Items.AsSpan(), World.GetUtcNow(), _effects.Events);
         (SlaveId Slave, FrameworkCall Call)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
         // While the network is faulty, the cluster database often answers too late.
@@ -131,7 +143,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
             line.Close();
     }
 
-    private SubscribeAnswer? Subscribe(SchedulerSubscription subscription, SchedulerProcess scheduler, ImmutableArray<SlaveId> admitted, bool isRegistered)
+    private SubscribeAnswer? Subscribe(SchedulerSubscription subscription, SimulatedScheduler scheduler, ImmutableArray<SlaveId> admitted, bool isRegistered)
     {
         _lifecycle.UsesCensus = Cluster.IsUpgraded;
         HashSet<SlaveId> slaves =
@@ -148,6 +160,10 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         var epoch = new Epoch(World.Draw(), _state.Epoch);
         _scheduler = new SchedulerLine(epoch, scheduler, LineTo(scheduler, epoch));
         Cluster.Trace?.Invoke($"{Id} subscribes in {Silo.Name} with {subscription.Unfinished.Length} tasks, epoch {epoch.Number}");
+        if (!isRegistered && Cluster.Records.IsRestored)
+            Cluster.Records.Frameworks.Add(Id);
+        _inverseOffers.SetActive(false);
+        _inverseOffers.SetActive(subscription.TakesInverseOffers);
         _lifecycle.OpenSession(subscription, plan, epoch, slaves, Cluster.Now, _effects);
         CarryOut();
         TellAllocator();
@@ -188,7 +204,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
             });
     }
 
-    private SimulatedLine<SchedulerEvent> LineTo(SchedulerProcess scheduler, Epoch epoch) => new(
+    private SimulatedLine<SchedulerEvent> LineTo(SimulatedScheduler scheduler, Epoch epoch) => new(
         World,
         Silo,
         (batch, receipt) => Ask<Receipt>(() => new Route<Receipt>(scheduler.Process, reply => reply(scheduler.Deliver(epoch, batch))), receipt),
@@ -309,7 +325,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         }
     }
 
-    private sealed record SchedulerLine(Epoch Epoch, SchedulerProcess Process, SimulatedLine<SchedulerEvent> Events)
+    private sealed record SchedulerLine(Epoch Epoch, SimulatedScheduler Process, SimulatedLine<SchedulerEvent> Events)
     {
         public Inbox Calls { get; } = new();
     }

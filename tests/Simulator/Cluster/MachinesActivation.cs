@@ -59,7 +59,7 @@ internal sealed class MachinesActivation(SimulatedCluster cluster, SimulatedProc
             new ActionStatus(order.Id, _started.Contains(order.Id) ? ActionOutcome.Succeeded : ActionOutcome.Unknown, "ended"));
         var survey = new ClusterSurvey([.. agents.Select(Cluster.Machinery.Inspected)], orders)
         {
-            SiloActions = [MaintenancePlan.Restart, MaintenancePlan.Reboot],
+            SiloActions = [MaintenancePlan.Restart, MaintenancePlan.Reboot, MaintenancePlan.Reimage],
             SiloRuns = [.. runs],
         };
         _planner.See(survey, World.GetUtcNow());

@@ -49,9 +49,18 @@ internal sealed class MaintenanceModel(SimulatedCluster cluster, MaintenancePlan
 
         // An outage drops the kills that were under way, so a task that survives it counts again.
         _evicted.RemoveWhere(launch => survey.Exists(agent => agent.Id() == launch.Slave && agent.Presence == AgentPresence.Unreachable));
-        foreach (var (agent, task) in EvictedIn(next).Except(EvictedIn(read)))
+        foreach (var (agent, task) in cluster.Services is null ? EvictedIn(next).Except(EvictedIn(read)) : [])
             CheckEviction(survey.Single(one => one.Id() == agent).Tasks.Single(one => one.Id == task && !one.Labels.IsEmpty));
         return true;
+    }
+
+    /// <summary>Takes a backup, and returns what restores it.</summary>
+    public Action Backup()
+    {
+        var (saved, table) = (Stored, cluster.Records.Table);
+        var stopped = saved.Machines.Select(pair => KeyValuePair.Create(pair.Key, RestoredMachines.Stop(pair.Value)));
+        return () => (Stored, cluster.Records.Table) =
+            (saved with { Machines = saved.Machines.SetItems(stopped), Rolls = [.. saved.Rolls.Select(RestoredMachines.Stop)] }, table);
     }
 
     public void Run(ActionOrder order)
@@ -60,8 +69,10 @@ internal sealed class MaintenanceModel(SimulatedCluster cluster, MaintenancePlan
         if (!_actions.Add(order.Id))
             cluster.Model.Violate("repair", $"action {order.Action} runs on {order.Machine} a second time");
         var (machine, lasts) = (machines.Single(one => one.Hostname == order.Machine), cluster.World.Between(500, 12_000));
-        if (order.Action == MaintenancePlan.Reboot)
-            machine.Reboot(lasts, keepsDisk: true);
+        if (order.Action == MaintenancePlan.Reimage)
+            cluster.Services?.Volumes.Reimaged(machine);
+        if (order.Action != MaintenancePlan.Restart)
+            machine.Reboot(lasts, keepsDisk: order.Action == MaintenancePlan.Reboot);
         else
             machine.CrashAgent(lasts);
     }

@@ -10,7 +10,7 @@ internal sealed record MaintenancePlan(MachineSettings Settings, int SickMachine
     /// <summary>The service keeps this many copies, of which one may be down.</summary>
     public const int Copies = 3;
 
-    public const string Reboot = "reboot", Restart = "restart";
+    public const string Reboot = "reboot", Restart = "restart", Reimage = "reimage";
 
     public static readonly ImmutableArray<Label> ServiceLabels =
         [new(DisruptionLabels.MaxUnavailableKey, "1"), new(DisruptionLabels.SizeKey, $"{Copies}")];

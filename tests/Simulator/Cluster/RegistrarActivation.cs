@@ -37,6 +37,8 @@ internal sealed class RegistrarActivation : SimulatedActivation
 
     private bool Leads => Cluster.Records.Registrar == this;
 
+    private DateTimeOffset RecoveryClock => World.GetUtcNow() - Cluster.Downtime.Total;
+
     public void Readmit(RegistryOperation operation, Epoch holder, Action<AdmitAnswer> answer)
     {
         _holders.Take(operation.Slave, holder);
@@ -48,7 +50,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
             .Hears((SlaveActivation grain, Action<bool> reply) => reply(grain.ConfirmRemoval(activation))),
         confirmed =>
         {
-            if (_admissions.TryApproveRemoval(operation.Slave, activation, confirmed, World.GetUtcNow()))
+            if (_admissions.TryApproveRemoval(operation.Slave, activation, confirmed, RecoveryClock))
                 Apply(operation, answer);
             else
                 answer(new AdmitAnswer { Superseded = true });
@@ -56,13 +58,13 @@ internal sealed class RegistrarActivation : SimulatedActivation
 
     public void Apply(RegistryOperation operation, Action<AdmitAnswer> answer) => After(World.Between(0.5, 25), () => Confirmed(() =>
         answer(WithRetention(
-            _admissions.Complete(operation, Cluster.Records.Apply(operation), [.. Cluster.Records.Frameworks], World.GetUtcNow())))));
+            _admissions.Complete(operation, Cluster.Records.Apply(operation), [.. Cluster.Records.Frameworks], RecoveryClock)))));
 
     public void MarkUnreachable(SlaveId slave, Guid activation, SlaveRetention? holdings, Action<AdmitAnswer> answer) => Ask(
         () => Cluster.Silos.Slave(slave).Answers(grain => grain.ConfirmRemoval(activation)),
         confirmed =>
         {
-            if (_admissions.TryApproveRemoval(slave, activation, confirmed, World.GetUtcNow()))
+            if (_admissions.TryApproveRemoval(slave, activation, confirmed, RecoveryClock))
                 Change(slave, stored => RetentionRules.TimeOut(stored, holdings, IsOutOfService(slave), World.GetUtcNow()), answer);
             else
                 answer(new AdmitAnswer { Superseded = true });
@@ -81,7 +83,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
     public void ReadRetention(SlaveId slave, Action<SlaveRetention> answer) => Confirmed(() => answer(Cluster.Records.RetentionOf(slave)));
 
     public AdmitAnswer Await(SlaveId slave) =>
-        WithRetention(_admissions.Await(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks], World.GetUtcNow()));
+        WithRetention(_admissions.Await(Cluster.Records.Registry, slave, [.. Cluster.Records.Frameworks], RecoveryClock));
 
     public ImmutableArray<long> ReadSessions(ImmutableArray<SlaveId> slaves) => _admissions.ReadSessions(Cluster.Records.Registry, slaves);
 
@@ -120,7 +122,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
             return;
         _isInRound = true;
         if (_rounds.IsRestartDue)
-            _rounds.Restart(Cluster.Records.Slaves.Except(Cluster.Records.Unreachable.Keys), Cluster.Records.Frameworks, World.GetUtcNow());
+            _rounds.Restart(Cluster.Records.Slaves.Except(Cluster.Records.Unreachable.Keys), Cluster.Records.Frameworks, RecoveryClock);
         CallEach(_rounds.SlavesToWake, WakeSlave, WakeFrameworks, _recovery.Back);
     }
 
@@ -147,7 +149,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
 
     private void ExpireSlaves()
     {
-        _rounds.Judge(World.GetUtcNow());
+        _rounds.Judge(RecoveryClock);
         CallEach(_rounds.SlavesToExpire, ExpireSlave, TimeOutQueued);
     }
 
@@ -206,8 +208,11 @@ internal sealed class RegistrarActivation : SimulatedActivation
         }
     }
 
-    private void Confirmed(Action act) => After(World.Between(0.5, 5), () =>
+    /// <summary>Acts once a quorum has confirmed this activation. Without a quorum the caller gets no answer.</summary>
+    public void Confirmed(Action act) => After(World.Between(0.5, 5), () =>
     {
+        if (Cluster.Records.IsStalled)
+            return;
         if (Leads)
             act();
         else

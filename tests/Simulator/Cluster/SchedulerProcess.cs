@@ -7,169 +7,66 @@ using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
-/// <summary>What the scheduler's session does, around the real ledger, and a user's program that launches, kills, declines and asks.</summary>
-internal sealed class SchedulerProcess
+/// <summary>A user's program that launches, kills, declines and asks.</summary>
+internal sealed class SchedulerProcess : SimulatedScheduler
 {
     private readonly SimulatedCluster _cluster;
     private readonly FrameworkUser _user;
-    private readonly SchedulerLedger _ledger = new();
     private readonly Dictionary<OfferId, Offer> _offers = [];
     private readonly Queue<StatusUpdate> _unread = new();
     private readonly HashSet<Guid> _handed = [];
     private readonly PendingOperations _operations = new();
-    private readonly Guid _id;
-    private Session? _session;
-    private TimeSpan _heardAt;
-    private bool _subscribedBefore;
-    private bool _opening;
-    private bool _confirming;
-    private bool _ended;
 
     public SchedulerProcess(SimulatedCluster cluster, FrameworkUser user)
+        : base(cluster, new SimulatedProcess(cluster.World, $"scheduler of {user.Id}"), user.Info)
     {
-        (_cluster, _user, _id) = (cluster, user, cluster.World.Draw());
-        Process = new SimulatedProcess(cluster.World, $"scheduler of {user.Id}");
+        (_cluster, _user) = (cluster, user);
         Process.Every(cluster.World.Between(700, 1_500), () =>
         {
-            if (!_ended)
+            if (!HasEnded)
                 Act();
-            return !_ended;
+            return !HasEnded;
         });
         Subscribe();
     }
-
-    public SimulatedProcess Process { get; }
 
     /// <summary>It was taken over and does nothing more but hold on.</summary>
     public bool IsPassive { get; private set; }
 
     public IReadOnlyDictionary<OfferId, Offer> Offers => _offers;
 
-    public bool IsQuiet => _session is { Epoch: not null, Calls.Count: 0 } && _unread.Count == 0 && _operations.All.IsEmpty;
+    public bool IsQuiet => HasSession && CallsWaiting == 0 && _unread.Count == 0 && _operations.All.IsEmpty;
 
-    public override string ToString() =>
-        $"{Process.Name}, epoch {_session?.Epoch?.Number}, {_session?.Calls.Count} calls on their way, {_unread.Count} updates unread{(_opening ? ", subscribing" : "")}";
+    public override string ToString() => $"{base.ToString()}, {_unread.Count} updates unread";
+
+    public override void End()
+    {
+        Process.Kill();
+        base.End();
+    }
 
     /// <summary>Another one takes over. If it has never held the framework, it must not come in after that one: to the masters it would be the newer.</summary>
     public void Retire()
     {
         IsPassive = true;
-        if (!_subscribedBefore)
+        if (!HasSubscribed)
             End();
     }
 
-    public void End()
+    protected override SchedulerSubscription Complete(SchedulerSubscription subscription)
     {
-        _ended = true;
-        Process.Kill();
-        _session?.Calls.Close();
-    }
-
-    /// <summary>Ends the framework.</summary>
-    public void Teardown()
-    {
-        if (_ended || _session?.Epoch is not { } epoch)
-            return;
-        _cluster.Network.Call(
-            Process,
-            () => _cluster.Silos.Framework(_user.Id).Hears((FrameworkActivation grain, Action<Receipt> reply) => reply(grain.Teardown(epoch))),
-            receipt =>
-            {
-                if (receipt == Receipt.UnknownSession)
-                    Process.After(TimeSpan.FromSeconds(1), Teardown);
-                else
-                    Over("torn down");
-            },
-            Teardown);
-    }
-
-    public Receipt Deliver(Epoch epoch, Batch<SchedulerEvent> events)
-    {
-        if (_ended || _session is not { } session)
-            return Receipt.UnknownSession;
-        if (session.Epoch is null)
-            return Receipt.Busy;
-        if (session.Epoch != epoch)
-            return Receipt.UnknownSession;
-        _heardAt = _cluster.World.Now;
-        foreach (var happening in session.Events.Take(events))
-            Hand(happening);
-        return Receipt.Taken;
-    }
-
-    public Receipt Ping(Epoch epoch)
-    {
-        if (_ended || _session?.Epoch != epoch)
-            return Receipt.UnknownSession;
-        _heardAt = _cluster.World.Now;
-        return Receipt.Taken;
-    }
-
-    private void Subscribe()
-    {
-        if (_ended || _opening)
-            return;
-        _opening = true;
-        var session = new Session();
-        session.Calls = new SimulatedLine<SchedulerCall>(_cluster.World, Process, (batch, receipt) => Submit(session, batch, receipt), _ => Broken(session));
-        foreach (var call in (_session?.Calls.Close() ?? []).Where(SchedulerSessionRules.OutlivesSession))
-            session.Calls.Add(call);
-        _session = session;
         _offers.Clear();
-        var subscription = SchedulerSessionRules.Subscription(_ledger, _user.Info, _id, isFirst: !_subscribedBefore);
-        subscription = subscription with { PendingOperations = _operations.All };
-        _cluster.Network.Call<SubscribeAnswer>(
-            Process,
-            () => _cluster.Silos.Framework(_user.Id).HearsLong((FrameworkActivation grain, Action<SubscribeAnswer> reply, Action done) =>
-                grain.Subscribe(subscription, this, reply, done)),
-            answer => Subscribed(session, answer),
-            () =>
-            {
-                _opening = false;
-                Process.After(_cluster.World.Between(50, 2_000), Subscribe);
-            });
+        return subscription with { PendingOperations = _operations.All };
     }
 
-    private void Subscribed(Session session, SubscribeAnswer answer)
+    protected override void Subscribed(Epoch epoch)
     {
-        _opening = false;
-        if (answer.Error is { } error)
-        {
-            Over(error);
-            return;
-        }
-
-        _heardAt = _cluster.World.Now;
-        session.Epoch = answer.Epoch;
         if (!IsPassive)
-            _user.Epoch = answer.Epoch.Number;
-        else if (_subscribedBefore && _user.Scheduler != this && answer.Epoch.Number > _user.Epoch && _user.Scheduler is { _session.Epoch: not null })
-            _cluster.Model.Violate(7, $"a scheduler of {_user.Id} that was taken over got epoch {answer.Epoch.Number}");
-        if (!_subscribedBefore && !IsPassive)
-        {
-            _subscribedBefore = true;
+            _user.Epoch = epoch.Number;
+        else if (HasSubscribed && _user.Scheduler != this && epoch.Number > _user.Epoch && _user.Scheduler is { HasSession: true })
+            _cluster.Model.Violate(7, $"a scheduler of {_user.Id} that was taken over got epoch {epoch.Number}");
+        if (!HasSubscribed && !IsPassive)
             Reconcile();
-        }
-
-        _subscribedBefore = true;
-        if (session.IsBroken)
-            Subscribe();
-    }
-
-    private void Submit(Session session, Batch<SchedulerCall> batch, Action<Receipt> receipt)
-    {
-        if (session.Epoch is { } epoch)
-        {
-            _cluster.Network.Call(
-                Process, () => _cluster.Silos.Framework(_user.Id).Hears((FrameworkActivation grain, Action<Receipt> reply) => reply(grain.Submit(epoch, batch))), receipt);
-        }
-    }
-
-    private void Broken(Session session)
-    {
-        session.IsBroken = true;
-        if (session == _session)
-            Subscribe();
     }
 
     /// <summary>A new scheduler asks about everything whose end its user does not know.</summary>
@@ -184,7 +81,7 @@ internal sealed class SchedulerProcess
         while (_unread.TryDequeue(out var update))
         {
             _user.Hear(update);
-            _ledger.Acknowledge(update.Uuid);
+            Ledger.Acknowledge(update.Uuid);
             Add(new SchedulerCall.Acknowledge(update.Status.TaskId, update.SlaveId, update.Uuid));
         }
 
@@ -222,7 +119,7 @@ internal sealed class SchedulerProcess
             // Now and then more than there is left.
             var task = _user.Want(offer.SlaveId, Resources.Parse($"cpus:{_cluster.World.Random.Next(1, 3)};mem:{_cluster.World.Random.Next(1, 3) * 64}"));
             task = random is null ? task : task with { Resources = task.Resources + random.Take(ref left) };
-            if (_ledger.Launch(_user.Id, task))
+            if (Ledger.Launch(_user.Id, task))
             {
                 _user.Launched(task);
                 tasks.Add(task);
@@ -235,12 +132,12 @@ internal sealed class SchedulerProcess
 
         Add(new SchedulerCall.Accept(_cluster.Chance(2) ? [offer.Id, offer.Id] : [offer.Id], [.. tasks], filters)
         {
-            FormerEnds = _ledger.FormerEnds([.. tasks]),
+            FormerEnds = Ledger.FormerEnds([.. tasks]),
             Operations = [.. operations.Select(operation => new PlacedOperation(0, operation))],
         });
     }
 
-    private void Hand(SchedulerEvent happening)
+    protected override void Hand(SchedulerEvent happening)
     {
         switch (happening)
         {
@@ -257,14 +154,6 @@ internal sealed class SchedulerProcess
                 if (status.Uuid is { } uuid)
                     Add(new SchedulerCall.AcknowledgeOperation(status.OperationId, uuid));
                 break;
-            case SchedulerEvent.Error error:
-                Over(error.Message);
-                break;
-            case SchedulerEvent.TaskUpdated { Update: var update }
-                when SchedulerSessionRules.Receive(_ledger, update) is not UpdateAction.Deliver and var action:
-                if (action == UpdateAction.Acknowledge)
-                    Add(new SchedulerCall.Acknowledge(update.Status.TaskId, update.SlaveId, update.Uuid));
-                break;
             case SchedulerEvent.TaskUpdated { Update: { Status.IsReconciliation: true } answer }:
                 if (!IsPassive)
                     _user.Answered(answer.Status);
@@ -278,44 +167,9 @@ internal sealed class SchedulerProcess
         }
     }
 
-    private void Confirm()
+    protected override void Refused(string why)
     {
-        if (_session is not { Epoch: { } epoch } session || _opening || _confirming
-            || _cluster.World.Now - _heardAt < SchedulerSessionRules.SilenceTimeout)
-            return;
-        _confirming = true;
-        _cluster.Network.Call(
-            Process,
-            () => _cluster.Silos.Framework(_user.Id).Hears((FrameworkActivation grain, Action<Receipt> reply) => reply(grain.Confirm(epoch))),
-            receipt =>
-            {
-                _confirming = false;
-                if (receipt == Receipt.UnknownSession)
-                    Broken(session);
-                else
-                    _heardAt = _cluster.World.Now;
-            },
-            () => _confirming = false);
-    }
-
-    private void Over(string why)
-    {
-        _ended = true;
-        _session?.Calls.Close();
         if (_user.Scheduler == this)
             _user.Over(why);
-    }
-
-    private void Add(SchedulerCall call) => _session?.Calls.Add(call);
-
-    private sealed class Session
-    {
-        public Epoch? Epoch { get; set; }
-
-        public bool IsBroken { get; set; }
-
-        public Inbox Events { get; } = new();
-
-        public SimulatedLine<SchedulerCall> Calls { get; set; } = null!;
     }
 }

@@ -12,7 +12,7 @@ internal sealed class SimulatedCluster
         (Scenario, Settings, Machinery) = (scenario, scenario.Settings, machinery);
         Network = new SimulatedNetwork(World);
         Model = new ClusterModel(() => World.Now, Trace);
-        Records = new DurableRecords(machinery, Settings.RegistryStrict, Model);
+        Records = new DurableRecords(machinery, Settings.RegistryStrict, Model, World);
         Silos = new SimulatedSilos(this, scenario.Silos);
     }
 
@@ -33,6 +33,11 @@ internal sealed class SimulatedCluster
 
     /// <summary>Null in a run without drains and repair.</summary>
     public MaintenanceModel? Maintenance { get; set; }
+
+    /// <summary>Null in a run without the service scheduler.</summary>
+    public SimulatedServices? Services { get; set; }
+
+    public MasterDowntime Downtime { get; } = new();
 
     public DurableRecords Records { get; }
 

@@ -30,6 +30,7 @@ internal sealed class SimulatedDisk(SimulatedCluster cluster) : IResourceStore
         {
             if (!Checkpoint.Erasing.Contains(volume))
                 cluster.Model.Violate(9, $"{volume} is erased without a stored DESTROY");
+            cluster.Services?.Volumes.Erased(IdOf(volume));
             _data.Remove(IdOf(volume));
         }
 

@@ -16,6 +16,8 @@ internal sealed class SimulatedSilos
     private readonly Dictionary<FrameworkId, FrameworkActivation> _frameworks = [];
     private readonly Dictionary<object, SimulatedActivation> _former = [];
     private readonly Dictionary<(SimulatedProcess Silo, SimulatedProcess Dead), TimeSpan> _hearsAt = [];
+    private readonly List<SimulatedProcess> _started = [];
+    private TimeSpan _downUntil;
     private RegistrarActivation? _registrar;
     private AllocatorActivation? _allocator;
     private CensusActivation? _census;
@@ -96,6 +98,15 @@ internal sealed class SimulatedSilos
         _cluster.Trace?.Invoke($"{silo.Name} crashes");
         silo.Kill();
         Replace(silo, _cluster.World.Between(500, 5_000));
+    }
+
+    /// <summary>Every silo dies, also one that was declared dead, and none serves for this long.</summary>
+    public void CrashAll(TimeSpan lasts)
+    {
+        _cluster.Trace?.Invoke("all silos crash");
+        _downUntil = _cluster.World.Now + lasts;
+        _started.ForEach(silo => silo.Kill());
+        _members.ForEach(silo => Replace(silo, lasts));
     }
 
     /// <summary>It stands still; if that lasts, it is declared dead before it goes on.</summary>
@@ -196,7 +207,8 @@ internal sealed class SimulatedSilos
 
     private void Join()
     {
-        var silo = new SimulatedProcess(_cluster.World, $"silo {++_names}");
+        var silo = new SimulatedProcess(_cluster.World, $"silo {++_names}") { CutUntil = _downUntil };
+        _started.Add(silo);
         _members.Add(silo);
         silo.Every(TimeSpan.FromSeconds(1), () =>
         {

@@ -12,7 +12,8 @@ internal sealed partial class SlaveActivation
     {
         while (_deadlines.TryTake(World.GetUtcNow(), out var offer))
             Machine?.Rescind(offer, _effects);
-        var plan = _lifecycle.Probe(mastersWereDown: false, _isAskingRegistrar, _effects);
+        var mastersWereDown = Cluster.Machinery.MastersWereDown(Cluster.Downtime.HasGrown(ref _downtimeSeen));
+        var plan = _lifecycle.Probe(mastersWereDown, _isAskingRegistrar, _effects);
         CarryOut();
         if (plan.Reminded)
             Raise();
@@ -35,6 +36,8 @@ internal sealed partial class SlaveActivation
                 Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Removals.Enqueue(Id)), _ => { });
                 break;
             case ProbeAction.Remove:
+                if (Cluster.Records.IsStalled && World.Now > Cluster.Records.Stall.From + Cluster.Settings.SlavePingTimeout)
+                    Cluster.Model.Violate(8, $"{Id} times out while the registry cannot answer");
                 BeginRemoval();
                 break;
             case ProbeAction.Deactivate:

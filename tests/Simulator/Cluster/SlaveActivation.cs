@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Reservations;
@@ -22,6 +23,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     private readonly SlaveLifecycle _lifecycle;
     private readonly Guid _removalId;
     private (Epoch Epoch, AgentProcess Agent, SimulatedLine<AgentCommand> Commands, Inbox Facts)? _agent;
+    private TimeSpan _downtimeSeen;
     private bool _isAskingRegistrar;
     private bool _isUpdatingRetention;
     private bool _reporting;
@@ -30,7 +32,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     public SlaveActivation(SimulatedCluster cluster, SimulatedProcess silo, SlaveId id)
         : base(cluster, silo)
     {
-        Id = id;
+        (Id, _downtimeSeen) = (id, cluster.Downtime.Total);
         (_activation, _removalId) = (World.Draw(), World.Draw());
         var health = new HealthProbe(cluster.Settings.MaxSlavePingTimeouts);
         _lifecycle = new SlaveLifecycle(id, _activation, health, cluster.NewOfferId, World.Draw)
@@ -61,6 +63,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         // Where the grain throws, the agent gets no answer here and tries again.
         void Judge(AdmitAnswer? admitted)
         {
+            if (admitted is { Refusal: null } && Cluster.Records.Schedule.TryGetValue(registration.Info.Hostname, out var notice))
+                SetMaintenance(registration.Info, notice);
             var verdict = _lifecycle.JudgeRegistration(registration, admitted);
             if (verdict == RegistrationVerdict.Accepted)
                 answer(OpenSession(registration, admitted!, agent));
@@ -129,6 +133,14 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     {
         Machine?.Evict(eviction, _effects);
         CarryOut();
+    }
+
+    public void SetMaintenance(SlaveInfo info, MaintenanceNotice notice)
+    {
+        if (_lifecycle.SetMaintenance(info, notice, _effects) is not null)
+            BeginRemoval();
+        else
+            CarryOut();
     }
 
     public void RescindOffers()
@@ -261,6 +273,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     private void CarryOut()
     {
+        _lifecycle.AnnounceMaintenance(_effects);
         if (Machine is not null)
         {
             Cluster.Machinery.SlaveStep(Machine, _effects);
