@@ -74,10 +74,8 @@ internal static class JobJson
 
     private static void ValidateSchedule(JsonFields fields, JobDefinition job, DateTimeOffset now)
     {
-        // .NET finds a zone in another letter case only once it is cached, and "localtime" differs between silos.
-        var isKnown = TimeZoneInfo.TryFindSystemTimeZoneById(job.TimeZone, out var zone)
-            && zone.Id == job.TimeZone && zone.Id != "localtime";
-        fields.Check(isKnown, "timeZone", $"is '{job.TimeZone}', but must be a name in the silos' tzdata, such as Europe/Berlin");
+        var zone = CronSchedule.FindZone(job.TimeZone);
+        fields.Check(zone is not null, "timeZone", $"is '{job.TimeZone}', but must be a name in tzdata, such as Europe/Berlin");
         if (job.Cron is null)
         {
             var plain = new JobDefinition { Id = job.Id, Task = job.Task };
@@ -90,7 +88,7 @@ internal static class JobJson
 
         try
         {
-            var next = new CronSchedule(job.Cron, zone ?? TimeZoneInfo.Utc).Next(now);
+            var next = new CronSchedule(job.Cron, zone ?? NodaTime.DateTimeZone.Utc).Next(now);
             fields.Check(next is not null, "cron", $"'{job.Cron}' never occurs: check its day and month");
         }
         catch (FormatException e)

@@ -92,7 +92,7 @@ internal static class JobRules
     }
 
     private static CronSchedule? ScheduleOf(JobDefinition job) =>
-        TimeZoneInfo.TryFindSystemTimeZoneById(job.TimeZone, out var zone) ? new CronSchedule(job.Cron!, zone) : null;
+        CronSchedule.FindZone(job.TimeZone) is { } zone ? new CronSchedule(job.Cron!, zone) : null;
 
     private static Job WithRuns(Job job, IEnumerable<JobRun> changed)
     {

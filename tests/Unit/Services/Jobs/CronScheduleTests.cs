@@ -6,7 +6,7 @@ namespace MesosOrleans.Tests.Unit.Services.Jobs;
 
 public sealed class CronScheduleTests
 {
-    private static readonly TimeZoneInfo Berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+    private static readonly NodaTime.DateTimeZone Berlin = CronSchedule.FindZone("Europe/Berlin")!;
 
     [Theory]
     [InlineData("30 2 * * *", "2027-03-27", "03-27 01:30, 03-28 01:00, 03-29 00:30")]
