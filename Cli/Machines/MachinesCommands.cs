@@ -12,6 +12,9 @@ internal static class MachinesCommands
 {
     private const string Naming = " MACHINE is a host name, or an agent's full or partial ID.";
 
+    private static readonly Flag<bool> ForgetVolumes = Flag.Bool("forget_volumes", false,
+        "Lets repair erase any volumes that removed agents have left on the machines.").FromCommandLineOnly();
+
     public static readonly FlagSet ListFlags = MachinesSession.FlagsOf(
         "machines", "Lists all machines, or shows the observations and history of some." + Naming, "[MACHINE...]");
 
@@ -19,7 +22,7 @@ internal static class MachinesCommands
         "drain", "Stops offering machines, and kills their tasks within the disruption budget." + Naming, "MACHINE...", DrainOptions.All);
 
     public static readonly FlagSet UndrainFlags = MachinesSession.FlagsOf(
-        "undrain", "Returns machines to service, or calls off their drain." + Naming, "MACHINE...", DrainOptions.Reason);
+        "undrain", "Returns machines to service, or calls off their drain." + Naming, "MACHINE...", DrainOptions.Reason, ForgetVolumes);
 
     public static Task<int> List(string[] args) => MachinesSession.Run(ListFlags, args, async session =>
     {
@@ -60,7 +63,13 @@ internal static class MachinesCommands
     public static Task<int> Undrain(string[] args) => MachinesSession.Run(UndrainFlags, args, async session =>
     {
         var (targets, names) = await Resolve(session);
-        var request = new UndrainRequest { Machines = [.. targets], Reason = session.Values.Get(DrainOptions.Reason) };
+        var request = new UndrainRequest
+        {
+            Machines = [.. targets],
+            Reason = session.Values.Get(DrainOptions.Reason),
+            // An older silo refuses the field even if it is false.
+            ForgetVolumes = session.Values.Get(ForgetVolumes) ? true : null,
+        };
         await session.Post("undrain", request, MachinesJson.Wire.UndrainRequest);
         await Show(session, names);
     });

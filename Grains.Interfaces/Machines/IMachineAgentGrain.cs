@@ -118,6 +118,10 @@ internal sealed record InspectedAgent
 
     [Id(8)]
     public TimeSpan ReportAge { get; init; }
+
+    /// <summary>Each volume as <c>role/ID</c>, sorted. An older silo sets only <see cref="HasVolumes"/>.</summary>
+    [Id(9)]
+    public ImmutableArray<string> Volumes { get => field.IsDefault ? [] : field; init; }
 }
 
 internal enum AgentPresence

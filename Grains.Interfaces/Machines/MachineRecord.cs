@@ -3,7 +3,7 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Machines;
 
-/// <summary>What the registry keeps about a machine that has been sick or out of service.</summary>
+/// <summary>What the registry keeps about a machine that has been sick or out of service, or may have volumes.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.MachineRecord")]
 internal sealed record MachineRecord
 {
@@ -34,6 +34,30 @@ internal sealed record MachineRecord
     /// <summary>The state that <c>/machine/down</c> or DRAIN_AGENT had set when the history last noted it.</summary>
     [Id(7)]
     public MachineState MesosState { get; init; }
+
+    /// <summary>The present and former agents that may have volumes on the machine.</summary>
+    [Id(8)]
+    public ImmutableArray<RememberedAgent> Agents { get => field.IsDefault ? [] : field; init; }
+}
+
+/// <summary>What a machine's record keeps about an agent, whose volumes outlast its ID.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.RememberedAgent")]
+internal sealed record RememberedAgent
+{
+    [Id(0)]
+    public SlaveId Id { get; init; }
+
+    /// <summary>A new agent with this port is the successor. Null if the entry stands for several former agents.</summary>
+    [Id(1)]
+    public int? Port { get; init; }
+
+    /// <summary>The volumes that the agent showed last. It may have made others since.</summary>
+    [Id(2)]
+    public ImmutableArray<string> Volumes { get; init; } = [];
+
+    /// <summary>Null while the registry lists the agent.</summary>
+    [Id(3)]
+    public DateTimeOffset? LeftAt { get; init; }
 }
 
 /// <summary>A machine's way out of service and back.</summary>

@@ -35,6 +35,10 @@ internal sealed record UndrainRequest
 
     [Id(1)]
     public string? Reason { get; init; }
+
+    /// <summary>The operator states that the machines' former agents have left no volumes that matter.</summary>
+    [Id(2)]
+    public bool? ForgetVolumes { get; init; }
 }
 
 /// <summary>The body of <c>POST /machines/roll</c>.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Failover;
+using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
@@ -192,7 +193,14 @@ public sealed partial class RegistrarGrain
 
     public async Task<AdmitAnswer> UpdateRetention(SlaveId slave, SlaveRetention holdings, DateTimeOffset? endsOutage)
     {
+        var hadReservations = _retention.Get(slave).HasReservations;
         await _retention.Change(slave, (stored, _) => RetentionRules.Update(stored, holdings, endsOutage));
+        if (hadReservations != holdings.HasReservations)
+        {
+            // Repair must learn of volumes, and it does not inspect the agents of an idle cluster.
+            GrainFactory.NotifyMachines();
+        }
+
         if (endsOutage is not null)
         {
             // The caller's silo may have been lost meanwhile, and a recovery does not wake unreachable slaves.

@@ -60,6 +60,6 @@ internal static class InspectedAgents
     public static bool IsReporting(this InspectedAgent agent) =>
         agent.IsConnected() && agent.Report is not null && agent.ReportAge <= MaxReportAge;
 
-    public static bool MayHaveVolumes(this InspectedAgent agent) =>
-        agent.HasVolumes || agent.Presence is AgentPresence.Awaited or AgentPresence.Unreachable;
+    /// <summary>The masters know the agent's tasks and volumes.</summary>
+    public static bool IsKnown(this InspectedAgent agent) => agent.Presence is AgentPresence.Connected or AgentPresence.Disconnected;
 }

@@ -62,6 +62,12 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
                 .ToList();
             var deactivated = agents.FindAll(table.Survey.Orders.Deactivated.Contains);
             reactivated.AddRange(deactivated);
+            if (request.ForgetVolumes == true)
+            {
+                table.Put(table[name] with { Agents = table[name].Agents.RemoveAll(agent => agent.LeftAt is not null) });
+                table.Record(name, outage?.State ?? MachineState.Up, OutageOwner.Operator, by, "forgot the volumes of removed agents");
+            }
+
             ImmutableArray<SlaveId> rest =
                 outage is { Owner: OutageOwner.Operator } ? [.. table.AgentsOf(name, outage).Select(one => one.Id()).Except(agents)] : [];
             if (!rest.IsEmpty)

@@ -30,6 +30,7 @@ internal sealed class MachinePlanner
     private readonly DrainRules _drains;
     private readonly RollRules _rolls;
     private readonly RepairLadder _repair;
+    private readonly MachineVolumes _volumes;
     private readonly List<SlaveId> _reactivated = [];
     private readonly Dictionary<string, string> _notes = [];
     private DateTimeOffset? _seenAt;
@@ -40,7 +41,8 @@ internal sealed class MachinePlanner
     {
         (_settings, _table) = (settings, new(stored));
         var actions = new ActionRules(_table, settings, newId);
-        (_drains, _rolls, _repair) = (new(_table, settings), new(_table, settings, actions), new(_table, settings, actions));
+        (_drains, _rolls, _volumes) = (new(_table, settings), new(_table, settings, actions), new(_table, settings));
+        _repair = new(_table, settings, actions, _volumes);
     }
 
     /// <summary>Something is under way, so rounds should follow each other quickly.</summary>
@@ -81,6 +83,7 @@ internal sealed class MachinePlanner
 
         _seenAt = now;
         RecordMesosStates(before);
+        _volumes.Refresh();
         _table.Refresh(_settings.ObservationLifetime);
     }
 
@@ -247,7 +250,7 @@ internal sealed class MachinePlanner
         {
             if (record.MesosState == MachineState.Up && (record.History is not [.., var last] || _table.Now - last.At > HistoryLifetime))
             {
-                _table.Remove(record.Name);
+                _table.Forget(record);
             }
         }
     }

@@ -9,7 +9,7 @@ internal sealed class MachineViews(MachineTable table, MachineSettings settings,
     {
         Machines =
         [
-            .. table.Records.Where(record => !brief || record.Outage is not null || record.Error() is not null)
+            .. table.Records.Where(record => brief ? record.Outage is not null || record.Error() is not null : table.Knows(record.Name))
                 .Select(record => record.Name).Union(brief ? _budget.Out : table.Fleet).Order(StringComparer.Ordinal).Select(Of),
         ],
         Rolls = table.State.Rolls,

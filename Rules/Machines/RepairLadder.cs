@@ -4,7 +4,7 @@ namespace MesosOrleans.Machines;
 /// Takes a sick machine through drain, the operator's actions in order, probation, and last a person. It changes only outages that it
 /// began. An action counts as tried once it is stored, so the ladder never repeats one, whatever became of it.
 /// </summary>
-internal sealed class RepairLadder(MachineTable table, MachineSettings settings, ActionRules actions)
+internal sealed class RepairLadder(MachineTable table, MachineSettings settings, ActionRules actions, MachineVolumes volumes)
 {
     public const string Name = "repair";
 
@@ -59,6 +59,7 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
             if (settings.Repair == RepairMode.Report)
             {
                 var next = settings.RepairActions.ElementAtOrDefault(tried);
+                next = next is not null && settings.DestructiveActions.Contains(next) && volumes.Doubt(name) is not null ? null : next;
                 notes[name] = $"--repair=act would drain it and {(next is null ? "leave it to a person" : $"run action '{next}'")}";
                 continue;
             }
@@ -73,7 +74,7 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
                 Probation = settings.Probation,
                 // A drained machine has no tasks that could clear it of failing them.
                 Accusers = [.. record.Errors().Select(seen => seen.Monitor).Where(monitor => monitor != FailingMachines.Monitor)],
-                MayHaveVolumes = agents.Any(agent => agent.MayHaveVolumes()),
+                MayHaveVolumes = volumes.Doubt(name) is not null,
             });
         }
     }
@@ -137,9 +138,9 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
         {
             GiveUp(name, outage, "no repair action is left");
         }
-        else if (settings.DestructiveActions.Contains(action) && (outage.MayHaveVolumes || agents.Any(agent => agent.HasVolumes)))
+        else if (settings.DestructiveActions.Contains(action) && VolumeDoubt(name, outage) is { } doubt)
         {
-            GiveUp(name, outage, $"action '{action}' could erase persistent volumes");
+            GiveUp(name, outage, $"action '{action}' could erase persistent volumes ({doubt})");
         }
         else if (actions.TryStart(name, outage, action))
         {
@@ -157,6 +158,10 @@ internal sealed class RepairLadder(MachineTable table, MachineSettings settings,
             GiveUp(name, outage, $"neither its agent nor the silo has action '{action}'");
         }
     }
+
+    // An agent that comes back empty during a repair may only have failed to mount its disk.
+    private string? VolumeDoubt(string name, Outage outage) =>
+        volumes.Doubt(name) ?? (outage.MayHaveVolumes ? "the machine may have had some when the repair began" : null);
 
     private void Probate(string name, Outage outage)
     {

@@ -59,6 +59,7 @@ public sealed partial class SlaveMachine
             Tasks = [.. tasks.Where(task => allTasks || !task.Labels.IsEmpty)],
             HasOffers = OfferCount > 0,
             HasVolumes = !Total.Volumes.IsEmpty,
+            Volumes = [.. Total.Volumes.List.Select(one => $"{one.Role}/{one.Disk!.Persistence!.Id}").Order(StringComparer.Ordinal)],
             Outcomes = Outcomes.With(tasks.Where(task => task.IsHealthy).Select(task => task.Framework)),
         };
     }

@@ -44,6 +44,9 @@ internal static class ActionAuthorization
     /// <summary>Whether the principal may call machines sick, which can drain them.</summary>
     public static bool MayObserve(HttpContext http) => Denied(http, [AclAction.DrainAgents]) is null;
 
+    /// <summary>Whether the principal may let repair erase volumes, which a roll could do as well.</summary>
+    public static bool MayForgetVolumes(HttpContext http) => Denied(http, [AclAction.RunMachineActions]) is null;
+
     /// <summary>The facts without the flags, if <c>view_flags</c> hides them from the request's principal.</summary>
     public static SiloFacts VisibleTo(this SiloFacts silo, HttpContext http) =>
         Service(http).WouldAllow(AclAction.ViewFlags, http.Principal(), null)

@@ -45,13 +45,15 @@ internal static class MachinesEndpoints
         try
         {
             var request = await JsonSerializer.DeserializeAsync(http.Request.Body, type, http.RequestAborted);
-            return await method(grain)(request ?? throw new JsonException(), http.Principal()!);
+            return request is UndrainRequest { ForgetVolumes: true } && !ActionAuthorization.MayForgetVolumes(http)
+                ? Results.Text("forget_volumes needs the right run_machine_actions.\n", statusCode: StatusCodes.Status403Forbidden)
+                : RefuseIfAny(await method(grain)(request ?? throw new JsonException(), http.Principal()!));
         }
         catch (JsonException e)
         {
             var fields = string.Join(", ", type.Properties.Select(field => field.Name + (field.IsRequired ? " (required)" : "")));
             var what = e.Path is null or "$" ? "the body is not valid" : $"'{e.Path.TrimStart('$', '.')}' is unknown, repeated or invalid";
-            return new($"{what}: expected a JSON object with the fields {fields}");
+            return Refuse(new($"{what}: expected a JSON object with the fields {fields}"));
         }
     });
 
@@ -60,21 +62,23 @@ internal static class MachinesEndpoints
         {
             using var body = new StreamReader(http.Request.Body);
             return (await body.ReadToEndAsync(http.RequestAborted)).Trim() is "" or "{}"
-                ? await grain.Command(command, http.Principal()!)
-                : new($"{name} takes no arguments: send an empty body");
+                ? RefuseIfAny(await grain.Command(command, http.Principal()!))
+                : Refuse(new($"{name} takes no arguments: send an empty body"));
         });
 
     private static void MapChange(
-        this WebApplication app, string name, string help, Func<HttpContext, IMachinesGrain, Task<MachineRefusal?>> change) =>
+        this WebApplication app, string name, string help, Func<HttpContext, IMachinesGrain, Task<IResult?>> change) =>
         app.Map($"{Path}/{name}", async (HttpContext http, IGrainFactory grains, IHttpCallers callers) =>
             !HttpMethods.IsPost(http.Request.Method) ? WrongMethod(http, HttpMethods.Post)
             : !callers.May(http, HttpAccess.Change) ? Forbidden(http)
-            : await change(http, grains.Machines()) is { } refusal ? Refuse(refusal)
+            : await change(http, grains.Machines()) is { } refusal ? refusal
             : JsonResult.Of(await Read(http, grains, brief: true), MachinesJson.Wire.MachinesView, jsonp: null))
             .WithHelp($"{Path}/{name}", $"{help}, by POST. Needs a principal of --credentials.");
 
     private static IResult Forbidden(HttpContext http) =>
         Results.Text($"Principal {http.Principal()} may not change {http.Request.Path}.\n", statusCode: StatusCodes.Status403Forbidden);
+
+    private static IResult? RefuseIfAny(MachineRefusal? refusal) => refusal is null ? null : Refuse(refusal);
 
     private static IResult Refuse(MachineRefusal refusal) => Results.Text(
         refusal.Message + "\n", statusCode: refusal.IsConflict ? StatusCodes.Status409Conflict : StatusCodes.Status400BadRequest);
