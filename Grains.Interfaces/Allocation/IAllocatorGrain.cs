@@ -114,6 +114,10 @@ public sealed record LedgerReport
     /// <summary>The free part of <see cref="Total"/> that must not be offered yet, because its operation is pending.</summary>
     [Id(30)]
     public Resources Withheld { get; init; }
+
+    /// <summary>The holders of the offers that <c>--offer_timeout</c> has ended since the last report.</summary>
+    [Id(31)]
+    internal ImmutableArray<FrameworkRole> TimedOut { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>What one framework holds on one slave in one of its roles, used and offered.</summary>
@@ -163,6 +167,10 @@ public sealed record FrameworkReport
     /// <summary>The kinds of resources that its scheduler understands.</summary>
     [Id(30)]
     public ResourceFeatures Features { get; init; }
+
+    /// <summary>The service scheduler also wants offers below Mesos's minimum size.</summary>
+    [Id(31)]
+    internal bool TakesRemainders { get; init; }
 }
 
 /// <summary>What a framework wants in one of its roles.</summary>

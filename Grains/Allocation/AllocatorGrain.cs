@@ -62,7 +62,11 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IQuotaGrain
         _turnstile = turnstile;
         _time = time;
         _log = log;
-        _allocator = new HierarchicalAllocator(new AllocatorSettings(settings.Roles, settings.AllocationInterval) { ImplicitRoles = settings.ImplicitRoles });
+        _allocator = new HierarchicalAllocator(new AllocatorSettings(settings.Roles, settings.AllocationInterval)
+        {
+            ImplicitRoles = settings.ImplicitRoles,
+            OfferTimeout = settings.OfferTimeout,
+        });
         _intake = new AllocatorIntake(_allocator);
         _pacing = new OfferPacing(_allocator, _intake);
         _quota = new QuotaKeeper(_allocator, _intake, registry, codec, GrainFactory, settings, time);

@@ -28,6 +28,24 @@ internal sealed class AllocationFramework
 
     public ResourceFeatures Features { get; set; }
 
+    /// <inheritdoc cref="FrameworkReport.TakesRemainders"/>
+    public bool TakesRemainders
+    {
+        get;
+        set
+        {
+            Role.RemainderTakers += (value ? 1 : 0) - (field ? 1 : 0);
+            field = value;
+        }
+    }
+
+    /// <summary><see cref="SilentFrameworks"/> keeps offers from the framework.</summary>
+    public bool IsPaused { get; set; }
+
+    public DateTimeOffset TimedOutAt { get; set; }
+
+    public bool WasOfferedSinceTimeout { get; set; }
+
     /// <summary>How many entries of ledgers and proposals name it; at 0 one that is not reported can be forgotten.</summary>
     public int Mentions { get; private set; }
 
@@ -40,6 +58,7 @@ internal sealed class AllocationFramework
     public void Allocate(Resources resources)
     {
         Mentions++;
+        WasOfferedSinceTimeout = true;
         Client.Allocate(resources);
         Role.Change(resources, static (client, changed) => client.Allocate(changed));
     }

@@ -38,6 +38,9 @@ internal sealed class AllocationRole
     /// <summary>Its accounts, active or not.</summary>
     public int AccountCount { get; set; }
 
+    /// <summary>How many of its active frameworks have <see cref="AllocationFramework.TakesRemainders"/>.</summary>
+    public int RemainderTakers { get; set; }
+
     /// <summary>Active offer filters of the role's frameworks.</summary>
     public int FilterCount { get; set; }
 

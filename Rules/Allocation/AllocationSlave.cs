@@ -70,7 +70,10 @@ internal sealed class AllocationSlave(SlaveId id)
 
     public bool IsOfferable => Active && Allowed && !Removed;
 
-    public bool HasFree => _isUnreservedOfUse || _reserved is not null;
+    public bool HasFree => _isUnreservedOfUse || _reserved is not null || Unreserved.Common.Cpus > 0;
+
+    /// <summary>A task of a service or job may fit. Such a task needs some CPU, and may need nothing else.</summary>
+    public static bool IsRemainder(Resources resources) => resources.Milli("cpus") > 0;
 
     /// <summary>
     /// Rule 7.3: at least a tenth of a processor, and more than 32 whole megabytes. An idle dynamic reservation or volume is enough too,

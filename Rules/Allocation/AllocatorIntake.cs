@@ -45,6 +45,11 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
             }
         }
 
+        foreach (var holder in report.TimedOut)
+        {
+            allocator.RecordTimeout(holder, now);
+        }
+
         return isKnown && seen.Activation != report.Activation;
     }
 
@@ -63,6 +68,7 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
         _epochs[report.FrameworkId] = report.Epoch;
         allocator.SetFramework(
             report.FrameworkId, report.Roles.Select(role => (role.Name, role.Active)), report.Checkpoint, report.Features);
+        allocator.SetTakesRemainders(report.FrameworkId, report.TakesRemainders);
         if (!_revives.TryGetValue(report.FrameworkId, out var revives))
         {
             _revives.Add(report.FrameworkId, revives = []);

@@ -8,6 +8,9 @@ public sealed record AllocatorSettings(IReadOnlyDictionary<string, double> Roles
     /// <inheritdoc cref="MasterSettings.ImplicitRoles"/>
     public bool ImplicitRoles { get; init; }
 
+    /// <inheritdoc cref="MasterSettings.OfferTimeout"/>
+    internal TimeSpan? OfferTimeout { get; init; }
+
     /// <summary>Less than this is never offered (rule 7.3), in thousandths of a processor.</summary>
     public const long MinCpusMilli = 100;
 

@@ -47,6 +47,27 @@ public sealed partial class HierarchicalAllocator
         }
     }
 
+    /// <summary>Call this after each <see cref="SetFramework"/>.</summary>
+    internal void SetTakesRemainders(FrameworkId id, bool takesRemainders)
+    {
+        var changed = _reported[id].FindAll(account => account.Active && account.TakesRemainders != takesRemainders);
+        changed.ForEach(account => account.TakesRemainders = takesRemainders);
+        if (changed.Count > 0)
+        {
+            MarkAll();
+        }
+    }
+
+    /// <summary>An offer has timed out. That has no consequence unless another framework wants offers.</summary>
+    internal void RecordTimeout(FrameworkRole holder, DateTimeOffset now)
+    {
+        if (_frameworks.TryGetValue(holder, out var framework) && framework.Active
+            && _frameworks.Values.Any(other => other.Active && other.Holder.FrameworkId != holder.FrameworkId))
+        {
+            _silent.RecordTimeout(framework, now);
+        }
+    }
+
     /// <summary>A framework has ended. What it holds comes back with the ledgers.</summary>
     public void RemoveFramework(FrameworkId id)
     {
@@ -203,6 +224,11 @@ public sealed partial class HierarchicalAllocator
         {
             var length = _settings.RefusalLength(refuseSeconds);
             _filters.Add(framework, known, refused, length < DateTimeOffset.MaxValue - now ? now + length : DateTimeOffset.MaxValue);
+            RecordAnswer(framework);
+            if (framework.TakesRemainders)
+            {
+                _cut.AwaitRefusals(now);
+            }
         }
     }
 
@@ -212,6 +238,15 @@ public sealed partial class HierarchicalAllocator
         if (_frameworks.TryGetValue(holder, out var framework))
         {
             _filters.Clear(framework, _mark);
+            RecordAnswer(framework);
+        }
+    }
+
+    private void RecordAnswer(AllocationFramework framework)
+    {
+        if (_silent.Remove(framework))
+        {
+            MarkAll();
         }
     }
 
@@ -252,6 +287,8 @@ public sealed partial class HierarchicalAllocator
         if (framework.Active)
         {
             _filters.Clear(framework, static _ => { });
+            _silent.Remove(framework);
+            framework.TakesRemainders = false;
             framework.Deactivate();
         }
     }

@@ -39,6 +39,7 @@ public sealed partial class HierarchicalAllocator
     private readonly OfferFilters _filters = new();
     private readonly Action<AllocationSlave> _mark;
     private readonly CutSlaves _cut = new();
+    private readonly SilentFrameworks _silent;
     private QuotaLedger? _quota;
     private Whitelist _whitelist = Whitelist.Everybody;
     private AllocationOrders _orders = new();
@@ -48,6 +49,7 @@ public sealed partial class HierarchicalAllocator
         ArgumentNullException.ThrowIfNull(settings);
         _settings = settings;
         _mark = Mark;
+        _silent = new(settings.OfferTimeout);
         _order = new DrfSorter<AllocationRole>(_pool);
         foreach (var (name, weight) in settings.Roles)
         {
@@ -62,7 +64,7 @@ public sealed partial class HierarchicalAllocator
     }
 
     /// <summary>When time alone makes another allocation worth while; null: never.</summary>
-    public DateTimeOffset? NextWake => _cut.NextSweep is { } sweep && !(_filters.NextExpiry < sweep) ? sweep : _filters.NextExpiry;
+    public DateTimeOffset? NextWake => Earlier(Earlier(_cut.NextSweep, _filters.NextExpiry), _silent.NextResume);
 
     internal ImmutableDictionary<string, RoleQuota> Quotas { get; private set; } = [];
 
@@ -146,6 +148,8 @@ public sealed partial class HierarchicalAllocator
         return grants;
     }
 
+    private static DateTimeOffset? Earlier(DateTimeOffset? one, DateTimeOffset? other) => one is null || other < one ? other : one;
+
     private void Expire(DateTimeOffset now)
     {
         while (_filters.TryExpire(now, out var freed))
@@ -154,6 +158,10 @@ public sealed partial class HierarchicalAllocator
         }
 
         _cut.SweepIfDue(now, _mark);
+        if (_silent.ResumeIfDue(now, _slaveList))
+        {
+            MarkAll();
+        }
     }
 
     /// <summary>

@@ -53,7 +53,7 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
     {
         if (role.Frameworks.Count == 0
             || (_isForGuarantee && !quota!.IsEntitled(role.Quota!, slave.Unreserved))
-            || !slave.TryGetReserved(role.Name, out var reserved))
+            || (!slave.TryGetReserved(role.Name, out var reserved) && role.RemainderTakers == 0))
         {
             return null;
         }
@@ -63,6 +63,11 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
         foreach (var client in role.Frameworks.Order)
         {
             var framework = client.Item;
+            if (framework.IsPaused || (framework.Checkpoint && !slave.Checkpoint))
+            {
+                continue;
+            }
+
             var features = framework.Features & slave.Features;
             if (features != shapedFor)
             {
@@ -78,21 +83,46 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
                     (Offer, isOfUse) = (default, false);
                 }
 
-                if (!isOfUse && seesAll)
+                if (!isOfUse && seesAll && role.RemainderTakers == 0)
                 {
                     return null;
                 }
             }
 
-            if ((isOfUse || slave.HasNewSharedVolume(framework.Holder, Offer))
-                && (!framework.Checkpoint || slave.Checkpoint)
-                && !OfferFilters.Blocks(framework, slave, Offer))
+            var isWanted = isOfUse || (framework.TakesRemainders && AllocationSlave.IsRemainder(Offer))
+                || slave.HasNewSharedVolume(framework.Holder, Offer);
+            if (isWanted && (!OfferFilters.Blocks(framework, slave, Offer)
+                || (framework.TakesRemainders && HasCut && !_isForGuarantee && TryOtherCuts(framework, reserved.Resources))))
             {
                 return framework;
             }
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// A cut spends the quota's room on extra disks and ancestors' reservations first. Once the framework has declined those, this leaves
+    /// them out, or it would never see the resources behind them.
+    /// </summary>
+    private bool TryOtherCuts(AllocationFramework framework, Resources reserved)
+    {
+        var (role, offer) = (framework.Role, Offer);
+        var candidate = (slave.Unreserved + reserved).VisibleTo(framework.Features & slave.Features);
+        while (candidate.Where(entry => !IsPreferred(entry) || offer.Intersect(Resources.Of(entry)).IsEmpty) is var rest
+            && rest != candidate)
+        {
+            offer = Cut(role, candidate = rest);
+            if (AllocationSlave.IsRemainder(offer) && !OfferFilters.Blocks(framework, slave, offer))
+            {
+                (Offer, UnreservedPart) = (offer, null);
+                return true;
+            }
+        }
+
+        return false;
+
+        bool IsPreferred(Resource entry) => entry.Role == Resource.AnyRole ? entry.Disk is not null : entry.Role != role.Name;
     }
 
     private Resources Cut(AllocationRole role, Resources candidate)

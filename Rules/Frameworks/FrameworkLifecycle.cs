@@ -169,6 +169,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             Checkpoint = info.Checkpoint,
             Epoch = state.Epoch,
             Features = machine.Operations.Features(info),
+            TakesRemainders = info.Principal == HostedFramework.Principal,
         }
         : null;
 

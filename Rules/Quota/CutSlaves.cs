@@ -13,8 +13,12 @@ internal sealed class CutSlaves
     /// <summary>A slave takes about a microsecond, so sweeps use a few percent of the allocator's time.</summary>
     private static readonly TimeSpan PausePerSlave = TimeSpan.FromMicroseconds(20);
 
+    /// <summary>The refusals that a scheduler sends together arrive from their slaves within this time.</summary>
+    private static readonly TimeSpan RefusalSpread = TimeSpan.FromMilliseconds(50);
+
     private readonly Queue<AllocationSlave> _slaves = new();
     private DateTimeOffset _pausedUntil;
+    private DateTimeOffset _nextAwait;
     private bool _hasChanged;
 
     public DateTimeOffset? NextSweep => _hasChanged ? _pausedUntil : null;
@@ -29,6 +33,18 @@ internal sealed class CutSlaves
     }
 
     public void RecordChange() => _hasChanged = _slaves.Count > 0;
+
+    /// <summary>
+    /// Delays the next sweep, so that the parts of a quota's room that were declined together are offered as one. Each part would
+    /// otherwise go from slave to slave alone, too small for the task. Sweeps are delayed for at most half of the time.
+    /// </summary>
+    public void AwaitRefusals(DateTimeOffset now)
+    {
+        if (_hasChanged && now >= _nextAwait && _pausedUntil < now + RefusalSpread)
+        {
+            (_pausedUntil, _nextAwait) = (now + RefusalSpread, now + (2 * RefusalSpread));
+        }
+    }
 
     public void SweepIfDue(DateTimeOffset now, Action<AllocationSlave> mark)
     {

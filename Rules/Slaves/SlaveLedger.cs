@@ -16,6 +16,7 @@ public sealed class SlaveLedger
     private readonly Dictionary<FrameworkRole, Resources> _held = [];
     private readonly List<Refusal> _refusals = [];
     private ImmutableArray<FrameworkShare> _told = [];
+    private ImmutableArray<FrameworkRole> _timedOut = [];
     private Resources _shared;
     private Func<Resource, bool>? _isWithheld;
     private long _toldVersion;
@@ -121,6 +122,17 @@ public sealed class SlaveLedger
         return offer.Resources;
     }
 
+    /// <summary>Ends an offer whose time is up, and returns its holder. Returns null if the offer has ended already.</summary>
+    internal FrameworkRole? TimeOut(OfferId id)
+    {
+        var holder = HolderOf(id);
+        _timedOut = holder is { } silent && !_timedOut.Contains(silent) ? _timedOut.Add(silent) : _timedOut;
+        Take(id);
+        // A paused framework waits until the allocator knows that all its offers have ended, also those that tasks have used up.
+        _hasNews |= HasEndedOffer;
+        return holder;
+    }
+
     public ImmutableArray<FrameworkShare> HeldShares() => [.. _held.Select(held => new FrameworkShare(held.Key, held.Value))];
 
     public ImmutableArray<FrameworkShare> OfferedShares() =>
@@ -194,7 +206,9 @@ public sealed class SlaveLedger
             Shares = _told,
             Offers = _offers.Count == 0 ? [] : [.. _offers.Values.Select(offer => new FrameworkShare(offer.Holder, offer.Resources))],
             Refusals = [.. _refusals],
+            TimedOut = _timedOut,
         };
+        _timedOut = [];
         _refusals.Clear();
         HasEndedOffer = false;
         return report;

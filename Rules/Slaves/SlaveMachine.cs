@@ -248,9 +248,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>An offer has waited too long for its answer. Says nothing if it is answered by now.</summary>
     public void Rescind(OfferId id, SlaveEffects effects)
     {
-        if (_ledger.HolderOf(id)?.FrameworkId is { } framework)
+        if (_ledger.TimeOut(id)?.FrameworkId is { } framework)
         {
-            _ledger.Take(id);
             effects.Facts.Add((framework, new SlaveFact.Rescinded(id)));
         }
     }

@@ -17,6 +17,9 @@ internal sealed record Demand(Resources Amounts)
 
     public bool Checkpoint { get; init; }
 
+    /// <summary>The minimum size of an offer does not apply, as for services and jobs.</summary>
+    public bool TakesRemainders { get; init; }
+
     /// <summary>The number of ports that may have any value, besides those in <see cref="Amounts"/>.</summary>
     public int AnyPorts { get; init; }
 

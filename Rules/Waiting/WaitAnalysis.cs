@@ -90,11 +90,11 @@ internal sealed class WaitAnalysis
 
         var free = (total - agent.Used.NonShared).Allocatable;
         yield return Shortages(free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));
-        if (!AllocationSlave.IsOfUse(free)) yield return [TooSmallToOffer];
+        if (!IsOffered(free)) yield return [TooSmallToOffer];
 
         var allowed = WithinQuota(free, _quotaWithoutOffers);
         yield return Shortages(allowed).Select(lack => OverQuota(lack.Text));
-        if (!AllocationSlave.IsOfUse(allowed)) yield return [OverQuota("too little for an offer")];
+        if (!IsOffered(allowed)) yield return [OverQuota("too little for an offer")];
 
         var offers = agent.OfferedShares.Where(offer => IsForeign(offer) && !offer.Resources.Intersect(free).IsEmpty).ToList();
         var rest = offers.Aggregate(free, (left, offer) => left - offer.Resources.NonShared).Allocatable;
@@ -107,7 +107,9 @@ internal sealed class WaitAnalysis
 
     private List<Shortage> Shortages(Resources resources) => _demand.ShortagesIn(resources.Where(_demand.Accepts));
 
-    private bool Suffices(Resources resources) => AllocationSlave.IsOfUse(resources) && Shortages(resources).Count == 0;
+    private bool IsOffered(Resources resources) => _demand.TakesRemainders || AllocationSlave.IsOfUse(resources);
+
+    private bool Suffices(Resources resources) => IsOffered(resources) && Shortages(resources).Count == 0;
 
     private bool IsForeign(FrameworkShare offer) => offer.Holder.FrameworkId != _demand.Framework;
 

@@ -80,6 +80,7 @@ internal static class ServiceWaits
         {
             Role = task.Role,
             Checkpoint = true,
+            TakesRemainders = true,
             AnyPorts = task.Ports.Count(port => port.HostPort == 0),
             Accepts = resource => OfferMatcher.MayUse(task, resource),
             Objections = agent => checks.Select(check => check(new AgentPlace(agent.Hostname, agent.Attributes))).OfType<Obstacle>(),

@@ -25,6 +25,7 @@ internal sealed class AllocatorActivation : SimulatedActivation
         _allocator = new HierarchicalAllocator(new AllocatorSettings(cluster.Settings.Roles, cluster.Settings.AllocationInterval)
         {
             ImplicitRoles = cluster.Settings.ImplicitRoles,
+            OfferTimeout = cluster.Settings.OfferTimeout,
         });
         _intake = new AllocatorIntake(_allocator);
         _pacing = new OfferPacing(_allocator, _intake);

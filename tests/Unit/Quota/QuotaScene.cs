@@ -85,6 +85,20 @@ internal sealed class QuotaScene
 
     public void Launch(string role) => Answer(role, (ledger, offer) => ledger.Use(offer.Holder, offer.Resources));
 
+    public void TimeOut(OfferId id)
+    {
+        var slave = Offers[id].SlaveId.Value;
+        Offers.Remove(id);
+        _slaves[slave].Ledger.TimeOut(id);
+        Report(slave);
+    }
+
+    public void Decline(OfferId id)
+    {
+        var chosen = Offers[id];
+        End(offer => offer == chosen, (ledger, offer) => ledger.Refuse(offer.Holder, offer.Resources, 3600, 0));
+    }
+
     /// <summary>Carries out the allocator's plan, and returns the number of slaves in it.</summary>
     public int Rescind()
     {
