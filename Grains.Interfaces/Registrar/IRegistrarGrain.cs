@@ -169,4 +169,8 @@ public sealed record RegistryView
     /// <summary>Which of <see cref="Slaves"/> are unreachable, and since when.</summary>
     [Id(7)]
     public ImmutableDictionary<SlaveId, DateTimeOffset> Unreachable { get; init; } = ImmutableDictionary<SlaveId, DateTimeOffset>.Empty;
+
+    /// <summary>False if the registrar runs in an older silo, which can only send all selected records in one message.</summary>
+    [Id(8)]
+    internal bool PagesRecords { get; init; }
 }

@@ -22,7 +22,7 @@ namespace MesosOrleans.Registrar;
 /// </summary>
 [GrainType("registrar"), Reentrant]
 public sealed partial class RegistrarGrain
-    : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRetentionGrain, ISlaveSessionsGrain, IDisposable
+    : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRegistryPagesGrain, IRetentionGrain, ISlaveSessionsGrain, IDisposable
 {
     /// <summary>A recovery waits this long for the cluster database, and then goes on with the frameworks in the log.</summary>
     private static readonly TimeSpan IndexTimeout = TimeSpan.FromSeconds(2);
@@ -40,6 +40,7 @@ public sealed partial class RegistrarGrain
     private readonly TimeProvider _time;
     private readonly ILogger<RegistrarGrain> _log;
     private readonly SlaveHolders _holders = new();
+    private readonly RecordReadings _readings = new();
     private readonly SlaveAdmissions _admissions;
     private RegistrarLogStore _store = null!;
     private ScheduleNotifier _schedule = null!;
@@ -270,6 +271,7 @@ public sealed partial class RegistrarGrain
             Completed = brief ? [] : [.. _completed],
             Owner = awaited is { } framework ? _index.Owners.GetValueOrDefault(framework) : null,
             KeepsRecords = true,
+            PagesRecords = true,
             Unreachable = brief ? _retention.Unreachable.Clear() : _retention.Unreachable,
         };
     }
@@ -280,6 +282,12 @@ public sealed partial class RegistrarGrain
         return [.. selection.SelectMany(wanted =>
             wanted.Key is null ? records.OfKind(wanted.Kind) : records.Find(wanted.Kind, wanted.Key) is { } one ? [one] : [])];
     }
+
+    async Task<RecordPage> IRegistryPagesGrain.ReadFirstPage(ImmutableArray<(string Kind, string? Key)> selection) =>
+        _readings.Begin(Guid.NewGuid(), await ReadRecords(selection), _time.GetUtcNow());
+
+    Task<RecordPage?> IRegistryPagesGrain.ReadPage(Guid reading, int page) =>
+        Task.FromResult(_readings.Continue(reading, page, _time.GetUtcNow()));
 
     public async Task<bool> WriteRecords(ImmutableArray<RegistryRecord> writes)
     {

@@ -48,6 +48,7 @@ public sealed partial class RegistrarLogStore
         var replayed = RegistryReplay.Replay(entries, truncated: election.Begin > 0);
         await Record(_coordinator!.Ensemble.Log, replayed.Registry, cancellation);
         _operationsSinceSnapshot = replayed.OperationsSinceSnapshot;
+        _loggedRecordBytes = entries.Sum(entry => RecordSizes.Of(entry.Records));
         return _registry = replayed.Registry;
     }
 

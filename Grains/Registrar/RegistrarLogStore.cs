@@ -43,6 +43,9 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
     private long? _snapshotPosition;
     private int _operationsSinceSnapshot;
 
+    // The size of the records that stay in the log once the snapshot under way has ended, including replaced ones.
+    private long _loggedRecordBytes;
+
     /// <summary>
     /// A registrar of the log in the directory. It tells how long things take, and of each call that a replica did not answer: its name,
     /// and why.
@@ -191,9 +194,13 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
     {
         lock (_lock)
         {
-            var count = 0;
+            var (count, bytes) = (0, 0L);
             while (_failure is null && _pending.TryPeek(out var next) && (count == 0 || count + next.Operations.Count <= OperationsPerAppendMax))
             {
+                bytes += next.Bytes;
+                if (batch.Count > 0 && bytes > RecordSizes.MaxBatch)
+                    break;
+
                 count += next.Operations.Count;
                 batch.Add(_pending.Dequeue());
             }
@@ -257,8 +264,10 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
 
         _operationsSinceSnapshot += mutations.Count + writes.Count;
         var items = registry.Slaves.Count + registry.Removed.Count + registry.Records.Count;
-        if (_snapshot is null && _operationsSinceSnapshot >= Math.Max(_options.SnapshotEvery, items))
-            Begin(new RegistrySnapshot(registry, Draw(), _options.SnapshotPieceItems));
+        _loggedRecordBytes += RecordSizes.Of(writes);
+        var isLarge = _loggedRecordBytes > (2 * (registry.Records.Bytes + registry.Bytes)) + RecordSizes.LogSlack;
+        if (_snapshot is null && (isLarge || _operationsSinceSnapshot >= Math.Max(_options.SnapshotEvery, items)))
+            Begin(registry);
         if (_snapshot is not null)
             entries.Add(_codec.Encode(_snapshot.Next()));
 
@@ -274,9 +283,10 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
         return last;
     }
 
-    private void Begin(RegistrySnapshot snapshot)
+    private void Begin(Registry registry)
     {
-        _snapshot = snapshot;
+        _snapshot = new RegistrySnapshot(registry, Draw(), _options.SnapshotPieceItems, RecordSizes.MaxPiece);
+        _loggedRecordBytes = registry.Records.Bytes;
         _operationsSinceSnapshot = 0;
     }
 
@@ -320,6 +330,8 @@ public sealed partial class RegistrarLogStore : IAsyncDisposable
 
     private sealed record Pending(IReadOnlyList<RegistryOperation> Operations, ImmutableArray<RegistryRecord> Writes)
     {
+        public long Bytes { get; } = Writes.IsEmpty ? 0 : RecordSizes.Of(Writes);
+
         public bool IsAccepted { get; set; }
 
         public TaskCompletionSource<ImmutableArray<RegistryVerdict>> Verdicts { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

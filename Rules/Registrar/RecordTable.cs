@@ -15,6 +15,9 @@ public sealed class RecordTable
 
     public int Count => _records.Values.Sum(kind => kind.Count);
 
+    /// <summary>The size of all records, as <see cref="RecordSizes"/> counts it.</summary>
+    internal long Bytes { get; private init; }
+
     public IEnumerable<RegistryRecord> All => _records.Values.SelectMany(kind => kind.Values);
 
     public RegistryRecord? Find(string kind, string key = "") => _records.GetValueOrDefault(kind)?.GetValueOrDefault(key);
@@ -28,9 +31,16 @@ public sealed class RecordTable
     public bool Accepts(IEnumerable<RegistryRecord> writes) =>
         writes.All(write => write.Revision == Next(write.Kind, write.Key, null).Revision);
 
-    public RecordTable With(IEnumerable<RegistryRecord> writes) => new(writes.Aggregate(_records, (records, write) =>
+    public RecordTable With(IEnumerable<RegistryRecord> writes)
     {
-        var kind = records.GetValueOrDefault(write.Kind, RecordsByKey.Empty);
-        return records.SetItem(write.Kind, write.Value is null ? kind.Remove(write.Key) : kind.SetItem(write.Key, write));
-    }));
+        var (records, bytes) = (_records, Bytes);
+        foreach (var write in writes)
+        {
+            var kind = records.GetValueOrDefault(write.Kind, RecordsByKey.Empty);
+            bytes += (write.Value is null ? 0 : RecordSizes.Of(write)) - RecordSizes.Of(kind.GetValueOrDefault(write.Key));
+            records = records.SetItem(write.Kind, write.Value is null ? kind.Remove(write.Key) : kind.SetItem(write.Key, write));
+        }
+
+        return new(records) { Bytes = bytes };
+    }
 }

@@ -17,6 +17,10 @@ public static class RegistryReplay
         if (start is null && truncated)
             throw new InvalidDataException("The log was truncated, but holds no complete snapshot of the registry. Restore a replica from a backup.");
 
+        // Only a restore begins a log with a snapshot.
+        if (start is null && entries is [RegistryEntry.SnapshotPiece, ..])
+            throw new InvalidDataException("The log holds only a part of a backup. Restore it again into an empty directory or databases.");
+
         var draft = new RegistryDraft(Registry.Empty);
         foreach (var item in start?.Pieces.SelectMany(piece => piece.Items) ?? [])
             Add(draft, item);

@@ -9,18 +9,23 @@ namespace MesosOrleans.Registrar;
 public sealed class RegistrySnapshot : IDisposable
 {
     private readonly IEnumerator<SnapshotItem[]> _chunks;
-    private readonly IEnumerator<RegistryRecord[]> _records;
+    private readonly List<ImmutableArray<RegistryRecord>> _records;
     private readonly Guid _id;
     private readonly int _count;
     private int _index;
 
     public RegistrySnapshot(Registry registry, Guid id, int itemsPerPiece)
+        : this(registry, id, itemsPerPiece, long.MaxValue)
     {
-        var items = Math.Max(registry.Slaves.Count + registry.Removed.Count + registry.Answered.Count, registry.Records.Count);
+    }
+
+    internal RegistrySnapshot(Registry registry, Guid id, int itemsPerPiece, long recordBytesPerPiece)
+    {
+        var items = registry.Slaves.Count + registry.Removed.Count + registry.Answered.Count;
         _id = id;
-        _count = Math.Max(1, (items + itemsPerPiece - 1) / itemsPerPiece);
+        _records = RecordSizes.Split(registry.Records.All, recordBytesPerPiece, itemsPerPiece);
+        _count = Math.Max(_records.Count, (items + itemsPerPiece - 1) / itemsPerPiece);
         _chunks = Items(registry).Chunk(itemsPerPiece).GetEnumerator();
-        _records = registry.Records.All.Chunk(itemsPerPiece).GetEnumerator();
     }
 
     public bool Ended => _index == _count;
@@ -32,14 +37,11 @@ public sealed class RegistrySnapshot : IDisposable
             throw new InvalidOperationException($"The snapshot {_id} has {_count} pieces, all taken.");
 
         var items = _chunks.MoveNext() ? ImmutableArray.Create(_chunks.Current) : [];
-        return new RegistryEntry.SnapshotPiece(_id, _index++, _count, items) { Records = _records.MoveNext() ? [.. _records.Current] : [] };
+        var records = _index < _records.Count ? _records[_index] : [];
+        return new RegistryEntry.SnapshotPiece(_id, _index++, _count, items) { Records = records };
     }
 
-    public void Dispose()
-    {
-        _chunks.Dispose();
-        _records.Dispose();
-    }
+    public void Dispose() => _chunks.Dispose();
 
     private static IEnumerable<SnapshotItem> Items(Registry registry)
     {

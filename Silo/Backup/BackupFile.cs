@@ -71,8 +71,7 @@ internal static class BackupFile
             : throw new StoreException($"{path} has backup format {bytes[Header.Length]}; restore it with the version that wrote it");
     }
 
-    /// <summary>The whole registry in one entry, so that a log gets all of it or nothing.</summary>
-    public static ReadOnlyMemory<byte> Snapshot(Registry registry)
+    private static ReadOnlyMemory<byte> Snapshot(Registry registry)
     {
         using var snapshot = new RegistrySnapshot(registry, Guid.NewGuid(), itemsPerPiece: int.MaxValue / 2);
         return OfflineRegistry.Entries.Encode(snapshot.Next());

@@ -25,7 +25,7 @@ internal static class RestoreCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Writes the registry as the first entry of the log that the flags name.</summary>
+    /// <summary>Writes the registry as the first entries of the log that the flags name.</summary>
     public static async Task StartLog(Registry registry, FlagValues flags, CancellationToken cancellation)
     {
         await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } shared
@@ -54,12 +54,25 @@ internal static class RestoreCommand
                 throw NotEmpty("the log");
             }
 
-            await coordinator.Append([BackupFile.Snapshot(registry)], cancellation);
+            foreach (var piece in Pieces(registry))
+            {
+                await coordinator.Append([OfflineRegistry.Entries.Encode(piece)], cancellation);
+            }
         }
 
         if (cluster is not null)
         {
             await cluster.Adopt(found.Ensemble.Log, OfflineRegistry.ClusterIdOf(registry), cancellation);
+        }
+    }
+
+    /// <summary>A silo must be able to read each entry in one call to a replica. It refuses a log that lacks some of them.</summary>
+    internal static IEnumerable<RegistryEntry> Pieces(Registry registry)
+    {
+        using var snapshot = new RegistrySnapshot(registry, Guid.NewGuid(), itemsPerPiece: int.MaxValue / 2, RecordSizes.MaxBatch);
+        while (!snapshot.Ended)
+        {
+            yield return snapshot.Next();
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class RegistryServiceStore(
 {
     public const string WriterKind = "service-writer";
 
+    /// <summary>A large write may itself be what makes the registrar time out, so it is not repeated for ever.</summary>
+    private const int MaxLargeAttempts = 3;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
     private readonly byte[] _name = serializer.SerializeToArray(Guid.NewGuid().ToString());
@@ -38,11 +41,24 @@ internal sealed class RegistryServiceStore(
             Next((WriterKind, ""), _name),
             .. writes.Select(write => Next(write.Key, write.Value is null ? null : serializer.SerializeToArray(write.Value))),
         ];
-        while (await TryWrite(records) is not true and var outcome)
+        var bytes = RecordSizes.Of(records);
+        if (bytes > RecordSizes.MaxWrite)
+        {
+            throw new ServicesUnavailableException($"Nothing was stored, because the changes have {bytes >> 20} MiB and the registry takes "
+                + $"{RecordSizes.MaxWrite >> 20} MiB at once. Make fewer or smaller changes at a time.");
+        }
+
+        for (var attempt = 1; await TryWrite(records) is not true and var outcome; attempt++)
         {
             if (outcome == false)
             {
                 throw new ServicesUnavailableException("The service scheduler has moved to another silo. Try again.");
+            }
+
+            if (bytes > RecordSizes.MaxBatch && attempt == MaxLargeAttempts)
+            {
+                throw new ServicesUnavailableException($"The registry has not confirmed changes of {bytes >> 20} MiB. "
+                    + "Check whether they took effect, and make fewer or smaller changes at a time.");
             }
 
             await Task.Delay(RetryPause, time, cancel);

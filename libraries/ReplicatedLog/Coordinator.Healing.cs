@@ -221,9 +221,12 @@ public sealed partial class Coordinator
 
         foreach (var run in Runs([.. chosen.Values]))
         {
-            var learn = new LearnRequest(_ensemble.Log, run[0].Performed, run[0].Position, [.. run.Select(row => row.Action!)], Seen());
-            if (!await Teach(line, learn).WaitAsync(cancellation))
-                return false;
+            foreach (var (first, actions) in LogBatches.Split(run[0].Position, run.Select(row => row.Action!), MissingMax))
+            {
+                var learn = new LearnRequest(_ensemble.Log, run[0].Performed, first, [.. actions], Seen());
+                if (!await Teach(line, learn).WaitAsync(cancellation))
+                    return false;
+            }
         }
 
         return true;

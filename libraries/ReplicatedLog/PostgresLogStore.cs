@@ -27,6 +27,14 @@ public sealed class PostgresLogStore : IReplicaStore
         WITH gone AS (DELETE FROM log_replica WHERE name = $1 RETURNING id) DELETE FROM log_position WHERE log_id IN (SELECT id FROM gone)
         """;
 
+    // A page ends with the row that reaches the limit. The server gets octet_length without reading the value.
+    private static readonly string PageText = $"""
+        SELECT * FROM (
+            SELECT *, sum(octet_length(data)) OVER (ORDER BY position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS bytes_before
+            FROM ({LoadText}) loaded) sized
+        WHERE coalesce(bytes_before, 0) < {LogBatches.MaxBytes} ORDER BY position
+        """;
+
     private readonly PostgresLogConnectionStore _connections;
     private readonly PostgresLogLaneStore _lane;
     private readonly PostgresLogRowsStore _rows;
@@ -57,8 +65,18 @@ public sealed class PostgresLogStore : IReplicaStore
     public Task<CommitResult> Commit(ReplicaState decidedUpon, ReplicaChange change, CancellationToken cancellation) =>
         _lane.Commit(decidedUpon, change).WaitAsync(cancellation);
 
-    public async Task<IReadOnlyList<PositionRow>> Read(long from, long to, CancellationToken cancellation) =>
-        await Rows(LoadText, from, to, PostgresLogRowsStore.Collect, cancellation);
+    public async Task<IReadOnlyList<PositionRow>> Read(long from, long to, CancellationToken cancellation)
+    {
+        var rows = new List<PositionRow>();
+        while (true)
+        {
+            var page = await Rows(PageText, from, to, PostgresLogRowsStore.Collect, cancellation);
+            rows.AddRange(page);
+            if (page.Sum(row => (long)(row.Action?.Bytes?.Length ?? 0)) < LogBatches.MaxBytes)
+                return rows;
+            from = page[^1].Position + 1;
+        }
+    }
 
     public Task<IReadOnlyList<long>> Missing(long from, long to, int limit, CancellationToken cancellation) =>
         Rows<IReadOnlyList<long>>(MissingText, from, to, async (reader, token) =>

@@ -26,8 +26,8 @@ internal sealed class RepairRound(
         // An empty write confirms that no participant was replaced or cleared while it was read.
         await AskAll(new WriteRequest(ensemble.Id, proposal, 0, [], Sightings.None), cancellation);
         var merged = MergedLog.Of(_shown.Max(shown => shown.Begin), copies.SelectMany(rows => rows));
-        var writes = merged.Actions.Chunk(BatchSize)
-            .Select((actions, i) => new WriteRequest(ensemble.Id, proposal, merged.Begin + (i * BatchSize), [.. actions], Sightings.None))
+        var writes = LogBatches.Split(merged.Begin, merged.Actions, BatchSize)
+            .Select(batch => new WriteRequest(ensemble.Id, proposal, batch.First, [.. batch.Actions], Sightings.None))
             .ToList();
         foreach (var write in writes)
             await AskAll(write, cancellation);

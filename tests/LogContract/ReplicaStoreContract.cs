@@ -55,6 +55,20 @@ public abstract class ReplicaStoreContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_read_of_many_megabytes_returns_every_row_once()
+    {
+        var rows = Enumerable.Range(0, 10).Select(i => new PositionRow(i, 1, 1, new LogAction.Append(new byte[1 << 20]), true)).ToList();
+        foreach (var row in rows)
+        {
+            var state = await Store.Load(row.Position, 1, default);
+            await Store.Commit(state, new ReplicaChange(state.Metadata with { End = row.Position }, [row], true), default);
+        }
+
+        Assert.Equal(rows, await Store.Read(0, 99, default));
+        Assert.Equal(rows[1..9], await Store.Read(1, 8, default));
+    }
+
+    [Fact]
     public async Task A_row_that_came_between_is_noticed()
     {
         var old = await Store.Load(5, 1, default);
