@@ -85,6 +85,31 @@ public sealed class LoginTests(WatchedCluster watched) : IAsyncLifetime
         await Window.Sees(reader.Page.GetByLabel("Secret"));
     }
 
+    [Fact]
+    public async Task A_page_whose_login_has_ended_waits_for_a_slow_reload()
+    {
+        await using var window = await LogIn("bob", "b-s3cret");
+        var (reloads, polls) = (0, 0);
+        var answer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        // The reload gets its answer only after the old page has had several chances to start another one.
+        window.Page.Request += (_, request) =>
+        {
+            if (request.Url.EndsWith("/master/health", StringComparison.Ordinal) && Interlocked.Increment(ref polls) == 6)
+                answer.SetResult();
+        };
+        await window.Page.RouteAsync($"**{TaskPage}", async route =>
+        {
+            Interlocked.Increment(ref reloads);
+            await answer.Task;
+            await route.ContinueAsync();
+        });
+
+        await File.WriteAllTextAsync(Credentials, "ada a-s3cret\nagents g-s3cret\n");
+
+        await Window.Sees(window.Page.GetByLabel("Secret"));
+        Assert.Equal(1, reloads);
+    }
+
     private async Task<Window> LogIn(string principal, string secret)
     {
         var window = await watched.Open(_cluster);

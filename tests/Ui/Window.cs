@@ -6,7 +6,8 @@ namespace MesosOrleans.Tests.Ui;
 /// <summary>A window of the browser on one cluster. It remembers what went wrong in the page, and what the page asked for elsewhere.</summary>
 public sealed class Window : IAsyncDisposable
 {
-    private const float Limit = 20_000;
+    /// <summary>In milliseconds. It only ends a test that hangs: a new silo on a busy machine is slow to serve its first page.</summary>
+    private const float Limit = 120_000;
 
     /// <summary>For opening and closing, which Playwright waits for without end: a test that hangs there would not say where.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

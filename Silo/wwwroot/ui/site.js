@@ -1,5 +1,15 @@
 // Beside Blazor: the colours before the first page is drawn, the end of a file that is followed, a key for the search, and what happens when the connection is lost.
 (() => {
+    // A second reload cancels the first, so a slow silo would never get to answer. Only a reload that hangs is repeated.
+    const reloadTimeout = 60000;
+    let reloadedAt = -Infinity;
+    const reload = () => {
+        if (performance.now() - reloadedAt > reloadTimeout) {
+            reloadedAt = performance.now();
+            location.reload();
+        }
+    };
+
     const read = () => document.cookie.split("; ").find(one => one.startsWith("mesos-theme="))?.split("=")[1];
     const write = value => { document.cookie = `mesos-theme=${value}; path=/; max-age=31536000; samesite=lax`; };
     const chosen = read();
@@ -8,7 +18,7 @@
         const preferred = matchMedia("(prefers-color-scheme: dark)").matches ? "system-dark" : "system-light";
         write(preferred);
         if (preferred !== (chosen ?? "system-light") && read() === preferred) {
-            location.reload();
+            reload();
         }
     }
 
@@ -16,7 +26,7 @@
     setInterval(async () => {
         const answer = await fetch("/ui/session", { signal: AbortSignal.timeout(10000) }).catch(() => null);
         if (answer?.status === 401) {
-            location.reload();
+            reload();
         }
     }, 120000);
 
@@ -73,7 +83,7 @@
             away = 0;
         } else if (event.detail?.state === "rejected") {
             // Another silo answers at this address, behind a balancer: it has a page of its own.
-            location.reload();
+            reload();
         } else {
             let asking = false;
             away ||= setInterval(async () => {
@@ -85,7 +95,7 @@
                 const answer = await fetch("/master/health", { signal: AbortSignal.timeout(2000) }).catch(() => null);
                 const late = new Promise(done => setTimeout(done, 3000, false));
                 if (answer?.ok && away && !await Promise.race([Blazor.reconnect().catch(() => false), late])) {
-                    location.reload();
+                    reload();
                 }
                 asking = false;
             }, 1000);
