@@ -11,7 +11,7 @@ namespace MesosOrleans.Tests;
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class TimeLimitAttribute : BeforeAfterTestAttribute
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
     private static readonly TimeSpan LimitOfLong = TimeSpan.FromMinutes(40);
 
     private readonly Dictionary<IXunitTest, Timer> _running = [];

@@ -21,6 +21,9 @@ internal sealed class MixedCluster(string formerRelease) : IAsyncDisposable
     /// <summary>What agents and schedulers are told: all silos.</summary>
     public string Masters => string.Join(',', _ports.Select(port => $"127.0.0.1:{port}"));
 
+    /// <summary>The folder that holds all work directories.</summary>
+    public string Folder => _folder.Path;
+
     public async Task Start()
     {
         _server = await PostgresServer.Start(PostgresPlace.Loopback);
@@ -83,7 +86,9 @@ internal sealed class MixedCluster(string formerRelease) : IAsyncDisposable
 
     private async Task StartSilo(int index, bool isFormer)
     {
-        _silos[index] = Program("Silo", isFormer, $"--port={_ports[index]}", $"--work_dir={_folder.Path}/silo-{index}", $"--cluster_database={_database}", "--allocation_interval=200ms");
+        _silos[index] = Program(
+            "Silo", isFormer, $"--port={_ports[index]}", $"--work_dir={_folder.Path}/silo-{index}", $"--cluster_database={_database}",
+            "--allocation_interval=200ms", "--silo_probe_timeout=10secs");
         await _silos[index]!.Line("silo ready: ");
     }
 

@@ -4,7 +4,7 @@ using Xunit;
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
 /// <summary>The native command line, laid out as in a release, against the managed one.</summary>
-[Trait("Category", "Long")]
+[Collection(CompilingTests.Name)]
 public sealed class NativeCliTests : IDisposable
 {
     private const string Install = """
@@ -42,6 +42,7 @@ public sealed class NativeCliTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Promise", "native command line")]
     public async Task The_native_program_runs_a_cluster_and_answers_as_the_managed_one_does()
     {
         await using var install = TestShell.Start(Install, _folder.Path, Repository.Root);

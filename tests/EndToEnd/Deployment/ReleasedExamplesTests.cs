@@ -14,7 +14,7 @@ public sealed class ReleasedExamplesTests(LocalCluster cluster)
     {
         using var folder = new TemporaryFolder();
         var script = Path.Combine(Repository.Root, "tests/EndToEnd/Deployment/build-released-examples.sh");
-        await using var build = TestProgram.StartCommand([script, RollingUpgradeTests.Former, folder.Path]);
+        await using var build = TestProgram.StartCommand([script, ReleasedPrograms.Format1, folder.Path]);
         Assert.True(await build.Exit(TimeSpan.FromMinutes(30)) == 0, build.Output);
 
         await RunExamples($"{folder.Path}/recompiled");

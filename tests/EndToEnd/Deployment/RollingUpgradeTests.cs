@@ -5,29 +5,38 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
-/// <summary>
-/// A cluster goes from the release before this one to this one while it works (<c>docs/upgrading.md</c>). The former release is built of the repository; the variable FORMER_RELEASE names a folder that has it already, as
-/// <c>deploy/release.sh FOLDER</c> makes it.
-/// </summary>
+/// <summary>Upgrades a working cluster from each released commit to this build, as <c>docs/upgrading.md</c> describes.</summary>
+[Collection(CompilingTests.Name)]
 public sealed class RollingUpgradeTests
 {
-    /// <summary>The release before this one.</summary>
-    internal const string Former = "49c517d";
+    [Fact, Trait("Promise", "rolling upgrade")]
+    public async Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs()
+    {
+        await using var workload = new UpgradeWorkload();
+        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format2));
+        await cluster.Start();
+        await workload.Start(cluster);
 
-    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
+        await UpgradeWithFramework(cluster, workload.AssertUnchanged);
 
-    [Fact]
-    [Trait("Category", "Long")]
+        await workload.AssertUsable();
+    }
+
+    [Fact, Trait("Category", "Long")]
     public async Task Silos_and_agents_are_replaced_one_after_the_other_and_no_task_notices()
     {
-        using var folder = new TemporaryFolder();
-        await using var cluster = new MixedCluster(Environment.GetEnvironmentVariable("FORMER_RELEASE") ?? await Build(folder.Path));
+        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format1));
         await cluster.Start();
+        await UpgradeWithFramework(cluster, () => Task.CompletedTask);
+    }
+
+    private static async Task UpgradeWithFramework(MixedCluster cluster, Func<Task> afterEachStep)
+    {
         var slaves = await cluster.Slaves(0);
         await using (var framework = await TestFramework.Subscribe(
             cluster.Masters, new FrameworkInfo { Name = "lasting", Checkpoint = true, FailoverTimeout = 600 }))
         {
-            await Upgrade(cluster, framework, slaves);
+            await Upgrade(cluster, framework, slaves, afterEachStep);
         }
 
         Assert.Equal(slaves, await cluster.Slaves(1));
@@ -35,11 +44,12 @@ public sealed class RollingUpgradeTests
         Assert.Equal("as before", await cluster.FormerCommand("execute", $"--master={cluster.Masters}", "--name=former", "--command=echo as before"));
     }
 
-    private static async Task Upgrade(MixedCluster cluster, TestFramework framework, string[] slaves)
+    private static async Task Upgrade(MixedCluster cluster, TestFramework framework, string[] slaves, Func<Task> afterEachStep)
     {
+        await using var tasks = new MarkedTasks();
         // One for each agent: two do not fit on one.
         string[] lasting = ["lasting-1", "lasting-2"];
-        await framework.Launch(lasting.Select(task => TestFramework.Command(task, "exec sleep 1000", "cpus:5;mem:32")));
+        await framework.Launch(lasting.Select(task => TestFramework.Command(task, tasks.Sleep(1000), "cpus:5;mem:32")));
         await Task.WhenAll(lasting.Select(task => framework.Reaches(task, TaskState.Running)));
         await Works("former");
 
@@ -59,7 +69,11 @@ public sealed class RollingUpgradeTests
             Assert.Equal(TaskState.Killed, (await framework.Reaches(task, TaskState.Killed)).State);
         }
 
-        Task Works(string when) => Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, when)));
+        async Task Works(string when)
+        {
+            await Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, when)));
+            await afterEachStep();
+        }
     }
 
     /// <summary>
@@ -88,18 +102,5 @@ public sealed class RollingUpgradeTests
 
         async Task<(Offer, int)> Next() =>
             (await framework.Offer(made => made.SlaveId == task.SlaveId && made.Resources.Contains(task.Resources)), framework.Events.OfType<SchedulerEvent.Subscribed>().Count());
-    }
-
-    private static async Task<string> Build(string folder)
-    {
-        const string script =
-            """
-            set -euo pipefail
-            git -C "$1" cat-file -e "$2^{commit}" || { echo "the repository has no commit $2: fetch its whole history, or name a former release by FORMER_RELEASE" >&2; exit 1; }
-            mkdir "$0/source" && git -C "$1" archive "$2" | tar -C "$0/source" -xf -
-            MESOS_COMMIT="$2" "$0/source/deploy/release.sh" "$0/release"
-            """;
-        await using var build = TestProgram.StartCommand(["bash", "-c", script, folder, Repository.Root, Former]);
-        return await build.Exit(BuildLimit) == 0 ? Path.Combine(folder, "release") : throw new InvalidOperationException(build.Output);
     }
 }
