@@ -6,12 +6,12 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster;
 
 /// <summary>Agents that are killed and come back to what they left.</summary>
-[Trait("Category", "Long")]
 public sealed class AgentRecoveryTests
 {
     private static readonly FrameworkInfo Checkpointing = new() { Name = "test", Checkpoint = true };
 
     [Fact, Trait("Invariant", "6 no orphan"), Trait("Invariant", "5 no lost word")]
+    [Trait("Promise", "agent recovery")]
     public async Task Tasks_outlive_their_agent_and_are_told_of_killed_and_finished_by_the_next_one()
     {
         await using var tasks = new MarkedTasks();
@@ -43,7 +43,7 @@ public sealed class AgentRecoveryTests
         Assert.Equal(TaskState.Finished, (await framework.Reaches("next", TaskState.Finished)).State);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_kill_that_is_asked_for_while_the_agent_is_away_is_done_when_it_is_back()
     {
         await using var tasks = new MarkedTasks();
@@ -60,7 +60,7 @@ public sealed class AgentRecoveryTests
         Assert.Empty(tasks.All);
     }
 
-    [Fact, Trait("Invariant", "6 no orphan")]
+    [Fact, Trait("Invariant", "6 no orphan"), Trait("Category", "Long")]
     public async Task A_framework_that_ends_while_the_agent_is_away_ends_there_too()
     {
         await using var tasks = new MarkedTasks();
@@ -78,7 +78,7 @@ public sealed class AgentRecoveryTests
             !Directory.EnumerateFiles(Path.Combine(cluster.Folder, "agent-0/meta"), "framework.info", SearchOption.AllDirectories).Any());
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Tasks_of_a_framework_that_does_not_checkpoint_end_with_the_agent_leave_no_checkpoint_and_are_lost()
     {
         await using var tasks = new MarkedTasks();
@@ -96,7 +96,7 @@ public sealed class AgentRecoveryTests
         Assert.Single(await cluster.Slaves());
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task An_agent_that_is_stopped_as_asked_leaves_its_tasks_to_the_next_one()
     {
         await using var tasks = new MarkedTasks();
@@ -115,7 +115,7 @@ public sealed class AgentRecoveryTests
         Assert.Equal([TaskState.Running, (await framework.Reaches("t", TaskState.Killed)).State], framework.StatusesOf("t").Select(status => status.State));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_clean_up_ends_everything_then_the_agent_and_the_next_start_is_a_new_slave()
     {
         await using var tasks = new MarkedTasks();
@@ -135,7 +135,7 @@ public sealed class AgentRecoveryTests
             (await cluster.Slaves()) is [{ } only] && (string)only["id"]! != slave!.Value.Value);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_start_with_other_resources_is_refused_with_the_difference_and_the_tasks_go_on()
     {
         await using var tasks = new MarkedTasks();
@@ -154,7 +154,7 @@ public sealed class AgentRecoveryTests
         Assert.Equal(TaskState.Killed, (await framework.Reaches("t", TaskState.Killed)).State);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task After_another_boot_of_the_machine_it_is_a_new_slave_and_the_former_ones_directories_are_collected()
     {
         await using var tasks = new MarkedTasks();
@@ -175,7 +175,7 @@ public sealed class AgentRecoveryTests
         await Eventually.Holds("the former slave's directories are collected", () => !Directory.Exists(directory));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_checkpoint_that_cannot_be_read_stops_a_strict_start_and_another_one_ends_what_it_stood_for()
     {
         await using var tasks = new MarkedTasks();
@@ -202,7 +202,7 @@ public sealed class AgentRecoveryTests
         Assert.Equal(TaskState.Killed, (await framework.Reaches("good", TaskState.Killed)).State);
     }
 
-    [Fact, Trait("Invariant", "3 no rogue slaves")]
+    [Fact, Trait("Invariant", "3 no rogue slaves"), Trait("Category", "Long")]
     public async Task A_slave_that_was_removed_while_its_agent_was_away_is_shut_down_with_its_tasks_and_starts_anew_after_that()
     {
         await using var tasks = new MarkedTasks();

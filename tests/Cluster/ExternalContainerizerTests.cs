@@ -77,7 +77,8 @@ public sealed class ExternalContainerizerTests
         Assert.Equal("Command exited with status 3", (await framework.Reaches("fails", TaskState.Failed)).Message);
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
+    [Trait("Invariant", "10 what is shown is true")]
     public async Task Status_0_does_not_finish_a_task_whose_executor_never_started()
     {
         await using var cluster = await TestCluster.Start(0);

@@ -46,6 +46,7 @@ public sealed class LaunchTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Invariant", "10 what is shown is true")]
     public async Task A_command_that_does_not_exist_fails_with_127_and_the_reason()
     {
         await using var framework = await TestFramework.Subscribe(Cluster.Master);

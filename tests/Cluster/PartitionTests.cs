@@ -12,7 +12,7 @@ public sealed class PartitionTests(PartitionTests.Machines shared) : IClassFixtu
     private const int Lasting = 10;
 
     [Fact, Trait("Invariant", "1 registry durability"), Trait("Invariant", "2 one writer"), Trait("Invariant", "4 no double use")]
-    [Trait("Category", "Long")]
+    [Trait("Promise", "partitioned leader")]
     public async Task A_leader_cut_off_with_one_database_admits_nobody_the_others_go_on_and_all_converges_when_it_returns()
     {
         Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");

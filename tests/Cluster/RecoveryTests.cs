@@ -8,8 +8,9 @@ namespace MesosOrleans.Tests.Cluster;
 /// <summary>What becomes of admitted slaves when the masters come back: among them the two scenarios of the announcement of Mesos 0.19.</summary>
 public sealed class RecoveryTests
 {
-    [Theory, InlineData(false), InlineData(true), Trait("Category", "Long")]
+    [Theory, InlineData(false), InlineData(true)]
     [Trait("Invariant", "1 registry durability"), Trait("Invariant", "5 no lost word")]
+    [Trait("Promise", "agent lost while the masters are down")]
     public async Task A_slave_that_fails_while_the_masters_are_down_is_removed_and_its_frameworks_are_told(bool strict)
     {
         await using var cluster = await Start(2, strict, "--slave_reregister_timeout=3secs");
@@ -82,7 +83,8 @@ public sealed class RecoveryTests
         Assert.Equal(1, await cluster.Metric("master/slaves_active"));
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
+    [Trait("Promise", "removal limit")]
     public async Task When_more_stay_away_than_the_limit_allows_the_silo_ends_before_it_removes_any()
     {
         await using var cluster = await Start(2, false, "--slave_reregister_timeout=2secs", "--recovery_slave_removal_limit=50%");

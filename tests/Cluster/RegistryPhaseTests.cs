@@ -22,7 +22,7 @@ public sealed class RegistryPhaseTests
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Promise", "strict registry")]
     public async Task Once_the_registry_is_enforced_a_slave_that_it_does_not_know_is_told_to_shut_down()
     {
         await using var cluster = await TestCluster.Start(1, "--registry_strict");

@@ -16,7 +16,8 @@ public sealed class UnreachableAgentTests
     private static readonly FrameworkInfo Plain = new() { Name = "test", Checkpoint = true, FailoverTimeout = 600 };
     private static readonly FrameworkInfo Aware = Plain with { Capabilities = [new(FrameworkCapabilityType.PartitionAware)] };
 
-    [Fact, Trait("Invariant", "3 no rogue slaves"), Trait("Category", "Long")]
+    [Fact, Trait("Invariant", "3 no rogue slaves")]
+    [Trait("Promise", "partitioned agent")]
     public async Task A_partition_heals_and_the_partition_aware_task_is_running_again_while_the_lost_one_is_killed()
     {
         Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd;
 
-[Trait("Category", "Long")]
 public sealed class JobFailoverTests
 {
     [Fact]
+    [Trait("Promise", "job failover")]
     public async Task Killing_each_silo_in_turn_repeats_no_run_and_commands_keep_following()
     {
         using var folder = new TemporaryFolder();
@@ -49,7 +49,7 @@ public sealed class JobFailoverTests
         await Succeed("service", "stop", "gated", master);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_restored_backup_has_the_job_with_its_history_and_can_run_it()
     {
         await using var cluster = await TestCluster.Start();

@@ -5,7 +5,6 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Cluster.Machines;
 
-[Trait("Category", "Long")]
 public sealed class RollTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -14,7 +13,7 @@ public sealed class RollTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_roll_restarts_six_agents_and_loses_the_leader_while_two_of_three_copies_always_answer()
     {
         string[] names = ["m0", "m1", "m2", "m3", "m4", "m5"];
@@ -62,6 +61,7 @@ public sealed class RollTests : IDisposable
     }
 
     [Fact]
+    [Trait("Promise", "roll")]
     public async Task A_roll_survives_the_loss_of_all_silos_during_an_action()
     {
         ShellScript.Write(PathOf("actions"), "patch", "echo $ACTION_MACHINE >>../log; until [ -e ../go ]; do sleep 0.1; done");
@@ -83,7 +83,7 @@ public sealed class RollTests : IDisposable
         Assert.Equal(["m0", "m1"], File.ReadLines(PathOf("log")));
     }
 
-    [Theory, InlineData("100%", 2), InlineData("20%", 1)]
+    [Theory, InlineData("100%", 2), InlineData("20%", 1), Trait("Category", "Long")]
     public async Task A_monitor_that_calls_every_machine_sick_takes_out_no_more_than_the_budget(string maxSick, int taken)
     {
         string[] names = ["m0", "m1", "m2", "m3"];

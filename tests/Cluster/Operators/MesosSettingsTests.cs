@@ -63,6 +63,7 @@ public sealed class MesosSettingsTests(MesosSettingsTests.Installation site) : I
     }
 
     [Fact]
+    [Trait("Invariant", "10 what is shown is true")]
     public async Task Settings_without_their_effect_get_a_warning()
     {
         Assert.StartsWith("W", await site.Cluster.Silo.Says("rules for create_block_disks have no effect"), StringComparison.Ordinal);

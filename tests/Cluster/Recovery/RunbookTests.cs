@@ -9,7 +9,8 @@ public sealed class RunbookTests
 {
     private const string Database = "MESOS_CLUSTER_DATABASE", Replicas = "MESOS_LOG_REPLICAS";
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
+    [Trait("Promise", "runbook")]
     public async Task A_lost_replica_and_a_lost_cluster_database_cost_no_task_and_no_decision()
     {
         await using var server = await PostgresServer.Start();
@@ -35,7 +36,7 @@ public sealed class RunbookTests
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Promise", "restore")]
     public async Task A_backup_moves_a_cluster_to_three_replicas_and_keeps_a_framework_that_is_newer_than_the_backup()
     {
         await using var server = await PostgresServer.Start();

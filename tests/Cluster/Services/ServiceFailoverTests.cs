@@ -6,10 +6,10 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Cluster.Services;
 
-[Trait("Category", "Long")]
 public sealed class ServiceFailoverTests
 {
     [Fact]
+    [Trait("Promise", "service failover")]
     public async Task An_update_outlives_the_schedulers_silo_and_the_leader_and_leaves_no_copy_over()
     {
         await using MarkedTasks old = new(), next = new();
@@ -33,7 +33,7 @@ public sealed class ServiceFailoverTests
         await Eventually.Holds("only the new copies run", () => (old.Count, next.Count) == (0, 3));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Services_keep_their_tasks_through_a_restore_and_the_loss_of_the_cluster_database()
     {
         await using MarkedTasks kept = new(), newer = new();

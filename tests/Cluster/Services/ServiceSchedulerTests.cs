@@ -108,7 +108,8 @@ public sealed class ServiceSchedulerTests(ServiceCluster site) : IClassFixture<S
         Assert.Contains("reserved for the service scheduler", answer, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
+    [Trait("Promise", "draining a service")]
     public async Task A_drain_stops_the_only_copy_after_its_replacement_is_healthy()
     {
         await Create($"'cmd': 'touch up; {_tasks.Sleep()}', 'ports': [], {Checked}");

@@ -8,7 +8,7 @@ using static MesosOrleans.Tests.Support.TestFramework;
 namespace MesosOrleans.Tests.Cluster.Volumes;
 
 /// <summary>Kills real agents and silos. strace sends SIGKILL when the agent enters a chosen system call on a chosen path.</summary>
-[Trait("Invariant", "9 the last copy stays"), Trait("Category", "Long")]
+[Trait("Invariant", "9 the last copy stays")]
 public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<VolumeCluster>
 {
     private const string Meta = "meta/resources", Draft = Meta + "/resources.state~new", Role = "volumes/roles/db", Own = Role + "/ID";
@@ -18,7 +18,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
 
     private TestCluster Cluster => shared.Cluster;
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("mkdir", Own, false)]
     [InlineData("fsync", Role, false)]
     [InlineData("write", Draft, false)]
@@ -28,7 +28,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
     public Task An_agent_that_is_killed_during_CREATE_has_the_volume_or_has_not(string call, string path, bool isApplied) =>
         Crash(OperationType.Create, call, path, 1, isApplied);
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("write", Draft, false)]
     [InlineData("fsync", Draft, false)]
     [InlineData("rename", Draft, false)]
@@ -41,9 +41,11 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
         Crash(OperationType.Destroy, call, path, 1, isApplied);
 
     [Fact]
+    [Trait("Promise", "volumes survive crashes")]
     public Task A_half_deleted_volume_is_never_offered() => Crash(OperationType.Destroy, "unlink", Own, Files / 2, isApplied: true);
 
     [Fact]
+    [Trait("Promise", "volumes survive crashes")]
     public async Task A_volume_stays_in_its_task_over_a_restart_and_outlives_a_reboot_and_a_new_slave_ID()
     {
         await using var own = new VolumeCluster();
@@ -82,7 +84,7 @@ public sealed class VolumeCrashTests(VolumeCluster shared) : IClassFixture<Volum
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Killing_all_silos_during_a_DESTROY_loses_no_volume_and_offers_no_half_deleted_disk()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "mounting needs root");
