@@ -157,6 +157,7 @@ internal sealed partial class ServiceScheduler(
             ExcuseOutage();
         }
 
+        _machine.TakeFrameworksToEnd().ForEach(former => TearDown(former, cancel).Ignore());
         if (_machine.BeginSurvey(time.GetUtcNow()) is { } query)
         {
             _ = ReadAgents(query);
@@ -182,6 +183,14 @@ internal sealed partial class ServiceScheduler(
         await (former?.Close() ?? Task.CompletedTask);
         var driver = _driver = new(await cluster.Subscribe(framework, new() { AutoAcknowledge = false }));
         _ = driver.Listen(happening => Post(turn => Handle(driver, happening, turn)));
+    }
+
+    /// <summary>Only its scheduler can end a framework that the restored masters do not know yet.</summary>
+    private async Task TearDown(FrameworkInfo framework, CancellationToken cancel)
+    {
+        await using var scheduler = await cluster.Subscribe(framework, new());
+        await scheduler.Teardown(cancel);
+        Post(turn => _machine.FrameworkEnded(scheduler.FrameworkId, turn));
     }
 
     private void Handle(SchedulerDriver driver, SchedulerEvent happening, Turn turn)

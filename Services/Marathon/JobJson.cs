@@ -39,7 +39,8 @@ internal static class JobJson
         fields.Unsupported("schedule", "use cron and timeZone");
         fields.Unsupported("schedules", "use cron and timeZone");
         fields.AllowReadOnly(
-            "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt");
+            "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt",
+            "failure");
         fields.RefuseUnknown();
         errors.ThrowIfAny();
         return job;
@@ -56,6 +57,7 @@ internal static class JobJson
             ("startingDeadlineSeconds", definition.StartingDeadlineSeconds), ("timeLimitSeconds", definition.TimeLimitSeconds),
             ("retries", definition.Retries), ("retryDelaySeconds", definition.RetryDelaySeconds), ("historyLimit", definition.HistoryLimit),
             ("version", Time(definition.Version)), ("nextRunAt", Time(job.NextRunAt)), ("deleting", job.Deleting),
+            ("failure", job.Failure),
             ("successCount", job.SuccessCount), ("lastSuccessAt", Time(job.LastSuccessAt)),
             ("failureCount", job.FailureCount), ("lastFailureAt", Time(job.LastFailureAt)),
             ("activeRuns", job.Active.ToJson(run => Write(job, run))),
@@ -65,7 +67,8 @@ internal static class JobJson
     public static JsonObject Write(Job job, JobRun run) => Fields(
         ("id", run.Id), ("jobId", job.Definition.Id), ("state", Lower(run.State)), ("manual", run.Manual), ("attempts", run.Attempts),
         ("plannedAt", Time(run.PlannedAt)), ("launchedAt", Time(run.LaunchedAt)), ("endedAt", Time(run.EndedAt)),
-        ("retryAt", Time(run.RetryAt)), ("taskId", run.TaskId), ("agentId", run.AgentId), ("host", run.Host), ("message", run.Message));
+        ("retryAt", Time(run.RetryAt)), ("taskId", run.TaskId), ("agentId", run.AgentId), ("host", run.Host), ("message", run.Message),
+        ("outcomeUnknown", run.OutcomeUnknown));
 
     private static T Choice<T>(JsonFields fields, string name, T otherwise)
         where T : struct, Enum => fields.Choice(name, [.. Enum.GetValues<T>().Select(value => Lower(value))]) is { } word

@@ -22,4 +22,10 @@ internal static class ServiceRollback
         versions.ExceptBy(
             history.Where(one => one.State is DeploymentState.Failed or DeploymentState.Cancelled).Select(one => one.Version),
             version => version.Version);
+
+    /// <summary>The versions whose configuration has served. A service that has never had a copy goes by its deployments.</summary>
+    public static IEnumerable<ServiceDefinition> Proven(
+        ServiceStatus service, IEnumerable<ServiceDefinition> versions, IEnumerable<Deployment> history) => service.ServedConfigs.IsEmpty
+        ? WithoutFailed(versions, history)
+        : versions.Where(version => service.ServedConfigs.Contains(version.ConfigVersion));
 }

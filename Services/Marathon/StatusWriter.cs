@@ -49,13 +49,13 @@ internal static class StatusWriter
     {
         return App(app, Embed.LastTaskFailure, now, extras: true).With(
             ("wanted", app.Wanted), ("waiting", app.Queue?.Count ?? 0), ("delayedUntil", Time(app.Queue?.DelayedUntil)),
-            ("stableVersion", Time(app.StableVersion)),
+            ("stableVersion", Time(app.StableVersion)), ("failure", app.Failure),
             ("tasks", new JsonArray([.. app.Tasks.Select(task => Copy(task, false)), .. app.Stopping.Select(task => Copy(task, true))])),
-            ("reserved", app.Reserved.ToJson(task => Task(app.Definition, task))));
+            ("reserved", app.Reserved.ToJson(task => Task(app.Definition, task).With(("index", task.Index)))));
 
         JsonObject Copy(ServiceTask task, bool stopping) => Task(app.Definition, task).With(
             ("healthy", task.Healthy), ("ready", task.Ready), ("outdated", task.ConfigVersion != app.Definition.ConfigVersion),
-            ("stopping", stopping), ("message", task.Message));
+            ("stopping", stopping), ("message", task.Message), ("index", task.Index));
     }
 
     /// <summary>

@@ -1,4 +1,6 @@
+using MesosOrleans.Protocol;
 using MesosOrleans.Services.Jobs;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Services;
 
@@ -15,13 +17,22 @@ internal sealed record SchedulerSettings(string Principal, Func<string, bool> Ha
 internal sealed class SchedulerMachine
 {
     private readonly IWorkload[] _workloads;
-    private DateTimeOffset? _surveyAt;
+    private readonly SchedulerSettings _settings;
+    private readonly Recovery _recovery;
+    private readonly SurveyPacing _pacing = new();
+    private readonly HashSet<string> _ending = [];
+    private AgentFacts? _facts;
 
     public SchedulerMachine(IStoredRecords stored, IServiceAccess access, SchedulerSettings settings, Turn turn)
     {
-        _workloads = [Services = new(stored, access, settings.Principal, turn), Jobs = new(stored, access)];
-        Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _workloads);
-        _surveyAt = turn.Now;
+        (_settings, _recovery) = (settings, new(stored, turn));
+        _workloads = [Services = new(stored, access, settings.Principal, _recovery, turn), Jobs = new(stored, access, _recovery)];
+        Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
+        if (_recovery.IsNew)
+        {
+            Services.Adoption.Restored();
+            Jobs.Restored(turn);
+        }
     }
 
     public ServiceBook Services { get; }
@@ -30,46 +41,129 @@ internal sealed class SchedulerMachine
 
     public FrameworkSession Session { get; }
 
-    public DateTimeOffset? NextWake => new[] { Services.NextWake, Jobs.NextWake, Session.NextWake, Services.IsEmpty ? null : _surveyAt }.Min();
+    public DateTimeOffset? NextWake => new[] { Services.NextWake, Jobs.NextWake, Session.NextWake, SurveyAt }.Min();
+
+    private bool ListsAll =>
+        _recovery.RestoredAt is not null || Services.NeedsAgents || Services.HasUnverifiedVolumes || Jobs.UnreachableAgents.Any();
+
+    private DateTimeOffset? SurveyAt => ListsAll is var listsAll && (listsAll || !Services.IsEmpty || Jobs.AgentsToInspect.Any())
+        ? _pacing.DueAt(listsAll, Services.NeedsQuota)
+        : null;
 
     public void Begin(Turn turn) => Services.Begin(turn);
 
     public void Decide(Turn turn)
     {
-        foreach (var workload in _workloads)
+        Array.ForEach(_workloads, workload => workload.Advance(turn));
+        var offers = Session.Offers.Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
+        Session.KeepsOffers = Services.WaitsForMore(offers);
+        foreach (var workload in Session.KeepsOffers || offers.Count == 0 ? [] : _workloads)
         {
+            offers.ForEach(offer => workload.Offer(offer, turn));
             workload.Advance(turn);
-            if (Session.Offers.Count > 0)
-            {
-                Session.Offers.ToList().ForEach(offer => workload.Offer(offer, turn));
-                workload.Advance(turn);
-            }
         }
     }
+
+    /// <summary>The frameworks that a restore has left over. The host tears each down and calls <see cref="FrameworkEnded"/>.</summary>
+    public List<FrameworkInfo> TakeFrameworksToEnd() =>
+    [
+        .. _recovery.Frameworks.Where(id => _recovery.Hold is null && id != Session.FrameworkId && _ending.Add(id))
+            .Select(id => new FrameworkInfo { Id = new(id), Name = FrameworkSession.FrameworkName, Principal = _settings.Principal }),
+    ];
+
+    public void FrameworkEnded(FrameworkId id, Turn turn) => _recovery.FrameworkEnded(id.Value, turn);
 
     /// <summary>The question to the masters that is due, if any. <see cref="EndSurvey"/> must follow it.</summary>
     public AgentQuery? BeginSurvey(DateTimeOffset now)
     {
-        if (Services.IsEmpty || !(_surveyAt <= now))
+        if (!(SurveyAt <= now))
         {
             return null;
         }
 
-        _surveyAt = null;
-        return new(Services.NeedsAgents, ReadsQuota: false, []);
+        HashSet<string> away = [.. Services.UnreachableAgents, .. Jobs.UnreachableAgents, .. _recovery.Unseen];
+        var agents = _recovery.Awaited.Union(Services.AgentsToInspect).Union(Jobs.AgentsToInspect).Union(_facts?.Successors(away) ?? []);
+        return _pacing.Begin(new(ListsAll, Services.NeedsQuota, [.. agents]), now);
     }
 
     /// <summary>Null means that the masters did not answer.</summary>
-    public void EndSurvey(AgentFacts? facts, Turn turn)
+    public void EndSurvey(AgentFacts? answer, Turn turn)
     {
-        _surveyAt = turn.Now.AddMilliseconds(1000 + (facts?.Agents?.Count ?? 0));
-        if (facts is null)
+        _pacing.End(answer, turn.Now);
+        if (answer is null)
         {
             Services.ExcuseOutage();
+            return;
         }
-        else
+
+        var facts = _facts = answer with { AskedAt = _pacing.AskedAt };
+        if (facts.Replaced() is { Count: > 0 } replaced)
         {
-            Services.Observe(facts);
+            Tasks().FindAll(one => replaced.Contains(one.Agent.Value))
+                .ForEach(one => Update(AgentReports.Replaced(one.Task, one.Agent), turn));
         }
+
+        if (_recovery.RestoredAt is { } restoredAt)
+        {
+            Recover(facts, restoredAt, turn);
+        }
+
+        Services.Observe(facts);
+        Jobs.Observe(facts, Session.FrameworkId, _settings.AgentTimeout, turn);
+    }
+
+    private List<(TaskId Task, SlaveId Agent)> Tasks() => [.. _workloads.SelectMany(workload => workload.Tasks)];
+
+    private bool Update(TaskStatus status, Turn turn) => _workloads.Any(workload => workload.Update(status, turn));
+
+    private void Recover(AgentFacts facts, DateTimeOffset restoredAt, Turn turn)
+    {
+        var holds = (_recovery.Hold, _recovery.ExclusiveHold, _recovery.NewVolumesHold);
+        if (facts.Inspected.Where(agent => _recovery.IsUnseen(agent.Info.Id!.Value.Value)).ToList() is [_, ..] unseen)
+        {
+            Adopt(unseen, turn);
+            Services.Adoption.KeepAdoptedCopies(restoredAt);
+            Session.ReconcileSoon(turn);
+        }
+
+        _recovery.Observe(facts, turn);
+        if (_recovery is { Hold: null, NewestFramework: { } newest } && (holds.Hold is not null || Session.FrameworkId is null)
+            && !_ending.Contains(newest))
+        {
+            Session.PrepareSubscription(newest, turn);
+        }
+
+        if (holds != (_recovery.Hold, _recovery.ExclusiveHold, _recovery.NewVolumesHold))
+        {
+            Services.ReplanAll();
+        }
+    }
+
+    /// <summary>Nothing was launched on these agents since the restore, so their views are complete.</summary>
+    private void Adopt(List<SlaveView> agents, Turn turn)
+    {
+        var stored = Tasks().ToLookup(one => one.Agent, one => one.Task);
+        foreach (var agent in agents)
+        {
+            var id = agent.Info.Id!.Value;
+            stored[id].Except(OwnTasks(agent).Select(task => task.TaskId)).ToList()
+                .ForEach(task => Update(AgentReports.Absent(task, id), turn));
+        }
+
+        foreach (var agent in agents)
+        {
+            foreach (var task in OwnTasks(agent).Where(task => !Update(AgentReports.Latest(task), turn)))
+            {
+                Services.Adoption.Adopt(task, agent);
+                Jobs.Adopt(task, agent, turn);
+                Update(AgentReports.Latest(task), turn);
+            }
+
+            Services.FindVolumes(agent);
+            _recovery.See(agent, turn);
+        }
+
+        IEnumerable<TaskSummary> OwnTasks(SlaveView agent) =>
+            agent.Tasks.Where(task => task.FrameworkId.Value == Session.FrameworkId || agent.HostedFrameworks.Contains(task.FrameworkId));
     }
 }

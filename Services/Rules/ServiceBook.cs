@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Services;
 
@@ -7,46 +8,68 @@ namespace MesosOrleans.Services;
 /// </summary>
 internal sealed class ServiceBook : IWorkload
 {
+    /// <summary>A service is planned a few times in a turn. Far more would mean that a rule never comes to rest.</summary>
+    private const int PlansMax = 1000;
+
     private readonly ServiceTable _table;
     private readonly AgentDirectory _agents = new();
     private readonly VolumeReleases _releases;
     private readonly CopyRules _copies;
     private readonly HealthRules _health;
-    private readonly ServiceReconciler _reconciler;
+    private readonly Recovery _recovery;
+    private readonly OrphanVolumes _orphans;
+    private readonly OfferGathering _gathering;
     private readonly DeploymentRules _deployments;
     private readonly Func<LaunchRound> _newRound;
     private readonly List<OfferPool> _offers = [];
-    private readonly HashSet<ServiceState> _onEveryAgent = [];
+    private readonly HashSet<ServiceState> _onEveryAgent = [], _updating = [];
     private bool _replansAll;
 
-    public ServiceBook(IStoredRecords stored, IServiceAccess access, string principal, Turn turn)
+    public ServiceBook(IStoredRecords stored, IServiceAccess access, string principal, Recovery recovery, Turn turn)
     {
+        _recovery = recovery;
         _table = new(stored, turn);
         _releases = new(_table, stored);
         _copies = new(_table, _releases);
         _health = new(_table, _copies);
-        _reconciler = new(_table, _copies, _agents);
+        _orphans = new(_table, stored, _copies, _releases, principal);
+        _gathering = new(_table, _agents);
         _deployments = new(_table);
-        _newRound = () => new(_table, _agents, access.DefaultUser, principal);
-        Requests = new(_table, _deployments, _copies, access);
+        _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
+        Requests = new(_table, _deployments, _copies, _orphans, access);
+        Adoption = new(_table, _deployments, _orphans, _releases);
         _copies.HoldKills();
     }
 
     public ServiceRequests Requests { get; }
 
+    public CopyAdoption Adoption { get; }
+
     public bool IsEmpty => _table.Services.Count == 0;
 
-    public bool NeedsAgents => _onEveryAgent.Count > 0;
+    public bool NeedsAgents => _onEveryAgent.Count > 0 || _gathering.NeedsAgents || _table.InDoubt.Count > 0;
+
+    /// <summary>An update stops a copy ahead of its replacement only while the role is within its quota.</summary>
+    public bool NeedsQuota => _updating.Count > 0;
+
+    public IEnumerable<string> AgentsToInspect => _orphans.Unverified.DistinctBy(record => record.Task.AgentId).SelectMany(record =>
+        _agents.IsListed(record.Task.AgentId) ? [record.Task.AgentId] : _agents.At(record.Task.Host, record.AgentPort));
+
+    public bool HasUnverifiedVolumes => _orphans.Unverified.Any();
+
+    public IEnumerable<string> UnreachableAgents => _table.InDoubt.Where(copy => !copy.HasEnded).Select(copy => copy.Task.AgentId);
 
     public IEnumerable<string> Roles => _table.Roles.Concat(_releases.Roles);
 
+    /// <summary>An offer is how the volume of an unreachable copy shows up under another agent ID.</summary>
     public IEnumerable<string> WantedRoles =>
-        _table.Waiting.SelectMany(service => service.Demands).Select(demand => demand.Definition.Task.Role).Concat(_releases.Roles);
+        _table.Waiting.SelectMany(service => service.Demands).Select(demand => demand.Definition.Task.Role).Concat(_releases.Roles)
+            .Concat(_table.InDoubt.Where(copy => copy is { HasVolumes: true, HasEnded: false }).Select(copy => copy.Task.Role));
 
     public IEnumerable<(TaskId Task, SlaveId Agent)> Tasks =>
         _table.Copies.Values.Where(copy => !copy.HasEnded).Select(copy => (new TaskId(copy.Task.Id), new SlaveId(copy.Task.AgentId)));
 
-    public DateTimeOffset? NextWake => _table.NextWake;
+    public DateTimeOffset? NextWake => new[] { _table.NextWake, _gathering.Until > _table.Now ? _gathering.Until : null }.Min();
 
     /// <summary>All calls until <see cref="Publish"/> belong to this turn.</summary>
     public void Begin(Turn turn) => _table.Turn = turn;
@@ -58,14 +81,32 @@ internal sealed class ServiceBook : IWorkload
             return false;
         }
 
-        _copies.Update(copy, status);
-        _health.Update(copy, status);
+        Guard(copy.Service, () =>
+        {
+            _copies.Update(copy, status);
+            _health.Update(copy, status);
+        });
         return true;
     }
 
     public void Offer(OfferPool offer, Turn turn) => _offers.Add(offer);
 
-    public void Observe(AgentFacts facts) => _replansAll |= _agents.Observe(facts, _table.Now);
+    /// <summary>True if the offers should be kept for a later turn.</summary>
+    public bool WaitsForMore(IReadOnlyCollection<OfferPool> offers) => _gathering.Waits(offers, Guard);
+
+    public void Observe(AgentFacts facts)
+    {
+        _replansAll |= _agents.Observe(facts, watchesAll: _onEveryAgent.Count > 0, _table.Now);
+        _updating.ToList().ForEach(_table.Touch);
+        foreach (var agent in facts.Inspected)
+        {
+            _orphans.Verify(agent, facts.AskedAt);
+        }
+    }
+
+    public void FindVolumes(SlaveView agent) => _orphans.Found(agent.Info, agent.Session, agent.Total);
+
+    public void ReplanAll() => _replansAll = true;
 
     /// <summary>Returns false if a copy cannot leave the agent, because its volumes are there.</summary>
     public bool Observe(InverseOffer offer)
@@ -101,7 +142,10 @@ internal sealed class ServiceBook : IWorkload
         if (_offers.Count > 0)
         {
             _offers.ForEach(_releases.Offer);
-            _newRound().Run(_offers);
+            _offers.ForEach(pool => OwnersIn(pool));
+            Plan();
+            _offers.ForEach(pool => OwnersIn(pool).ForEach(copy => Guard(copy.Service, () => VolumeMatcher.WithholdRoom(copy, pool))));
+            _newRound().Run(_offers, Guard);
             _offers.Clear();
             Plan();
         }
@@ -116,30 +160,110 @@ internal sealed class ServiceBook : IWorkload
         return (_table.Publish(), probes);
     }
 
+    private List<CopyState> OwnersIn(OfferPool pool) => pool.Left.Volumes.IsEmpty ? [] : _orphans.Found(
+        new() { Id = pool.Offer.SlaveId, Hostname = pool.Offer.Hostname, Port = pool.Offer.Port, Attributes = pool.Offer.Attributes },
+        pool.Offer.SlaveEpoch.Number, pool.Left);
+
     private void Plan()
     {
-        while (_table.Unplanned.Count > 0)
+        for (var round = 0; _table.Unplanned.Count > 0; round++)
         {
-            _table.Unplanned.ToList().ForEach(Plan);
+            foreach (var service in _table.Unplanned.ToList())
+            {
+                _table.Unplanned.Remove(service);
+                if (service.Failure is not { RetryAt: var at } || _table.IsDue(service, at))
+                {
+                    Guard(service, () => Plan(round < PlansMax ? service : throw new InvalidOperationException("Its plan never settles.")));
+                }
+            }
+
             _deployments.Advance();
+        }
+    }
+
+    /// <summary>One bad definition stops only itself (invariant 12).</summary>
+    private void Guard(ServiceState service, Action rule)
+    {
+        if (RuleFailure.Catch(rule) is not { } reason)
+        {
+            return;
+        }
+
+        (service.Failure, service.Demands) = ((reason, _table.Now + RuleFailure.RetryPause), []);
+        _table.Waiting.Remove(service);
+        _table.Touch(service);
+        if (service.Lock is var (deployment, _))
+        {
+            _deployments.End(deployment, DeploymentState.Failed, $"{service.Id}: {reason}");
         }
     }
 
     private void Plan(ServiceState service)
     {
-        _table.Unplanned.Remove(service);
+        service.Failure = null;
+        if (!service.Definition.Volumes.IsEmpty && !service.Record.IsDeleted && _recovery.Hold is null)
+        {
+            _orphans.Claim(service);
+        }
+
         foreach (var copy in service.Copies.ToList())
         {
             _copies.Tend(copy);
             _health.Tend(copy);
         }
 
-        _deployments.Report(service, _reconciler.Reconcile(service));
-        if (service is { Record.IsDeleted: true, Copies.Count: 0, Lock: null })
+        var isExclusive = service.Definition.Volumes.IsEmpty && DrainPolicy.StopsFirst(service.Definition);
+        var hold = isExclusive ? _recovery.ExclusiveHold : _recovery.Hold;
+        var result = hold is null ? ServiceReconciler.Reconcile(service, _agents, _table.Now) : new(_table.Now) { Wanted = service.Wanted };
+        hold ??= result.Queue is not null && !service.Definition.Volumes.IsEmpty ? _recovery.NewVolumesHold : null;
+        service.HoldReason = hold ?? result.HoldReason;
+        service.Progress = hold is null ? service.Progress : service.Progress with { At = _table.Now };
+        Apply(service, result);
+        _deployments.Report(service, result.Progress);
+        if (service is { Record.IsDeleted: true, Lock: null })
+        {
+            FinishDeletion(service);
+        }
+
+        var isUpdating = service.Copies.Any(copy => copy.IsLive && copy.Task.ConfigVersion != service.Definition.ConfigVersion);
+        _ = isUpdating ? _updating.Add(service) : _updating.Remove(service);
+        _ = service.Versions.Any(version => version.EveryAgent) ? _onEveryAgent.Add(service) : _onEveryAgent.Remove(service);
+    }
+
+    private void Apply(ServiceState service, Reconciliation result)
+    {
+        if (result.Numbers is { } numbers)
+        {
+            _table.Put(service, numbers.StoreIn(service.Record));
+        }
+
+        result.Stops.ForEach(copy => _copies.Stop(copy));
+        result.Forgotten.ForEach(_table.Remove);
+        _table.Wake(service, result.WakeAt);
+        _table.Turn.Revive |= result.Launches.Any(demand => !service.Demands.Any(old => old.Definition.Version == demand.Definition.Version
+            && old.Count >= demand.Count && old.NeedRoom.Count >= demand.NeedRoom.Count));
+        (service.Demands, service.Queue, service.Wanted) = (result.Launches, result.Queue, result.Wanted);
+        _ = service.Demands.Count > 0 ? _table.Waiting.Add(service) : _table.Waiting.Remove(service);
+    }
+
+    /// <summary>A deletion can be undone until its deployment has ended, so the volumes go only then.</summary>
+    private void FinishDeletion(ServiceState service)
+    {
+        foreach (var copy in service.Copies.ToList())
+        {
+            if (!service.Record.KeepsVolumes || !copy.HasVolumes || copy.Record.IsWiped)
+            {
+                _copies.Stop(copy, wipe: true);
+            }
+            else if (copy.HasEnded || copy.Task.State == TaskState.Unreachable)
+            {
+                _orphans.Abandon(copy);
+            }
+        }
+
+        if (service.Copies.Count == 0)
         {
             _table.Remove(service);
         }
-
-        _ = service.Versions.Any(version => version.EveryAgent) ? _onEveryAgent.Add(service) : _onEveryAgent.Remove(service);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
 
@@ -12,9 +13,24 @@ internal static class ServiceRecords
     public static readonly StoredKind<ServiceGroup> Group = new("service-group");
     public static readonly StoredKind<Deployment> Deployment = new("service-deployment");
     public static readonly StoredKind<VolumeRelease> Release = new("service-release");
+    public static readonly StoredKind<ScaledVersion> Scale = new("service-scale");
+
+    /// <summary>By instance ID: volumes that belong to no service.</summary>
+    public static readonly StoredKind<CopyRecord> Orphan = new("service-orphan");
+
+    /// <summary><c>mesos restore</c> leaves this mark, and the next scheduler replaces it with <see cref="Recovery"/>.</summary>
+    public static readonly StoredKind<string> Restored = new("service-restored");
+
+    public static readonly StoredKind<RecoveryRecord> Recovery = new("service-recovery");
+
+    /// <summary>By agent ID: whether the scheduler has inspected the agent since the restore.</summary>
+    public static readonly StoredKind<string> RecoveryAgent = new("service-recovery-agent");
 
     public static readonly ImmutableArray<string> Names =
-        [Framework.Name, Service.Name, Version.Name, Copy.Name, Group.Name, Deployment.Name, Release.Name];
+    [
+        Framework.Name, Service.Name, Version.Name, Copy.Name, Group.Name, Deployment.Name, Release.Name, Scale.Name, Orphan.Name,
+        Restored.Name, Recovery.Name, RecoveryAgent.Name,
+    ];
 
     public static string KeyOf(ServiceDefinition version) => $"{version.Id}@{version.Version.ToUnixTimeMilliseconds()}";
 }
@@ -35,6 +51,25 @@ internal sealed record ServiceRecord
 
     [Id(3)]
     public TaskFailure? LastFailure { get; init; }
+
+    /// <summary>The numbers that should have a copy are those below this one, without <see cref="NumberGaps"/>.</summary>
+    [Id(4)]
+    public int? NumberEnd { get; init; }
+
+    [Id(5)]
+    public ImmutableArray<int> NumberGaps { get => field.IsDefault ? [] : field; init; }
+
+    /// <inheritdoc cref="ServiceStatus.ServedConfigs"/>
+    [Id(6)]
+    public ImmutableArray<DateTimeOffset> ServedConfigs { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>How many copies were healthy when the update began. A fallback never starts more.</summary>
+    [Id(7)]
+    public int ServingBefore { get; init; }
+
+    /// <summary>An undo has deleted the service, so nobody has asked to destroy its data.</summary>
+    [Id(8)]
+    public bool KeepsVolumes { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServiceCopyRecord")]
@@ -53,7 +88,7 @@ internal sealed record CopyRecord
     [Id(3)]
     public bool IsWiped { get; init; }
 
-    /// <summary>The agent has reported on the copy, so its volumes exist and may hold data.</summary>
+    /// <summary>The copy's volumes are known to exist. False means unknown: they may exist and hold data.</summary>
     [Id(4)]
     public bool HasReachedAgent { get; init; }
 
@@ -70,6 +105,33 @@ internal sealed record CopyRecord
 
     [Id(8)]
     public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>The number of the agent's session at the launch. An older view of the agent says nothing about the copy.</summary>
+    [Id(9)]
+    public long AgentSession { get; init; }
+
+    [Id(10)]
+    public int? AgentPort { get; init; }
+
+    /// <summary>What the task uses. It is empty in a record of format version 2.</summary>
+    [Id(11)]
+    public Resources Resources { get; init; }
+
+    /// <summary>The copy's definition, if its service has no version with that configuration.</summary>
+    [Id(12)]
+    public ServiceDefinition? OwnDefinition { get; init; }
+
+    /// <summary>The copy may have had launches that no record shows.</summary>
+    [Id(13)]
+    public bool IsRestored { get; init; }
+
+    /// <summary>Another volume has taken this one's number, so no service claims it again.</summary>
+    [Id(14)]
+    public bool IsSuperseded { get; init; }
+
+    /// <summary>In the store, the task's real version. The task names a whole one, because format version 2 knows no other.</summary>
+    [Id(15)]
+    public DateTimeOffset? ScaledVersion { get; init; }
 }
 
 /// <summary>The order to destroy a copy's volumes and give up its reservation.</summary>
@@ -84,4 +146,31 @@ internal sealed record VolumeRelease
 
     [Id(2)]
     public DateTimeOffset At { get; init; }
+
+    /// <summary>No person has given this order, so it only gives up a reservation without volumes.</summary>
+    [Id(3)]
+    public bool KeepsVolumes { get; init; }
+}
+
+/// <summary>A version that shares the definition of another with the same configuration.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.ScaledVersion")]
+internal sealed record ScaledVersion(
+    [property: Id(0)] string Id,
+    [property: Id(1)] DateTimeOffset Version,
+    [property: Id(2)] DateTimeOffset ConfigVersion,
+    [property: Id(3)] int Instances,
+    [property: Id(4)] string? Principal,
+    [property: Id(5)] string? Verbatim);
+
+/// <summary>How far the scheduler has come in finding what ran after the backup.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.ServiceRecoveryRecord")]
+internal sealed record RecoveryRecord([property: Id(0)] DateTimeOffset RestoredAt)
+{
+    /// <summary>The scheduler has chosen its framework and may launch again.</summary>
+    [Id(1)]
+    public bool HasResumed { get; init; }
+
+    /// <summary>The scheduler's frameworks, each with the time of its newest task. All but the chosen one must end.</summary>
+    [Id(2)]
+    public ImmutableDictionary<string, double> Frameworks { get; init; } = [];
 }

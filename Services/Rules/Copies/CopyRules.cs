@@ -23,11 +23,6 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         if (status.State.IsTerminal() || status is { State: TaskState.Unreachable, SlaveId: null })
         {
             End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, status.Message, IsFailure(copy, status));
-            if (copy.Record is { HasReachedAgent: false, IsWiped: false, Task.VolumeIds.IsEmpty: false })
-            {
-                Abandon(copy, mayHaveRun: status.IsReconciliation);
-            }
-
             return;
         }
 
@@ -80,6 +75,9 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     /// <summary>Does what is due for the copy.</summary>
     public void Tend(CopyState copy)
     {
+        var isInDoubt =
+            copy is { Record.UnreachableSince: not null } or { HasEnded: true, HasVolumes: true, Record.HasReachedAgent: false };
+        _ = isInDoubt ? table.InDoubt.Add(copy) : table.InDoubt.Remove(copy);
         if (copy.HasEnded)
         {
             ForgetUnlessResident(copy);
@@ -122,7 +120,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         foreach (var copy in _withdrawn.Where(copy => !copy.HasEnded))
         {
             copy.KillAt = now + WithdrawalTime;
-            table.IsDue(copy.Service, copy.KillAt.Value);
+            table.Wake(copy.Service, copy.KillAt.Value);
         }
 
         _withdrawn.Clear();
@@ -152,7 +150,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         {
             table.Turn.Kills.Add(new(copy.Task.Id));
             copy.KillAt = table.Now + KillRetry + Seconds.Of(copy.Definition.Task.KillGracePeriodSeconds ?? 0);
-            table.IsDue(copy.Service, copy.KillAt.Value);
+            table.Wake(copy.Service, copy.KillAt.Value);
         }
     }
 
@@ -175,7 +173,6 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
             Task = task,
             IsStopping = false,
             UnreachableSince = null,
-            HasReachedAgent = copy.Record.HasReachedAgent || state is TaskState.Failed or TaskState.Finished,
             EndedAt = table.Now,
         });
         table.Raise(ServiceEventType.StatusUpdate, copy);
@@ -184,20 +181,10 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         ForgetUnlessResident(copy);
     }
 
-    /// <summary>Its volumes may not exist, so its successor gets new ones. After a restore they may even hold data.</summary>
-    private void Abandon(CopyState copy, bool mayHaveRun)
-    {
-        if (!mayHaveRun)
-        {
-            releases.Add(copy.Task);
-        }
-
-        table.Remove(copy);
-    }
-
     private void ForgetUnlessResident(CopyState copy)
     {
-        if (copy.Task.VolumeIds.IsEmpty || copy.Record.IsWiped)
+        // A copy of a service on every agent keeps its number for the next one on that agent.
+        if (!(copy.HasVolumes || copy.Service.Definition.EveryAgent) || copy.Record.IsWiped)
         {
             releases.Add(copy.Task);
             table.Remove(copy);

@@ -92,7 +92,7 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
 
         var check = probe.Check == Readiness ? null : copy.Definition.HealthChecks[probe.Check];
         var interval = Math.Max(MinIntervalSeconds, check?.IntervalSeconds ?? copy.Definition.ReadinessCheck!.IntervalSeconds);
-        table.IsDue(copy.Service, copy.ProbeAt[probe.Check] = table.Now + Seconds.Of(interval));
+        table.Wake(copy.Service, copy.ProbeAt[probe.Check] = table.Now + Seconds.Of(interval));
         if (check is not null)
         {
             Judge(copy, probe.Check, check, problem);

@@ -6,19 +6,18 @@ namespace MesosOrleans.Services;
 /// <summary>Gives a copy the IDs, name and variables that Marathon would.</summary>
 internal static class ServiceTaskBuilder
 {
+    /// <summary>Names the copy's version and configuration in milliseconds, for a scheduler that was restored.</summary>
+    public const string VersionLabel = "mesos_service_version";
+
     private const int LabelMax = 512;
-
-    /// <summary>Task IDs and volume IDs become file names.</summary>
-    private const int PrefixMax = 150;
-
-    public static string NewInstanceId(ServiceDefinition service, Turn turn) =>
-        $"{service.Id[1..Math.Min(service.Id.Length, PrefixMax)].Replace('/', '_')}.instance-{turn.NewId()}";
 
     public static TaskInfo Build(ServiceDefinition service, ServiceTask copy, Placement placement, string defaultUser)
     {
         var name = string.Join('.', Enumerable.Reverse(service.Id[1..].Split('/')));
-        var task = TaskBuilder.Build(service.Task, placement, new(copy.Id), name, defaultUser, Variables(service));
-        return task with { Labels = DrainPolicy.TaskLabels(service), HealthCheck = HealthRules.AgentCheck(service, copy) };
+        EnvironmentVariable[] variables = [new("MESOS_COPY_INDEX", $"{copy.Index}"), .. Variables(service)];
+        var task = TaskBuilder.Build(service.Task, placement, new(copy.Id), name, defaultUser, variables);
+        Label version = new(VersionLabel, $"{service.Version.ToUnixTimeMilliseconds()}/{service.ConfigVersion.ToUnixTimeMilliseconds()}");
+        return task with { Labels = DrainPolicy.TaskLabels(service).Add(version), HealthCheck = HealthRules.AgentCheck(service, copy) };
     }
 
     private static List<EnvironmentVariable> Variables(ServiceDefinition service)

@@ -104,11 +104,12 @@ internal sealed class ChangePlan
     {
         _ when !ReferenceEquals(_edits[edit.Id], edit) => Refusals.Invalid("/id", $"{edit.Id} is named twice."),
         { After: null } => null,
+        { After.IsRecovered: true } when Reverts is null => Refusals.Invalid("/cmd", $"{edit.Id}: {RecoveredDefinitions.Advice}"),
         { Before: null } when Lineage(edit.Id).Skip(1).Concat(Below(edit.Id)).FirstOrDefault(Remains) is { } other =>
             Refusals.Invalid("/id", $"{edit.Id} conflicts with {other}, because a service cannot also be a group."),
         { After: { Update.Canaries: > 0 } and ({ EveryAgent: true } or { Volumes.IsEmpty: false }) } =>
             Refusals.Invalid("/rollout/canaries", $"{edit.Id} has no room for canaries, because it has volumes or runs on every agent."),
-        { Before: { } before } when !before.Volumes.SequenceEqual(edit.After.Volumes) =>
+        { Before: { } before } when !DefinitionComparer.HasSameVolumes(before, edit.After) =>
             Refusals.Invalid("/container/volumes", $"The persistent volumes of {edit.Id} cannot be changed. Make a new service."),
         { Before: { Volumes.IsEmpty: false } before } when before.Task.Role != edit.After.Task.Role =>
             Refusals.Invalid("/role", $"The role of {edit.Id} cannot be changed, because its volumes belong to '{before.Task.Role}'."),
@@ -155,7 +156,7 @@ internal sealed class ChangePlan
 
     private ImmutableArray<ServicePort> AssignPorts(ImmutableArray<ServicePort> ports, ImmutableArray<ServicePort> before)
     {
-        var spare = before.ExceptBy(ports.Select(port => port.Port), port => port.Port).ToList();
+        var spare = before.ExceptBy(ports.Select(port => port.Port).Append(0), port => port.Port).ToList();
         return [.. ports.Select(port => port.Port == 0 ? port with { Port = Reuse(port) ?? FreePort() } : port)];
 
         int? Reuse(ServicePort port) =>

@@ -53,12 +53,8 @@ internal sealed class DeploymentRules
     }
 
     /// <summary>Plans to give services earlier versions, or to delete those that had none.</summary>
-    public ChangePlan PlanRevert(RunningDeployment deployment, IEnumerable<(string Id, DateTimeOffset? Version)> targets, string? principal)
-    {
-        var edits =
-            targets.Select(target => new ServiceEdit { Id = target.Id, Definition = _table.Services[target.Id].Find(target.Version) });
-        return new(_table, new() { Edits = [.. edits], Force = true, Principal = principal }, deployment.Record.Id);
-    }
+    public ChangePlan PlanRevert(RunningDeployment deployment, IEnumerable<ServiceEdit> edits, string? principal) =>
+        new(_table, new() { Edits = [.. edits], Force = true, Principal = principal }, deployment.Record.Id);
 
     public void Promote(RunningDeployment deployment, IEnumerable<ServiceState> services)
     {
@@ -74,6 +70,11 @@ internal sealed class DeploymentRules
 
     public void Report(ServiceState service, RolloutProgress progress)
     {
+        if (progress.Available > 0 && service.Lock?.Action.Type != DeploymentActionType.Restart)
+        {
+            NoteServed(service);
+        }
+
         // A version can also become healthy after its deployment has failed or was cancelled.
         if (progress.IsDone && service is { Lock: null, Record: { CanaryBase: null } record }
             && record.StableVersion != service.Definition.Version)
@@ -186,19 +187,30 @@ internal sealed class DeploymentRules
             string.Create(CultureInfo.InvariantCulture, $"{late.Id} made no progress for {late.Definition.Update.DeadlineSeconds} s")
             + $": {progress.Available} of {progress.Wanted} copies are healthy."
             + (late.Record.LastFailure is { } failure && failure.At >= deployment.Record.Version ? $" Last failure: {failure.Task.Message}"
+                : late.HoldReason is { } hold ? $" It waits: {hold}."
                 : late.Queue is { } queue ? $" No offer fits {queue.Count} of them."
                 : progress.Wanted == 0 && late.Definition.EveryAgent ? " No agent meets its constraints and is large enough."
                 : "");
         // A deletion that has not begun is called off too, because it was meant to follow the other changes.
-        var targets = ServicesOf(deployment)
-            .Where(service => service.Definition.Update.AutoRevert && service.Find(service.Record.StableVersion) is { } stable
-                && (service.Record.IsDeleted || stable.ConfigVersion != service.Definition.ConfigVersion))
-            .Select(service => (service.Id, service.Record.StableVersion)).ToList();
+        var targets = deployment.Record.Actions.Select(action => RevertTargets.AfterFailure(_table.Services[action.ServiceId], action))
+            .OfType<ServiceEdit>().ToList();
         var revert = targets.Count > 0 && deployment.Record.Reverts is null
             ? Start(PlanRevert(deployment, targets, deployment.Record.Principal))
             : null;
         message += revert?.Message is { } refusal ? $" It cannot go back: {refusal}" : "";
         End(deployment, DeploymentState.Failed, message, revert?.Deployment?.Id);
+    }
+
+    /// <summary>A configuration has served if all healthy copies have it, even if there is no room for as many as wanted.</summary>
+    private void NoteServed(ServiceState service)
+    {
+        var (config, served) = (service.Definition.ConfigVersion, service.Record.ServedConfigs);
+        if (served.LastOrDefault() != config && !service.Definition.IsRecovered
+            && service.Serving.Select(copy => copy.Task.ConfigVersion).Distinct().SequenceEqual([config]))
+        {
+            var kept = served.Remove(config).Intersect(service.Versions.Select(version => version.ConfigVersion));
+            _table.Put(service, service.Record with { ServedConfigs = [.. kept, config] });
+        }
     }
 
     private void StoreGroups(ChangePlan plan)
@@ -219,23 +231,33 @@ internal sealed class DeploymentRules
     {
         if (edit.After is not { } after)
         {
-            _table.Put(_table.Services[edit.Id], _table.Services[edit.Id].Record with { IsDeleted = true });
+            var deleted = _table.Services[edit.Id];
+            deleted.Failure = null;
+            _table.Put(deleted, deleted.Record with { IsDeleted = true, KeepsVolumes = plan.Reverts is not null });
             _table.Raise(new() { Type = ServiceEventType.ServiceTerminated, Service = edit.Before });
             return;
         }
 
         var service = _table.Add(after);
-        var stable = edit.Action == DeploymentActionType.Restart ? service.Record.StableVersion : null;
-        var running = service.Find(service.Record.CanaryBase ?? stable) ?? edit.Before;
+        var isNew = edit.Before is null && plan.Reverts is null && !service.Record.KeepsVolumes;
+        var wasUpdating = edit.Before?.ConfigVersion != service.Served?.ConfigVersion;
+        var served = edit.Action == DeploymentActionType.Restart && wasUpdating ? service.Served : null;
+        var running = service.Find(service.Record.CanaryBase) ?? (served is null ? edit.Before : VersionStore.BaseOf(service, served));
         var goesBack = plan.Reverts is not null || (edit.Action == DeploymentActionType.Restart && after.ConfigVersion != after.Version);
         var hasCanaries = after is { Update.Canaries: > 0, Instances: > 0 } && !goesBack && running?.ConfigVersion != after.ConfigVersion
-            && service.Copies.Any(copy => copy.IsLive);
+            && running is not null && service.Copies.Any(copy => copy.IsLive);
         service.Backoffs.Clear();
-        service.Queue = null;
-        _table.Put(service, edit.Before is null ? new() : service.Record with { CanaryBase = hasCanaries ? running!.Version : null });
+        (service.Queue, service.Failure) = (null, null);
+        _table.Put(service, isNew ? new() { NumberEnd = 0 } : service.Record with
+        {
+            IsDeleted = false,
+            KeepsVolumes = false,
+            CanaryBase = hasCanaries ? running!.Version : null,
+            ServingBefore = after.Instances == 0 ? 0 : Math.Max(service.Serving.Count(), wasUpdating ? service.Record.ServingBefore : 0),
+        });
         _table.Raise(
             new() { Type = ServiceEventType.DefinitionChanged, Service = after, ClientIp = plan.Change.ClientIp, Uri = plan.Change.Uri });
-        if (edit.Before is null && plan.Reverts is null)
+        if (isNew)
         {
             // A new service must not inherit the volumes of a deleted one with the same ID.
             foreach (var copy in service.Copies)

@@ -1,9 +1,15 @@
 namespace MesosOrleans.Services;
 
 /// <summary>Checks the rights of users' requests, and carries them out.</summary>
-internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deployments, CopyRules copies, IServiceAccess access)
+internal sealed class ServiceRequests(
+    ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access)
 {
-    public ServiceResult Change(ServiceChange change) => Start(new(table, change));
+    public ServiceResult Change(ServiceChange change)
+    {
+        // Planning changes nothing, so a definition that makes it throw can simply be refused.
+        ChangePlan plan = null!;
+        return RuleFailure.Catch(() => (plan = new(table, change)).Result()) is { } reason ? Refusals.Invalid("/", reason) : Start(plan);
+    }
 
     public ServiceResult Kill(ServiceKill kill)
     {
@@ -18,6 +24,13 @@ internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deploy
         if (result.Refusal is not null)
         {
             return result;
+        }
+
+        foreach (var killed in victims.Where(copy => kill.Scale && copy.IsLive).GroupBy(copy => copy.Service, copy => copy.Number))
+        {
+            var (service, count) = (killed.Key, killed.Key.Definition.Instances);
+            var others = service.Numbers.All.Except(killed).Take(Math.Min(count, service.Copies.Count + LaunchRound.LaunchesMax));
+            table.Put(service, CopyNumbers.Of(others).StoreIn(service.Record));
         }
 
         victims.ForEach(copy => copies.Stop(copy, kill.Wipe));
@@ -39,7 +52,8 @@ internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deploy
 
     public ServiceResult Cancel(string id, bool revert, string? principal) => Steer(id, principal, deployment =>
     {
-        var targets = deployment.Record.Actions.Select(action => (action.ServiceId, UndoTarget(deployment.Record, action)));
+        var targets = deployment.Record.Actions
+            .Select(action => RevertTargets.Undo(table.Services[action.ServiceId], deployment.Record, action));
         var result = revert ? Start(deployments.PlanRevert(deployment, targets, principal)) : null;
         if (result?.Refusal is null)
         {
@@ -87,27 +101,16 @@ internal sealed class ServiceRequests(ServiceTable table, DeploymentRules deploy
         var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
         return Forbidden(plan.Change.Principal, plan.Edits.Select(edit => edit.After).Concat(touched.SelectMany(InUse)))
-            ?? Unlaunchable(plan) ?? deployments.Start(plan);
+            ?? Unlaunchable(plan) ?? plan.Edits.Select(orphans.Conflict).FirstOrDefault(no => no is not null) ?? deployments.Start(plan);
     }
 
     private ServiceResult? Unlaunchable(ChangePlan plan) =>
         plan.Edits.Select(edit => edit.After is { } after ? access.LaunchError(after.Task) : null)
             .FirstOrDefault(error => error is not null) is { } message ? Refusals.Of(ServiceRefusal.Forbidden, message) : null;
 
-    /// <summary>A forced change may have replaced a configuration that never became available. Undoing it skips that one.</summary>
-    private DateTimeOffset? UndoTarget(Deployment deployment, DeploymentAction action)
-    {
-        var service = table.Services[action.ServiceId];
-        var isUnproven = deployment.Reverts is null && service.Find(service.Record.StableVersion) is { } stable
-            && service.Find(action.From) is { } former && former.ConfigVersion != stable.ConfigVersion;
-        return action.Type == DeploymentActionType.Stop
-            ? action.From
-            : service.Record.CanaryBase ?? (isUnproven ? service.Record.StableVersion : action.From);
-    }
-
     /// <summary>The versions that a change may stop, or start by failing.</summary>
     private static IEnumerable<ServiceDefinition?> InUse(ServiceState service) =>
-        [service.Definition, service.Find(service.Record.StableVersion), service.Find(service.Record.CanaryBase)];
+        [service.Definition, service.Served, service.Find(service.Record.CanaryBase)];
 
     private ServiceResult? Forbidden(string? principal, IEnumerable<ServiceDefinition?> definitions) =>
         definitions.OfType<ServiceDefinition>().Select(one => access.Refusal(principal, one.Task, !one.Volumes.IsEmpty))

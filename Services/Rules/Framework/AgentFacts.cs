@@ -51,4 +51,21 @@ internal sealed record AgentFacts(
         && (OverQuota ?? []).SetEquals(other.OverQuota ?? []) && Agents?.Count == other.Agents?.Count
         && (Agents == other.Agents || Agents!.All(pair => other.Agents!.TryGetValue(pair.Key, out var agent)
             && agent.Resources == pair.Value.Resources && agent.Attributes.Equals(pair.Value.Attributes)));
+
+    /// <summary>The reachable agents that have the address of an unreachable one.</summary>
+    public IEnumerable<string> Successors(IReadOnlySet<string> of)
+    {
+        var addresses = Unreachable.Where(agent => of.Contains(agent.Id!.Value.Value)).Select(AddressOf).ToHashSet();
+        return Agents?.Where(pair => addresses.Contains(AddressOf(pair.Value))).Select(pair => pair.Key) ?? [];
+    }
+
+    /// <summary>The unreachable agents whose address a connected agent has. Their processes are gone, and their tasks with them.</summary>
+    public HashSet<string> Replaced()
+    {
+        var taken = Inspected.Where(view => Agents?.ContainsKey(view.Info.Id!.Value.Value) == true).Select(view => AddressOf(view.Info))
+            .ToHashSet();
+        return [.. Unreachable.Where(agent => taken.Contains(AddressOf(agent))).Select(agent => agent.Id!.Value.Value)];
+    }
+
+    private static (string Host, string? Ip, int Port) AddressOf(SlaveInfo agent) => (agent.Hostname, agent.Ip, agent.Port);
 }

@@ -5,7 +5,7 @@ namespace MesosOrleans.Services;
 
 /// <summary>Keeps the framework subscribed with the workloads' roles, gives them its events, and sends their decisions.</summary>
 internal sealed class FrameworkSession(
-    string? frameworkId, SchedulerSettings settings, ServiceBook services, IReadOnlyList<IWorkload> workloads)
+    string? frameworkId, SchedulerSettings settings, ServiceBook services, Recovery recovery, IReadOnlyList<IWorkload> workloads)
 {
     public const string FrameworkName = "services";
 
@@ -32,6 +32,9 @@ internal sealed class FrameworkSession(
 
     public string? FrameworkId { get; private set; } = frameworkId;
 
+    /// <summary>Set in a turn whose offers stay unanswered until a later one.</summary>
+    public bool KeepsOffers { get; set; }
+
     public DateTimeOffset? NextWake => _retryAt ?? new[] { _reviveAt, _reconcileAt }.Min();
 
     public IReadOnlyCollection<OfferPool> Offers => _offers.Values;
@@ -39,8 +42,11 @@ internal sealed class FrameworkSession(
     private IEnumerable<string> NeededRoles => workloads.SelectMany(workload => workload.Roles).Distinct().Where(settings.HasRole);
 
     /// <summary>Even without services, a registered framework must kill the tasks that return from a partition.</summary>
-    public bool MustSubscribe(DateTimeOffset now) =>
-        _retryAt is { } retry ? retry <= now : (FrameworkId is not null && _roles.Count == 0) || !NeededRoles.All(_roles.Contains);
+    public bool MustSubscribe(DateTimeOffset now) => recovery.Hold is null
+        && (_retryAt is { } retry ? retry <= now : (FrameworkId is not null && _roles.Count == 0) || !NeededRoles.All(_roles.Contains));
+
+    /// <summary>Asks about all tasks soon, once there is a subscription.</summary>
+    public void ReconcileSoon(Turn turn) => _reconcileAt = _reconcileAt is null ? null : turn.Now;
 
     /// <summary>Stores the framework's ID before each attempt, so that a scheduler that was replaced cannot subscribe.</summary>
     public void PrepareSubscription(string id, Turn turn) => turn.Put(ServiceRecords.Framework, "", FrameworkId = id);
@@ -57,7 +63,11 @@ internal sealed class FrameworkSession(
             Reconcile(driver, turn.Now);
         }
 
-        _offers.Clear();
+        if (!KeepsOffers)
+        {
+            _offers.Clear();
+        }
+
         _updates.Clear();
         _inverseOffers.Clear();
         return turn.Writes.ContainsKey((ServiceRecords.Framework.Name, "")) ? Subscribe() : null;
@@ -92,10 +102,11 @@ internal sealed class FrameworkSession(
                 break;
             case SchedulerEvent.TaskUpdated { Update: { Status: var status } update }:
                 _updates.Add(update);
-                if (!workloads.Any(workload => workload.Update(status, turn))
-                    && status.State is TaskState.Staging or TaskState.Starting or TaskState.Running)
+                if (!workloads.Any(workload => workload.Update(status, turn)))
                 {
-                    turn.Kills.Add(status.TaskId);
+                    var runs = status.State is TaskState.Staging or TaskState.Starting or TaskState.Running;
+                    turn.Kills.AddRange(runs && !recovery.IsUnseen(status.SlaveId?.Value) ? [status.TaskId] : []);
+                    turn.NeedsFence |= !status.IsReconciliation;
                 }
 
                 break;
@@ -109,6 +120,7 @@ internal sealed class FrameworkSession(
 
     private FrameworkInfo Subscribe()
     {
+        _offers.Clear();
         (_roles, _offeredRoles, _retryAt, _reconcileAt) = ([.. NeededRoles.DefaultIfEmpty("*")], [], null, null);
         return new()
         {
@@ -136,7 +148,7 @@ internal sealed class FrameworkSession(
             _offeredRoles.ExceptWith(idle);
         }
 
-        foreach (var pool in _offers.Values)
+        foreach (var pool in KeepsOffers ? [] : Offers)
         {
             // After a launch, a filter on the rest would also hide the same amount when a task frees it.
             var filters = pool.Launches.Count + pool.Operations.Count == 0 ? Declined : Filters.None;
@@ -147,7 +159,7 @@ internal sealed class FrameworkSession(
         _kills.ForEach(scheduler.Kill);
         _kills.Clear();
         _updates.FindAll(update => !update.Status.IsReconciliation).ForEach(scheduler.Acknowledge);
-        _offersSinceRevive += _offers.Count;
+        _offersSinceRevive += KeepsOffers ? 0 : _offers.Count;
         var pause = Math.Clamp(RevivePausePerOffer.Ticks * _offersSinceRevive, RevivePause.Ticks, RevivePauseMax.Ticks);
         var needsRevive = wanted.Count > 0 && (turn.Revive || _reviveAt is not null || !wanted.SetEquals(_offeredRoles));
         _reviveAt = needsRevive ? _revivedAt.AddTicks(pause) : null;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Services.Jobs;
 
@@ -14,7 +15,13 @@ internal sealed class JobBook : IWorkload
     /// <summary>How long a job's timers wait for reconciliation. Its agent may never return.</summary>
     private static readonly TimeSpan ReconcileTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long the scheduler tries to inspect the agent of a missing task before it calls the outcome unknown.</summary>
+    private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(15);
+
     private readonly IServiceAccess _access;
+    private readonly Recovery _recovery;
+    private readonly Dictionary<string, (TaskStatus Status, DateTimeOffset Since)> _missing = [];
+    private readonly HashSet<string> _unreachable = [];
     private readonly SortedDictionary<string, Job> _jobs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _jobOfTask = [];
     private readonly Dictionary<string, DateTimeOffset> _wakes = [];
@@ -25,9 +32,9 @@ internal sealed class JobBook : IWorkload
 
     private DateTimeOffset? _confirmBy;
 
-    public JobBook(IStoredRecords records, IServiceAccess access)
+    public JobBook(IStoredRecords records, IServiceAccess access, Recovery recovery)
     {
-        _access = access;
+        (_access, _recovery) = (access, recovery);
         foreach (var job in records.All(Kind).Values)
         {
             Index(job);
@@ -43,13 +50,49 @@ internal sealed class JobBook : IWorkload
     public IEnumerable<(TaskId Task, SlaveId Agent)> Tasks =>
         _jobs.Values.SelectMany(Launched).Select(run => (new TaskId(run.TaskId!), new SlaveId(run.AgentId!)));
 
-    public DateTimeOffset? NextWake => _wakes.Min(wake => (DateTimeOffset?)wake.Value);
+    public DateTimeOffset? NextWake => _recovery.ExclusiveHold is null ? _wakes.Min(wake => (DateTimeOffset?)wake.Value) : null;
 
-    public ImmutableArray<Job> Read(string? id) => id is null ? [.. _jobs.Values] : _jobs.TryGetValue(id, out var job) ? [job] : [];
+    public IEnumerable<string> AgentsToInspect => _missing.Values.Select(one => one.Status.SlaveId?.Value).OfType<string>();
+
+    public IEnumerable<string> UnreachableAgents => _unreachable.SelectMany(id => Launched(_jobs[id])).Select(run => run.AgentId!);
+
+    public ImmutableArray<Job> Read(string? id) =>
+        id is null ? [.. _jobs.Values.Select(Shown)] : _jobs.TryGetValue(id, out var job) ? [Shown(job)] : [];
+
+    public void Restored(Turn turn) => _jobs.Values.ToList().ForEach(job => Store(RunAdoption.Restored(job, turn.Now), turn));
+
+    public void Adopt(TaskSummary task, SlaveView agent, Turn turn)
+    {
+        if (RunAdoption.Adopt(task, agent, id => _jobs.GetValueOrDefault(id), turn.Now) is { } job)
+        {
+            Store(job, turn);
+        }
+    }
+
+    /// <summary>Settles the tasks that their agents do not know. A failover meanwhile finds them again by reconciliation.</summary>
+    public void Observe(AgentFacts facts, string? framework, TimeSpan agentTimeout, Turn turn)
+    {
+        foreach (var (task, (status, since)) in _missing.Where(pair => pair.Value.Since <= facts.AskedAt).ToList())
+        {
+            var agent = facts.Inspected.FirstOrDefault(view => view.Info.Id == status.SlaveId);
+            if ((agent is not null || turn.Now > since + InspectionTimeout) && _missing.Remove(task) && RunOf(task) is var (job, run))
+            {
+                var isSafe = RunRules.IsMissing(run, status) && agent is not null
+                    && RunRules.NeverArrived(run, agent, framework, agentTimeout, since);
+                Apply(job, () => JobRules.WithRun(
+                    job, isSafe ? RunRules.Relaunch(run) : RunRules.Update(job.Definition, run, status, since)), turn);
+            }
+        }
+    }
 
     public JobResult Change(JobChange change, Turn turn)
     {
-        var result = Decide(change, _jobs.GetValueOrDefault(change.Id), turn.Now);
+        JobResult result = null!;
+        if (RuleFailure.Catch(() => result = Decide(change, _jobs.GetValueOrDefault(change.Id), turn.Now)) is { } reason)
+        {
+            return JobResult.Refused(ServiceRefusal.Invalid, reason);
+        }
+
         if (result.Job is { } job)
         {
             Store(job, turn);
@@ -60,14 +103,23 @@ internal sealed class JobBook : IWorkload
 
     public bool Update(TaskStatus status, Turn turn)
     {
-        if (!_jobOfTask.TryGetValue(status.TaskId.Value, out var id))
+        if (RunOf(status.TaskId.Value) is not var (job, run))
         {
             return false;
         }
 
-        var job = _jobs[id];
-        var run = Launched(job).First(one => one.TaskId == status.TaskId.Value);
-        var changed = RunRules.Update(job.Definition, run, status, turn.Now);
+        if (RunRules.IsMissing(run, status))
+        {
+            _missing.TryAdd(status.TaskId.Value, (status, turn.Now));
+            return true;
+        }
+
+        var changed = run;
+        if (RuleFailure.Catch(() => changed = RunRules.Update(job.Definition, run, status, turn.Now)) is { } reason)
+        {
+            (job, changed) = (job with { Failure = reason }, RunRules.End(run with { Message = reason }, JobRunState.Failed, turn.Now));
+        }
+
         if (changed.State == JobRunState.Stopping && status.State != TaskState.Killing)
         {
             turn.Kills.Add(status.TaskId);
@@ -90,23 +142,20 @@ internal sealed class JobBook : IWorkload
     {
         foreach (var id in _launchable.OrderBy(id => JobRules.NextToLaunch(_jobs[id])!.PlannedAt).ToList())
         {
-            while (_jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
-                && OfferMatcher.Match(job.Definition.Task, offer, Peers(job), out _) is { } placement)
+            if (_recovery.ExclusiveHold is null && RuleFailure.Catch(() => Launch(id, offer, turn)) is { } reason)
             {
-                var launched = RunRules.Launch(job.Definition, run, offer.Offer, turn.Now);
-                EnvironmentVariable[] variables =
-                [
-                    new("MESOS_JOB_ID", id), new("MESOS_JOB_RUN_ID", $"{run.Id}"), new("MESOS_JOB_ATTEMPT", $"{launched.Attempts}"),
-                    new("MESOS_JOB_PLANNED_AT", $"{run.PlannedAt.UtcDateTime:s}Z"),
-                ];
-                offer.Launch(TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), id, _access.DefaultUser, variables));
-                Store(JobRules.WithRun(job, launched), turn);
+                Store(_jobs[id] with { Failure = reason }, turn);
             }
         }
     }
 
     public void Advance(Turn turn)
     {
+        if (_recovery.ExclusiveHold is not null)
+        {
+            return;
+        }
+
         _confirmBy ??= turn.Now + ReconcileTimeout;
         foreach (var (id, _) in _wakes.Where(wake => wake.Value <= turn.Now).ToList())
         {
@@ -116,7 +165,7 @@ internal sealed class JobBook : IWorkload
             }
             else
             {
-                Store(JobRules.Advance(_jobs[id], turn.Now), turn);
+                Apply(_jobs[id], () => JobRules.Advance(_jobs[id] with { Failure = null }, turn.Now), turn);
             }
         }
     }
@@ -124,6 +173,35 @@ internal sealed class JobBook : IWorkload
     private static IEnumerable<JobRun> Launched(Job? job) => job?.Active.Where(run => run.HasTask) ?? [];
 
     private static IEnumerable<AgentPlace> Peers(Job job) => Launched(job).Select(run => new AgentPlace(run.Host!, run.Attributes));
+
+    private Job Shown(Job job) => job with
+    {
+        HoldReason = _recovery.ExclusiveHold,
+        Failure = job.Definition.IsRecovered ? RecoveredDefinitions.Advice : job.Failure,
+    };
+
+    private (Job Job, JobRun Run)? RunOf(string task) =>
+        _jobOfTask.TryGetValue(task, out var id) ? (_jobs[id], Launched(_jobs[id]).First(run => run.TaskId == task)) : null;
+
+    /// <summary>One bad definition stops only itself (invariant 12).</summary>
+    private void Apply(Job job, Func<Job> rule, Turn turn) =>
+        Store(RuleFailure.Catch(() => job = rule()) is { } reason ? job with { Failure = reason } : job, turn);
+
+    private void Launch(string id, OfferPool offer, Turn turn)
+    {
+        while (_jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
+            && OfferMatcher.Match(job.Definition.Task, offer, Peers(job), out _) is { } placement)
+        {
+            var launched = RunRules.Launch(job.Definition, run, offer.Offer, turn.Now);
+            EnvironmentVariable[] variables =
+            [
+                new("MESOS_JOB_ID", id), new("MESOS_JOB_RUN_ID", $"{run.Id}"), new("MESOS_JOB_ATTEMPT", $"{launched.Attempts}"),
+                new("MESOS_JOB_PLANNED_AT", $"{run.PlannedAt.UtcDateTime:s}Z"),
+            ];
+            offer.Launch(TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), id, _access.DefaultUser, variables));
+            Store(JobRules.WithRun(job, launched), turn);
+        }
+    }
 
     private JobResult Decide(JobChange change, Job? job, DateTimeOffset now)
     {
@@ -146,6 +224,7 @@ internal sealed class JobBook : IWorkload
             JobAction.Delete => new(JobRules.Delete(job!, now)),
             _ when job is { Deleting: true } =>
                 JobResult.Refused(ServiceRefusal.Locked, $"Job '{change.Id}' is being removed: wait until its runs have ended"),
+            JobAction.StartRun when job!.Definition.IsRecovered => JobResult.Refused(ServiceRefusal.Locked, RecoveredDefinitions.Advice),
             JobAction.Put => new(JobRules.Put(job, change.Definition! with { Principal = change.Principal }, now)),
             JobAction.StartRun => JobRules.BlockingRun(job!) is { } active
                 ? JobResult.Refused(ServiceRefusal.Locked, $"Run {active.Id} of job '{change.Id}' is still active: wait for it or stop it")
@@ -163,11 +242,13 @@ internal sealed class JobBook : IWorkload
     {
         var id = job.Definition.Id;
         turn.Kills.AddRange(Stopping(job).Except(Stopping(_jobs.GetValueOrDefault(id))));
-        Index(job);
+        Index(job, turn.Now);
+        job = _jobs[id];
         turn.Revive |= _launchable.Contains(id);
         if (job is { Deleting: true, Active: [] })
         {
             _jobs.Remove(id);
+            _wakes.Remove(id);
             turn.Delete(Kind, id);
         }
         else
@@ -179,7 +260,7 @@ internal sealed class JobBook : IWorkload
             Launched(job).Where(run => run.State == JobRunState.Stopping).Select(run => new TaskId(run.TaskId!));
     }
 
-    private void Index(Job job)
+    private void Index(Job job, DateTimeOffset now = default)
     {
         var id = job.Definition.Id;
         foreach (var run in Launched(_jobs.GetValueOrDefault(id)))
@@ -192,17 +273,15 @@ internal sealed class JobBook : IWorkload
             _jobOfTask[run.TaskId!] = id;
         }
 
-        _jobs[id] = job;
-        _launchable.Remove(id);
+        DateTimeOffset? wake = null;
+        var failure = job.Failure ?? RuleFailure.Catch(() => wake = JobRules.NextWake(job));
+        _jobs[id] = failure == job.Failure ? job : job with { Failure = failure };
+        _ = failure is null && JobRules.NextToLaunch(job) is not null ? _launchable.Add(id) : _launchable.Remove(id);
+        _ = job.Active.Any(run => run.State == JobRunState.Unreachable) ? _unreachable.Add(id) : _unreachable.Remove(id);
         _wakes.Remove(id);
-        if (JobRules.NextToLaunch(job) is not null)
+        if ((failure is null ? wake : now + RuleFailure.RetryPause) is { } at)
         {
-            _launchable.Add(id);
-        }
-
-        if (JobRules.NextWake(job) is { } wake)
-        {
-            _wakes[id] = wake;
+            _wakes[id] = at;
         }
     }
 }

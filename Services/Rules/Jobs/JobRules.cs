@@ -23,7 +23,8 @@ internal static class JobRules
                 : definition.Cron is null || !definition.Enabled ? null
                 : ScheduleOf(definition) is { } schedule ? schedule.Next(now)
                 : now,
-            History = [.. (old?.History ?? []).Take(definition.HistoryLimit)],
+            History = Trim(old?.History ?? [], definition),
+            Failure = null,
         };
     }
 
@@ -68,6 +69,13 @@ internal static class JobRules
             return Omit(due, JobRunState.Missed, $"The scheduler's silo lacks the time zone {definition.TimeZone}: install tzdata");
         }
 
+        if (job.RestoredAt is { } restored && due <= restored)
+        {
+            job = job with { NextRunAt = schedule.Next(restored) };
+            var reason = $"It is unknown which times from this one until {restored:u} ran: the cluster was restored from an older backup";
+            return Advance(Omit(due, JobRunState.Missed, reason, isUnknown: true), now);
+        }
+
         job = job with { NextRunAt = schedule.Next(now) };
         if (schedule.Last(due.AddSeconds(-1), now) is not { } latest)
         {
@@ -81,12 +89,25 @@ internal static class JobRules
 
         return definition.Missed == MissedRunPolicy.Skip && (now - latest).TotalSeconds > definition.StartingDeadlineSeconds
             ? Omit(latest, JobRunState.Missed, "The scheduler was down until after the starting deadline")
-            : BlockingRun(job) is { } active ? Omit(latest, JobRunState.Skipped, $"Run {active.Id} was still active")
+            : BlockingRun(job) is { } active ? Skip(latest, active)
             : Start(job, latest, manual: false, now);
 
-        Job Omit(DateTimeOffset plannedAt, JobRunState state, string reason)
+        // The oldest active run blocks, so a skip that is newer than that run and the last end was caused by it too.
+        Job Skip(DateTimeOffset plannedAt, JobRun active)
         {
-            var run = new JobRun { Id = job.LastRunId + 1, PlannedAt = plannedAt, Message = reason };
+            var reason = $"Run {active.Id} was still active";
+            if (job.History is not [{ State: JobRunState.Skipped } last, ..] || last.Id < active.Id)
+            {
+                return Omit(plannedAt, JobRunState.Skipped, reason);
+            }
+
+            reason += $": {last.Repeats + 2} times until {plannedAt:u} were skipped";
+            return job with { History = job.History.SetItem(0, last with { Repeats = last.Repeats + 1, Message = reason, EndedAt = now }) };
+        }
+
+        Job Omit(DateTimeOffset plannedAt, JobRunState state, string reason, bool isUnknown = false)
+        {
+            var run = new JobRun { Id = job.LastRunId + 1, PlannedAt = plannedAt, Message = reason, OutcomeUnknown = isUnknown };
             return WithRuns(job with { LastRunId = run.Id }, [.. job.Active, RunRules.End(run, state, now)]);
         }
     }
@@ -94,12 +115,19 @@ internal static class JobRules
     private static CronSchedule? ScheduleOf(JobDefinition job) =>
         CronSchedule.FindZone(job.TimeZone) is { } zone ? new CronSchedule(job.Cron!, zone) : null;
 
-    private static Job WithRuns(Job job, IEnumerable<JobRun> changed)
+    /// <summary>The limit applies to real runs and to times without a run separately, so neither pushes the other out.</summary>
+    private static ImmutableArray<JobRun> Trim(ImmutableArray<JobRun> history, JobDefinition job)
+    {
+        var (real, omitted) = (0, 0);
+        return [.. history.Where(run => (run.State is JobRunState.Skipped or JobRunState.Missed ? ++omitted : ++real) <= job.HistoryLimit)];
+    }
+
+    public static Job WithRuns(Job job, IEnumerable<JobRun> changed)
     {
         ImmutableArray<JobRun> runs = [.. changed];
         foreach (var run in runs.Where(run => run.EndedAt is not null))
         {
-            job = job with { History = [.. job.History.Prepend(run).Take(job.Definition.HistoryLimit)] };
+            job = job with { History = Trim([run, .. job.History], job.Definition) };
             job = run.State switch
             {
                 JobRunState.Succeeded => job with { SuccessCount = job.SuccessCount + 1, LastSuccessAt = run.EndedAt },

@@ -1,5 +1,6 @@
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Services.Jobs;
 
@@ -29,6 +30,9 @@ internal static class RunRules
         Message = null,
         TimedOut = false,
         Interrupted = false,
+        OutcomeUnknown = false,
+        AgentSession = offer.SlaveEpoch.Number,
+        FrameworkId = offer.FrameworkId.Value,
     };
 
     public static JobRun Update(JobDefinition job, JobRun run, TaskStatus status, DateTimeOffset now) => (run.State, status.State) switch
@@ -39,8 +43,9 @@ internal static class RunRules
         (JobRunState.Stopping, TaskState.Unreachable) => Abandon(run, now),
         (JobRunState.Stopping, var state) when !state.IsTerminal() => run,
         (JobRunState.Stopping, _) => run.TimedOut ? Fail(job, run, now) : End(run, JobRunState.Stopped, now),
-        (JobRunState.Starting, TaskState.Lost) when NeverArrived(status) =>
-            run with { State = JobRunState.Waiting, Attempts = run.Attempts - 1 },
+        (JobRunState.Starting, TaskState.Lost) when status.Reason == TaskStatusReason.InvalidOffers => Relaunch(run),
+        (_, TaskState.Lost) when status.Reason is not (TaskStatusReason.TaskInvalid or TaskStatusReason.TaskUnauthorized) =>
+            Fail(job, Unknown(run, Describe(status)), now),
         (_, TaskState.Finished) => Fail(job, run with { Message = "The task was killed, and exited with status 0" }, now),
         (_, var state) when state.IsTerminal() => Fail(job, run with { Message = Describe(status) }, now),
         (_, TaskState.Unreachable) => run with { State = JobRunState.Unreachable },
@@ -70,24 +75,42 @@ internal static class RunRules
         };
     }
 
+    /// <summary>Takes back an attempt that is known not to have started.</summary>
+    public static JobRun Relaunch(JobRun run) => run with { State = JobRunState.Waiting, Attempts = run.Attempts - 1 };
+
+    public static JobRun Unknown(JobRun run, string cause) => run with
+    {
+        OutcomeUnknown = true,
+        Message = $"It is unknown {(run.State == JobRunState.Running ? "how the command ended" : "whether the command ran")}: {cause}",
+    };
+
+    /// <summary>The agent does not know a task that was never seen running. <see cref="NeverArrived"/> says what that means.</summary>
+    public static bool IsMissing(JobRun run, TaskStatus status) => run is { State: JobRunState.Starting, IsRestored: false }
+        && status is { State: TaskState.Lost, Source: TaskStatusSource.Master }
+        && status.Reason is TaskStatusReason.TaskUnknown or TaskStatusReason.Reconciliation;
+
+    /// <summary>
+    /// An agent knows a task until the scheduler has stored and acknowledged its end. It forgets one otherwise only in a restart, at the
+    /// framework's end, or after the masters have timed it out. If none of these can have happened, a missing task has never started.
+    /// </summary>
+    public static bool NeverArrived(JobRun run, SlaveView agent, string? framework, TimeSpan agentTimeout, DateTimeOffset now) =>
+        agent.FirstSession <= run.AgentSession && agent.Session >= run.AgentSession && run.FrameworkId == framework
+        && now - run.LaunchedAt < agentTimeout && agent.Tasks.All(task => task.TaskId.Value != run.TaskId);
+
     public static JobRun End(JobRun run, JobRunState state, DateTimeOffset now) =>
         run with { State = state, EndedAt = now, RetryAt = null, Attributes = Values.Attributes.Empty };
 
     // The task may still run, so there is no retry. The scheduler kills it as an unknown task if its agent returns.
     private static JobRun Abandon(JobRun run, DateTimeOffset now) => End(
-        run with { Message = $"{run.Message}; its agent is unreachable" }, run.TimedOut ? JobRunState.Failed : JobRunState.Stopped, now);
+        run with { Message = $"{run.Message}; its agent is unreachable", OutcomeUnknown = true },
+        run.TimedOut ? JobRunState.Failed : JobRunState.Stopped, now);
 
     private static JobRun Fail(JobDefinition job, JobRun run, DateTimeOffset now)
     {
         var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, run.Attempts - 1), Math.Max(job.RetryDelaySeconds, MaxRetryDelaySeconds));
-        return run.Attempts > job.Retries ? End(run, JobRunState.Failed, now)
+        return run.Attempts > job.Retries || run.IsRestored ? End(run, JobRunState.Failed, now)
             : run with { State = JobRunState.Waiting, RetryAt = now.AddSeconds(delay) };
     }
-
-    // An agent knows a task until its end is acknowledged, and the scheduler acknowledges only what it has stored. So a task that its own
-    // agent does not know has never started. Only the message tells this answer from that about a task on a lost agent.
-    private static bool NeverArrived(TaskStatus status) => status.Reason == TaskStatusReason.InvalidOffers
-        || (status.Source == TaskStatusSource.Master && status.Message?.EndsWith("unknown to the slave", StringComparison.Ordinal) == true);
 
     private static string Describe(TaskStatus status) =>
         status.Message is { Length: > 0 } message && !(status.IsReconciliation && status.State != TaskState.Lost)

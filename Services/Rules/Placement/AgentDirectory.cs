@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
 
@@ -17,12 +18,16 @@ internal sealed class AgentDirectory
         window is not null && window.StartsAt <= now + MaintenanceNotice && !(window.EndsAt <= now);
 
     /// <summary>Returns true if anything has changed.</summary>
-    public bool Observe(AgentFacts facts, DateTimeOffset now)
+    public bool Observe(AgentFacts facts, bool watchesAll, DateTimeOffset now)
     {
         var expired = _scheduled.Where(pair => pair.Value < now).ToList();
         expired.ForEach(pair => _scheduled.Remove(pair.Key));
-        (var before, _facts) = (_facts, facts);
-        return expired.Count > 0 || !before.IsSameAs(facts);
+        var before = _facts;
+        _facts = facts with { Inspected = [] };
+
+        // A list that merely comes and goes with the scheduler's needs is no reason to plan every service.
+        var comparable = watchesAll ? before : before with { Agents = facts.Agents };
+        return expired.Count > 0 || !comparable.IsSameAs(facts);
     }
 
     public bool Observe(InverseOffer offer, DateTimeOffset now)
@@ -40,8 +45,36 @@ internal sealed class AgentDirectory
 
     /// <summary>A schedule moves only the copies that can run elsewhere.</summary>
     public bool IsLeaving(string agent, string host, ServiceDefinition service) =>
-        (!_facts.Draining.IsEmpty && (_facts.Draining.Contains(agent) || _facts.Draining.Contains(host.ToLowerInvariant())))
-        || (service is { EveryAgent: false, Volumes.IsEmpty: true } && _scheduled.ContainsKey(agent));
+        IsDrained(agent, host) || (service is { EveryAgent: false, Volumes.IsEmpty: true } && _scheduled.ContainsKey(agent));
+
+    public bool IsDrained(string agent, string host) =>
+        !_facts.Draining.IsEmpty && (_facts.Draining.Contains(agent) || _facts.Draining.Contains(host.ToLowerInvariant()));
+
+    /// <summary>True if what the copy frees is enough for its replacement, and would be offered again.</summary>
+    public bool CanRestartInPlace(CopyState copy, ServiceDefinition target)
+    {
+        var task = target.Task;
+        return _facts.OverQuota is { } over && !_facts.Deactivated.Contains(copy.Task.AgentId) && task.Role == copy.Task.Role
+            && (copy.HasVolumes || copy.Resources.Unreserved.Cpus == 0
+                || !over.Any(role => role == task.Role || Reservation.IsBelow(task.Role, role)))
+            && (copy.HasVolumes || task.Constraints.All(constraint => Constraints.Fits(constraint, copy.Place, [])))
+            && copy.Resources.Where(entry => !entry.IsVolume && (copy.HasVolumes || OfferMatcher.MayUse(task, entry))).Flatten()
+                .Contains(OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort)));
+    }
+
+    public bool IsDeactivated(string agent) => _facts.Deactivated.Contains(agent);
+
+    /// <summary>The agents that could take a copy if they had room, or null if the agents are not known.</summary>
+    public IEnumerable<(string Id, AgentPlace Place)>? Candidates(LaunchDemand demand) => _facts.Agents
+        ?.Where(pair => pair.Value.Checkpoint && !IsDeactivated(pair.Key) && !IsLeaving(pair.Key, pair.Value.Hostname, demand.Definition)
+            && OfferMatcher.Shortage(demand.Definition.Task, pair.Value.Resources.AllocatableTo(demand.Definition.Task.Role)) is null)
+        .Select(pair => (pair.Key, Place: new AgentPlace(pair.Value.Hostname, pair.Value.Attributes)))
+        .Where(agent => demand.Definition.Task.Constraints.All(constraint => Constraints.Fits(constraint, agent.Place, [])));
+
+    /// <summary>The reachable agents that have this host name and port, and so may be the same agent under a new ID.</summary>
+    public IEnumerable<string> At(string host, int? port) =>
+        (_facts.Agents ?? Enumerable.Empty<KeyValuePair<string, SlaveInfo>>())
+            .Where(pair => pair.Value.Hostname == host && pair.Value.Port == port).Select(pair => pair.Key);
 
     /// <summary>The agents that should have a copy, or null if the agents are not known yet.</summary>
     public HashSet<string>? Matching(ServiceDefinition service, IEnumerable<CopyState> copies)

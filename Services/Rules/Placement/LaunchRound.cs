@@ -1,117 +1,169 @@
 namespace MesosOrleans.Services;
 
-/// <summary>Matches one turn's offers with the waiting copies. The offers take turns, which spreads a service over the agents.</summary>
-internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, string defaultUser, string principal)
+/// <summary>Matches one turn's offers with the waiting copies. Each copy takes the offer that spreads its service best.</summary>
+internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Recovery recovery, string defaultUser, string principal)
 {
     /// <summary>Bounds the size of a turn's write.</summary>
-    private const int LaunchesMax = 2000;
+    public const int LaunchesMax = 2000;
 
-    private readonly List<Shape> _shapes =
-    [
-        .. table.Waiting.OrderBy(service => service.Queue!.Since).SelectMany(service => service.Demands)
-            .GroupBy(demand => demand.Definition.Task is var task ? (task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus) : default)
-            .Select(demands => new Shape([.. demands])),
-    ];
+    private int _launches;
 
-    public void Run(IEnumerable<OfferPool> pools)
+    public void Run(IReadOnlyCollection<OfferPool> pools, Action<ServiceState, Action> guard)
     {
-        var turns = new Queue<IEnumerator<CopyState>>(pools.OrderByDescending(pool => pool.Left.Cpus).Select(Fill));
-        for (var launches = 0; launches < LaunchesMax && turns.TryDequeue(out var turn);)
+        // One comparison rules an offer out for all demands with the same role and amounts.
+        var shapes = table.Waiting.OrderBy(service => service.Queue?.Since ?? table.Now).SelectMany(service => service.Demands)
+            .ToLookup(demand => demand.Definition.Task is var task ? (task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus) : default);
+        foreach (var shape in shapes)
         {
-            if (turn.MoveNext())
+            var (fitting, lacks) = (pools.ToList(), new Dictionary<OfferMismatch, int>());
+            foreach (var demand in shape.Where(demand => demand.Count > 0))
             {
-                table.Raise(ServiceEventType.StatusUpdate, turn.Current);
-                turns.Enqueue(turn);
-                launches++;
+                guard(demand.Service, () => Place(demand, fitting, lacks));
             }
         }
 
-        table.Turn.Revive |= turns.Count > 0;
-        foreach (var shape in _shapes)
+        foreach (var demand in shapes.SelectMany(shape => shape).Where(demand => demand.NeedRoom.Count > 0))
         {
-            foreach (var (why, count) in shape.Declined)
+            guard(demand.Service, () => FindRoom(demand, pools));
+        }
+
+        table.Turn.Revive |= _launches == LaunchesMax;
+    }
+
+    private void Place(LaunchDemand demand, List<OfferPool> fitting, Dictionary<OfferMismatch, int> lacks)
+    {
+        var (task, spread) = (demand.Definition.Task, new Spread(demand));
+        fitting.RemoveAll(pool => Lack(pool) is { } lack && (lacks[lack] = lacks.GetValueOrDefault(lack) + 1) > 0);
+        var (open, refused) = (fitting.ToList(), new Dictionary<OfferPool, OfferMismatch>());
+        while (demand.Count > 0 && _launches < LaunchesMax
+            && open.MinBy(pool => (spread.RankOf(pool.Offer.SlaveId.Value, pool.Place), -pool.Left.Cpus)) is { } best)
+        {
+            if (TryLaunch(demand, best, out var why) is not { } copy)
             {
-                shape.Demands.ForEach(demand => Decline(demand, why, count));
+                open.Remove(best);
+                refused[best] = why;
+                continue;
+            }
+
+            table.Raise(ServiceEventType.StatusUpdate, copy);
+            spread.Add(copy.Task.AgentId, copy.Place);
+            _launches++;
+        }
+
+        foreach (var (why, count) in lacks.Concat(refused.CountBy(pair => pair.Value)))
+        {
+            Decline(demand, why, count);
+        }
+
+        OfferMismatch? Lack(OfferPool pool) => pool.Offer.Role != task.Role ? OfferMismatch.UnfulfilledRole
+            : pool.Withheld.Count > 0 ? null
+            : OfferMatcher.Shortage(task, pool.Left);
+    }
+
+    /// <summary>Looks for room for one replacement, counting what its predecessor would free on the same agent.</summary>
+    private void FindRoom(LaunchDemand demand, IEnumerable<OfferPool> pools)
+    {
+        var (service, byAgent) = (demand.Definition, demand.NeedRoom.ToLookup(copy => copy.Task.AgentId));
+        foreach (var pool in pools.Where(pool => pool.Offer.Role == service.Task.Role && !agents.IsDeactivated(pool.Offer.SlaveId.Value)))
+        {
+            var local = byAgent[pool.Offer.SlaveId.Value].FirstOrDefault();
+            var freed = local?.Resources.Where(entry => !entry.IsVolume && (local.HasVolumes || OfferMatcher.MayUse(service.Task, entry)));
+            var isAllowed = demand.Service.IsInPlace ? local is not null : Objection(demand, pool, demand.Peers) is null;
+            var free = OfferMatcher.Usable(service.Task, pool);
+            if (isAllowed && OfferMatcher.Pick(service.Task, pool, freed ?? default, free, out _) is not null)
+            {
+                (local ?? demand.NeedRoom[0]).RoomSeenAt = table.Now;
+                table.Touch(demand.Service);
+                return;
             }
         }
     }
 
-    private IEnumerator<CopyState> Fill(OfferPool pool)
-    {
-        foreach (var shape in _shapes)
-        {
-            for (var index = 0; (index = shape.NextWaiting(index)) < shape.Demands.Count;)
-            {
-                var demand = shape.Demands[index];
-                var task = demand.Definition.Task;
-                if ((pool.Offer.Role == task.Role ? OfferMatcher.Shortage(task, pool.Left) : OfferMismatch.UnfulfilledRole) is { } lack)
-                {
-                    shape.Declined[lack] = shape.Declined.GetValueOrDefault(lack) + 1;
-                    break;
-                }
-
-                if (TryLaunch(demand, pool, out var why) is { } copy)
-                {
-                    yield return copy;
-                }
-                else
-                {
-                    Decline(demand, why, 1);
-                    index++;
-                }
-            }
-        }
-    }
+    /// <summary>A copy that belongs to its agent also starts in a maintenance window, since it has nowhere else to go.</summary>
+    private OfferMismatch? Objection(LaunchDemand demand, OfferPool pool, IEnumerable<AgentPlace> peers) =>
+        agents.IsLeaving(pool.Offer.SlaveId.Value, pool.Offer.Hostname, demand.Definition) ? OfferMismatch.AgentMaintenance
+        : demand.Agents is { } open ? open.Contains(pool.Offer.SlaveId.Value) ? null : OfferMismatch.UnfulfilledConstraint
+        : OfferMatcher.Objection(demand.Definition.Task, pool, peers);
 
     private CopyState? TryLaunch(LaunchDemand demand, OfferPool pool, out OfferMismatch why)
     {
         var (service, agent) = (demand.Definition, pool.Offer.SlaveId.Value);
-        var objection = agents.IsLeaving(agent, pool.Offer.Hostname, service) ? OfferMismatch.AgentMaintenance
-            : demand.Agents?.Contains(agent) == false ? OfferMismatch.UnfulfilledConstraint
-            : (OfferMismatch?)null;
-        why = objection ?? default;
-        return objection is not null ? null
-            : !service.Volumes.IsEmpty ? TryLaunchResident(demand, pool, out why)
-            : OfferMatcher.Match(service.Task, pool, demand.Peers, out why) is { } placement
-                ? Launch(demand, pool, placement, ServiceTaskBuilder.NewInstanceId(service, table.Turn), null)
-            : null;
-    }
-
-    /// <summary>A copy returns to its volumes whatever the constraints say. New volumes are made only if there are too few.</summary>
-    private CopyState? TryLaunchResident(LaunchDemand demand, OfferPool pool, out OfferMismatch why)
-    {
-        var (service, all) = (demand.Definition, demand.Service.Copies.Where(copy => !copy.Record.IsWiped).ToList());
-        var offered = pool.Left.List.Select(VolumeMatcher.OwnerOf).ToHashSet();
-        // A volume that was scaled away has old data, and must not stand in for one whose copy has just ended.
-        var due = all.Where(copy => copy.HasEnded).OrderByDescending(copy => copy.Record.EndedAt)
-            .Take(service.EveryAgent ? all.Count : demand.Count).ToList();
-        var former = due.Find(copy => offered.Contains(copy.Task.InstanceId));
-        if (former is null)
+        if (!service.Volumes.IsEmpty)
         {
-            var hasEnough = service.EveryAgent
-                ? all.Exists(copy => copy.Task.AgentId == pool.Offer.SlaveId.Value)
-                : all.Count >= service.Instances;
-            if ((hasEnough ? OfferMismatch.NoCorrespondingReservationFound
-                : OfferMatcher.Objection(service.Task, pool, all.Select(copy => copy.Place))) is { } objection)
-            {
-                why = objection;
-                return null;
-            }
+            return TryLaunchResident(demand, pool, out why);
         }
 
-        var instance = former?.Task.InstanceId ?? ServiceTaskBuilder.NewInstanceId(service, table.Turn);
-        return VolumeMatcher.Match(service, instance, mayCreate: former is null, pool, principal, out why) is { } placement
-            ? Launch(demand, pool, placement, instance, former)
+        var objection = Objection(demand, pool, demand.Peers);
+        why = objection ?? default;
+        if (objection is not null
+            || OfferMatcher.Pick(service.Task, pool, default, OfferMatcher.Usable(service.Task, pool), out why) is not { } placement)
+        {
+            return null;
+        }
+
+        var former = service.EveryAgent ? demand.Service.Copies.FirstOrDefault(copy => copy.HasEnded && copy.Task.AgentId == agent) : null;
+        if (former is not null)
+        {
+            table.Remove(former);
+        }
+
+        var number = !service.EveryAgent ? demand.Numbers[0]
+            : former is not null && demand.Service.Copies.All(copy => copy.Number != former.Number) ? former.Number
+            : CopyNumbers.LowestFree(demand.Service.Copies);
+        return Launch(demand, pool, placement, InstanceIds.New(service.Id, number, table.Turn), number, null);
+    }
+
+    /// <summary>A copy returns to its volumes whatever the constraints say. Only a number that has no volumes gets new ones.</summary>
+    private CopyState? TryLaunchResident(LaunchDemand demand, OfferPool pool, out OfferMismatch why)
+    {
+        var (service, agent) = (demand.Definition, pool.Offer.SlaveId.Value);
+        var all = demand.Service.Copies.Where(copy => !copy.Record.IsWiped).ToList();
+        why = agents.IsDrained(agent, pool.Offer.Hostname) ? OfferMismatch.AgentMaintenance : OfferMismatch.NoCorrespondingReservationFound;
+        foreach (var former in why == OfferMismatch.AgentMaintenance ? [] : all.Where(copy => copy.HasEnded
+            && pool.Withheld.ContainsKey(copy.Task.InstanceId) && (demand.Agents?.Contains(agent) ?? demand.Numbers.Contains(copy.Number))))
+        {
+            pool.Release(former.Task.InstanceId);
+            var mayCreate = former.Record is { HasReachedAgent: false, Task.StartedAt: null };
+            if (VolumeMatcher.Match(service, former.Task.InstanceId, mayCreate, pool, principal, out why) is { } beside)
+            {
+                return Launch(demand, pool, beside, former.Task.InstanceId, former.Number, former);
+            }
+
+            VolumeMatcher.WithholdRoom(former, pool);
+        }
+
+        var vacant = !service.EveryAgent ? demand.Numbers.Except(all.Select(copy => copy.Number)).Cast<int?>().FirstOrDefault()
+            : all.Exists(copy => copy.Task.AgentId == agent) ? null
+            : CopyNumbers.LowestFree(demand.Service.Copies);
+        if (vacant is not { } number || recovery.NewVolumesHold is not null)
+        {
+            return null;
+        }
+
+        if (Objection(demand, pool, all.Select(copy => copy.Place)) is { } objection)
+        {
+            why = objection;
+            return null;
+        }
+
+        var instance = InstanceIds.New(service.Id, number, table.Turn);
+        return VolumeMatcher.Match(service, instance, mayCreate: true, pool, principal, out why) is { } placement
+            ? Launch(demand, pool, placement, instance, number, null)
             : null;
     }
 
-    private CopyState Launch(LaunchDemand demand, OfferPool pool, Placement placement, string instance, CopyState? former)
+    /// <summary>After a restore it skips one number for each second since the last known launch, so no task ID comes twice.</summary>
+    private int NextIncarnation(CopyState? former) => former is null ? 1
+        : former.Task.Incarnation + 1 + (former.Record.IsRestored ? (int)Math.Max(0, (table.Now - former.Task.StagedAt).TotalSeconds) : 0);
+
+    private CopyState Launch(LaunchDemand demand, OfferPool pool, Placement placement, string instance, int number, CopyState? former)
     {
         var (service, offer) = (demand.Definition, pool.Offer);
         var task = new ServiceTask
         {
             InstanceId = instance,
-            Incarnation = (former?.Task.Incarnation ?? 0) + 1,
+            Incarnation = NextIncarnation(former),
+            Index = number,
             ServiceId = service.Id,
             AgentId = offer.SlaveId.Value,
             Host = offer.Hostname,
@@ -126,6 +178,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
         };
         pool.Launch(ServiceTaskBuilder.Build(service, task, placement, defaultUser));
         demand.Count--;
+        demand.Numbers.Remove(number);
         demand.Peers.Add(pool.Place);
         demand.Agents?.Remove(task.AgentId);
         demand.Service.Queue = demand.Service.Queue! with { UsedOffers = demand.Service.Queue.UsedOffers + 1 };
@@ -136,7 +189,15 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
             table.Remove(former);
         }
 
-        return table.Add(new CopyRecord { Task = task, AgentIp = offer.Ip, HasReachedAgent = former is not null });
+        return table.Add(new CopyRecord
+        {
+            Task = task,
+            AgentIp = offer.Ip,
+            AgentPort = offer.Port,
+            AgentSession = offer.SlaveEpoch.Number,
+            Resources = placement.Resources,
+            HasReachedAgent = former is { Record.HasReachedAgent: true },
+        });
     }
 
     private void Decline(LaunchDemand demand, OfferMismatch why, int count)
@@ -144,21 +205,5 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, str
         var queue = demand.Service.Queue!;
         demand.Service.Queue = queue with { Declined = queue.Declined.SetItem(why, queue.Declined.GetValueOrDefault(why) + count) };
         table.Show(demand.Service);
-    }
-
-    /// <summary>Demands for the same role and amounts. One comparison rules an offer out for all of them.</summary>
-    private sealed class Shape(List<LaunchDemand> demands)
-    {
-        private int _first;
-
-        public List<LaunchDemand> Demands => demands;
-
-        public Dictionary<OfferMismatch, int> Declined { get; } = [];
-
-        public int NextWaiting(int from)
-        {
-            var next = demands.FindIndex(Math.Max(from, _first), demand => demand.Count > 0) is >= 0 and var found ? found : demands.Count;
-            return from <= _first ? _first = next : next;
-        }
     }
 }

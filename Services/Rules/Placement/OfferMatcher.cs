@@ -55,12 +55,14 @@ internal static class OfferMatcher
             return null;
         }
 
-        var wanted = Resources.Of(
-            Resource.Scalar("cpus", Milli(task.Cpus)), Resource.Scalar("mem", Milli(task.Mem)), Resource.Scalar("disk", Milli(task.Disk)),
-            Resource.Scalar("gpus", Milli(task.Gpus)), Resource.OfRanges(PortsName, RangesOf(ports))).Allocatable;
+        var wanted = Amounts(task, ports);
         var reused = own.Find(wanted.Intersect(own.Flatten()), task.Role) ?? Resources.Empty;
         return free.Find(wanted - reused.Flatten(), task.Role) is { } added ? new(pool.Offer, reused + added, ports) : null;
     }
+
+    public static Resources Amounts(TaskTemplate task, IEnumerable<int?> ports) => Resources.Of(
+        Resource.Scalar("cpus", Milli(task.Cpus)), Resource.Scalar("mem", Milli(task.Mem)), Resource.Scalar("disk", Milli(task.Disk)),
+        Resource.Scalar("gpus", Milli(task.Gpus)), Resource.OfRanges(PortsName, RangesOf(ports))).Allocatable;
 
     public static long Milli(double value) => (long)Math.Round(value * 1000);
 

@@ -23,6 +23,13 @@ internal sealed class OfferPool(Offer offer, Random random)
 
     public List<TaskInfo> Launches { get; } = [];
 
+    /// <summary>By instance ID: the part of the role's own reservation that is kept for a copy whose volume is in this offer.</summary>
+    public Dictionary<string, Resources> Withheld { get; } = [];
+
+    public void Withhold(string instance, Resources resources) => Left -= Withheld[instance] = resources;
+
+    public void Release(string instance) => Left += Withheld.Remove(instance, out var resources) ? resources : default;
+
     public void Launch(TaskInfo task)
     {
         Left -= task.Resources;

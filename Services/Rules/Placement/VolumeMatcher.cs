@@ -21,6 +21,19 @@ internal static class VolumeMatcher
         entry.Reservations is [.., { Labels: [{ Key: OwnerLabel, Value: var instance }] }] ? instance : null;
 
     /// <summary>
+    /// What was already reserved for the role cannot get a copy's label. So the scheduler keeps that much from its other work whenever the
+    /// copy's volume is on offer, which it is from the moment the task frees the rest.
+    /// </summary>
+    public static void WithholdRoom(CopyState copy, OfferPool pool)
+    {
+        var (task, instance) = (copy.Definition.Task, copy.Task.InstanceId);
+        var needed = OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort));
+        needed -= needed.Intersect(pool.Left.Where(entry => entry.Disk is null && ReservedFor(entry) == instance).Flatten());
+        var shared = OfferMatcher.Usable(task, pool).Where(entry => entry.Disk is null && entry.Role == copy.Task.Role);
+        pool.Withhold(instance, shared.Find(needed.Intersect(shared.Flatten()), copy.Task.Role) ?? default);
+    }
+
+    /// <summary>
     /// On success, adds the operations that bring the reservation to the size of this version and create missing volumes.
     /// </summary>
     public static Placement? Match(

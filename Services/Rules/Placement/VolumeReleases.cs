@@ -19,11 +19,14 @@ internal sealed class VolumeReleases(ServiceTable table, IStoredRecords stored)
 
     public IEnumerable<string> Roles => _orders.Values.Select(order => order.Role);
 
-    public void Add(ServiceTask task)
+    public bool Destroys(string instance) => _orders.GetValueOrDefault(instance) is { KeepsVolumes: false };
+
+    public void Add(ServiceTask task, bool keepsVolumes = false)
     {
         if (!task.VolumeIds.IsEmpty)
         {
-            var order = _orders[task.InstanceId] = new() { Role = task.Role, AgentId = task.AgentId, At = table.Now };
+            var order = _orders[task.InstanceId] =
+                new() { Role = task.Role, AgentId = task.AgentId, At = table.Now, KeepsVolumes = keepsVolumes };
             table.Turn.Put(ServiceRecords.Release, task.InstanceId, order);
             table.Turn.Revive = true;
         }
@@ -33,7 +36,9 @@ internal sealed class VolumeReleases(ServiceTable table, IStoredRecords stored)
     {
         foreach (var (instance, order) in _orders.Where(pair => pair.Value.Role == pool.Offer.Role).ToList())
         {
-            if (pool.Left.Where(entry => VolumeMatcher.OwnerOf(entry) == instance) is { IsEmpty: false } own)
+            var own = pool.Left.Where(entry => VolumeMatcher.OwnerOf(entry) == instance);
+            var isVoid = order.KeepsVolumes && !own.Volumes.IsEmpty;
+            if (!own.IsEmpty && !isVoid)
             {
                 var reserved = own.Where(entry => VolumeMatcher.ReservedFor(entry) == instance)
                     .Select(entry => entry.IsVolume ? entry.WithoutVolume() : entry);
@@ -41,7 +46,7 @@ internal sealed class VolumeReleases(ServiceTable table, IStoredRecords stored)
                 pool.Apply(OfferOperation.Unreserve(reserved), reserved, Resources.Empty);
                 _absentSince.Remove(instance);
             }
-            else if (table.Now > order.At + Expiry || (order.AgentId == pool.Offer.SlaveId.Value
+            else if (isVoid || table.Now > order.At + Expiry || (order.AgentId == pool.Offer.SlaveId.Value
                 && !_absentSince.TryAdd(instance, table.Now) && table.Now > _absentSince[instance] + Confirmation))
             {
                 _orders.Remove(instance);

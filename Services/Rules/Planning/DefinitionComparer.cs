@@ -9,6 +9,11 @@ internal static class DefinitionComparer
     /// <summary>True if the copies of one definition can serve as copies of the other.</summary>
     public static bool HasSameConfig(ServiceDefinition left, ServiceDefinition right) => AreEqual(Config(left), Config(right));
 
+    /// <summary>A definition that was rebuilt from an agent knows only where its volumes are mounted.</summary>
+    public static bool HasSameVolumes(ServiceDefinition left, ServiceDefinition right) => left.IsRecovered || right.IsRecovered
+        ? left.Volumes.Select(volume => volume.ContainerPath).SequenceEqual(right.Volumes.Select(volume => volume.ContainerPath))
+        : left.Volumes.SequenceEqual(right.Volumes);
+
     private static ServiceDefinition Config(ServiceDefinition service) => service with
     {
         Task = service.Task with

@@ -8,7 +8,7 @@ namespace MesosOrleans.Services;
 internal static class DrainPolicy
 {
     public const string BudgetLabel = "disruption_max_unavailable";
-    private const string GroupLabel = "disruption_group", SizeLabel = "disruption_group_size";
+    public const string GroupLabel = "disruption_group", SizeLabel = "disruption_group_size";
 
     /// <summary>A replacement that has found no room for this long is not waited for, if the budget allows.</summary>
     public static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(30);

@@ -1,6 +1,13 @@
 namespace MesosOrleans.Services;
 
-internal readonly record struct PlannedCopy(bool IsAvailable, bool IsOutdated = false, bool IsLeaving = false, bool IsStopping = false);
+internal readonly record struct PlannedCopy(bool IsAvailable, bool IsOutdated = false, bool IsLeaving = false, bool IsStopping = false)
+{
+    /// <summary>A current copy with its number is available.</summary>
+    public bool IsReplaced { get; init; }
+
+    /// <summary>Its replacement might not start, so it stays until that replacement is available.</summary>
+    public bool IsPinned { get; init; }
+}
 
 /// <summary>What a service promises while its copies are replaced.</summary>
 /// <param name="Wanted">The number of copies in the end.</param>
@@ -29,6 +36,10 @@ internal sealed record RolloutStep(List<int> Stop, int Launch);
 
 /// <summary>
 /// Decides the next step of scaling, updating or moving a service. It has no memory, so a new leader goes on from any state.
+/// <para>It stops an old copy if that copy is not available, or if at least Keep available ones remain. It launches what is missing of
+/// Wanted, as far as Most allows. A stopping copy counts towards Most, because it still holds its resources.</para>
+/// <para>With Wanted 10, Keep 9 and Most 11, it stops one of ten old copies and launches one. The stopped copy's end allows a second
+/// launch, and each new copy that becomes available allows another stop. If none does, nine old copies go on serving.</para>
 /// </summary>
 internal static class RolloutPlanner
 {
@@ -39,10 +50,11 @@ internal static class RolloutPlanner
         var available = live.Count(copy => copy.Item.IsAvailable);
         var staying = live.Count(copy => Stays(copy.Item));
         List<int> stop = [];
-        foreach (var (index, copy) in live.OrderBy(copy => (copy.Item.IsAvailable, !copy.Item.IsLeaving, !copy.Item.IsOutdated)))
+        foreach (var (index, copy) in live
+            .OrderBy(copy => (copy.Item.IsAvailable, !copy.Item.IsReplaced, !copy.Item.IsLeaving, !copy.Item.IsOutdated)))
         {
             var floor = Math.Min(copy.IsOutdated ? limits.Keep : int.MaxValue, copy.IsLeaving ? limits.DrainKeep : int.MaxValue);
-            if (Stays(copy) ? staying > limits.Wanted : !copy.IsAvailable || available > floor)
+            if (Stays(copy) ? staying > limits.Wanted : !copy.IsPinned && (!copy.IsAvailable || available > floor))
             {
                 stop.Add(index);
                 available -= copy.IsAvailable ? 1 : 0;

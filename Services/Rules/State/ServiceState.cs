@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
 
@@ -32,6 +33,21 @@ internal sealed class ServiceState(string id)
 
     public DateTimeOffset? WakeAt { get; set; }
 
+    /// <summary>Why a rule has thrown, and when the scheduler tries the service again.</summary>
+    public (string Reason, DateTimeOffset RetryAt)? Failure { get; set; }
+
+    public string? HoldReason { get; set; }
+
+    public CopyNumbers Numbers => new(Record.NumberEnd ?? 0, Record.NumberGaps);
+
+    public bool IsInPlace => Definition.EveryAgent || !Definition.Volumes.IsEmpty;
+
+    public IEnumerable<CopyState> Serving => Copies.Where(copy => copy is { IsLive: true, Record.HealthySince: not null });
+
+    /// <summary>The newest version of the configuration that last had available copies.</summary>
+    public ServiceDefinition? Served =>
+        Record.ServedConfigs is [.., var last] ? Versions.FirstOrDefault(one => one.ConfigVersion == last) : null;
+
     public ServiceDefinition? Find(DateTimeOffset? version) => Versions.FirstOrDefault(one => one.Version == version);
 
     public ServiceStatus Status()
@@ -43,11 +59,14 @@ internal sealed class ServiceState(string id)
             Wanted = Definition.EveryAgent ? Wanted : Definition.Instances,
             Tasks = [.. copies.Where(copy => copy.IsLive).Select(copy => copy.Task)],
             Stopping = [.. copies.Where(copy => copy.Record.IsStopping).Select(copy => copy.Task)],
-            Reserved = [.. copies.Where(copy => copy.HasEnded).Select(copy => copy.Task)],
+            Reserved = [.. copies.Where(copy => copy.HasEnded && copy.HasVolumes).Select(copy => copy.Task)],
             DeploymentId = Lock?.Deployment.Record.Id,
             LastFailure = Record.LastFailure,
             Queue = Queue,
             StableVersion = Record.StableVersion,
+            ServedConfigs = Record.ServedConfigs,
+            Failure = Definition.IsRecovered ? RecoveredDefinitions.Advice : Failure?.Reason,
+            HoldReason = HoldReason,
         };
     }
 }
@@ -60,12 +79,22 @@ internal sealed class CopyState(ServiceState service, CopyRecord record)
 
     public ServiceTask Task => Record.Task;
 
-    public ServiceDefinition Definition { get; } = service.Find(record.Task.Version)!;
+    public ServiceDefinition Definition { get; } = record.OwnDefinition ?? service.Find(record.Task.Version)!;
 
     public AgentPlace Place { get; } = new(record.Task.Host, record.Task.Attributes);
 
-    /// <summary>Only a copy with volumes is kept after its end.</summary>
+    /// <summary>Only a copy that is replaced in place is kept after its end.</summary>
     public bool HasEnded => Task.State.IsTerminal();
+
+    public int Number => Task.Index ?? 0;
+
+    public bool HasVolumes => !Task.VolumeIds.IsEmpty;
+
+    /// <summary>What the copy's end makes available on its agent.</summary>
+    public Resources Resources => Record.Resources.IsEmpty ? OfferMatcher.Amounts(Definition.Task, [.. Task.Ports]) : Record.Resources;
+
+    /// <summary>When an offer last showed that a replacement would fit if this copy stopped.</summary>
+    public DateTimeOffset? RoomSeenAt { get; set; }
 
     public bool IsLive => !HasEnded && !Record.IsStopping;
 
@@ -87,6 +116,12 @@ internal sealed class LaunchDemand(ServiceState service, ServiceDefinition defin
     public ServiceDefinition Definition => definition;
 
     public int Count { get; set; } = count;
+
+    /// <summary>The numbers of the first copies, the most urgent first. A service on every agent has none.</summary>
+    public List<int> Numbers { get; init; } = [];
+
+    /// <summary>Copies that may stop only once an offer shows room for their replacement.</summary>
+    public List<CopyState> NeedRoom { get; init; } = [];
 
     /// <summary>The copies that count for constraints.</summary>
     public required List<AgentPlace> Peers { get; init; }

@@ -7,8 +7,7 @@ namespace MesosOrleans.Services;
 /// </summary>
 internal sealed class ServiceTable
 {
-    private const int VersionsKept = 50;
-
+    private readonly VersionStore _versions = new();
     private readonly HashSet<ServiceState> _unpublished = [];
     private readonly List<ServiceEvent> _events = [];
     private readonly PriorityQueue<ServiceState, DateTimeOffset> _timers = new();
@@ -16,7 +15,7 @@ internal sealed class ServiceTable
     public ServiceTable(IStoredRecords stored, Turn turn)
     {
         Turn = turn;
-        var versions = stored.All(ServiceRecords.Version).Values.OrderByDescending(one => one.Version).ToLookup(one => one.Id);
+        var versions = _versions.Load(stored, turn);
         foreach (var (id, record) in stored.All(ServiceRecords.Service))
         {
             Touch(Services[id] = new(id) { Record = record, Versions = [.. versions[id]] });
@@ -27,7 +26,8 @@ internal sealed class ServiceTable
 
         foreach (var record in stored.All(ServiceRecords.Copy).Values)
         {
-            Index(record);
+            var version = Services[record.Task.ServiceId].Find(record.ScaledVersion)?.Version ?? record.Task.Version;
+            Index(record with { Task = record.Task with { Version = version }, ScaledVersion = null });
         }
 
         var deployments = stored.All(ServiceRecords.Deployment);
@@ -36,8 +36,13 @@ internal sealed class ServiceTable
             Cursor = turn.Random.NextInt64(1L << 62),
             Groups = Draft.Groups.AddRange(stored.All(ServiceRecords.Group)),
             Deployments = Draft.Deployments.AddRange(deployments),
-            Version = deployments.Values.Select(one => one.Version).Append(Draft.Version).Max(),
+            Version = deployments.Values.Select(one => one.Version).Concat(Services.Values.Select(one => one.Definition.Version))
+                .Append(Draft.Version).Max(),
         };
+        foreach (var service in Services.Values)
+        {
+            FormatMigration.Apply(this, service);
+        }
     }
 
     public Turn Turn { get; set; }
@@ -50,6 +55,9 @@ internal sealed class ServiceTable
 
     /// <summary>By instance ID.</summary>
     public Dictionary<string, CopyState> Copies { get; } = [];
+
+    /// <summary>The copies about which the scheduler needs evidence from the agents.</summary>
+    public HashSet<CopyState> InDoubt { get; } = [];
 
     public HashSet<string> Roles { get; } = [];
 
@@ -82,13 +90,17 @@ internal sealed class ServiceTable
     /// <summary>If the time has not come, has the service planned again then.</summary>
     public bool IsDue(ServiceState service, DateTimeOffset at)
     {
-        if (at > Now && !(service.WakeAt <= at))
+        Wake(service, at);
+        return at <= Now;
+    }
+
+    public void Wake(ServiceState service, DateTimeOffset? time)
+    {
+        if (time is { } at && at > Now && !(service.WakeAt <= at))
         {
             service.WakeAt = at;
             _timers.Enqueue(service, at);
         }
-
-        return at <= Now;
     }
 
     public void FireTimers()
@@ -111,11 +123,7 @@ internal sealed class ServiceTable
         }
 
         service ??= Services[version.Id] = new(version.Id);
-        var used = service.Copies.Select(copy => (DateTimeOffset?)copy.Task.Version)
-            .Concat([service.Record.StableVersion, service.Record.CanaryBase]).ToHashSet();
-        Forget(service, [.. service.Versions.Skip(VersionsKept - 1).Where(old => !used.Contains(old.Version))]);
-        service.Versions = [version, .. service.Versions];
-        Turn.Put(ServiceRecords.Version, ServiceRecords.KeyOf(version), version);
+        _versions.Add(service, version, Turn);
         Ids.Add(version.Id);
         Roles.Add(version.Task.Role);
         CountPorts(version, 1);
@@ -131,19 +139,19 @@ internal sealed class ServiceTable
     public void Remove(ServiceState service)
     {
         CountPorts(service.Definition, -1);
-        Forget(service, [.. service.Versions]);
+        _versions.Forget(service, [.. service.Versions], Turn);
         Turn.Delete(ServiceRecords.Service, service.Id);
         Services.Remove(service.Id);
         Ids.Remove(service.Id);
         Unplanned.Remove(service);
+        Waiting.Remove(service);
         service.WakeAt = null;
     }
 
     public CopyState Add(CopyRecord record)
     {
         var copy = Index(record);
-        Turn.Put(ServiceRecords.Copy, record.Task.InstanceId, record);
-        Touch(copy.Service);
+        Write(copy);
         return copy;
     }
 
@@ -154,8 +162,8 @@ internal sealed class ServiceTable
         record = record with { HealthySince = isHealthy ? record.HealthySince ?? Now : null };
         if (record != copy.Record)
         {
-            Turn.Put(ServiceRecords.Copy, record.Task.InstanceId, copy.Record = record);
-            Touch(copy.Service);
+            copy.Record = record;
+            Write(copy);
         }
     }
 
@@ -163,6 +171,7 @@ internal sealed class ServiceTable
     {
         Turn.Delete(ServiceRecords.Copy, copy.Task.InstanceId);
         Copies.Remove(copy.Task.InstanceId);
+        InDoubt.Remove(copy);
         copy.Service.Copies.Remove(copy);
         Touch(copy.Service);
     }
@@ -190,13 +199,16 @@ internal sealed class ServiceTable
     {
         var copy = Copies[record.Task.InstanceId] = new(Services[record.Task.ServiceId], record);
         copy.Service.Copies.Add(copy);
+        Roles.Add(record.Task.Role);
         return copy;
     }
 
-    private void Forget(ServiceState service, List<ServiceDefinition> versions)
+    private void Write(CopyState copy)
     {
-        versions.ForEach(version => Turn.Delete(ServiceRecords.Version, ServiceRecords.KeyOf(version)));
-        service.Versions = service.Versions.RemoveRange(versions);
+        var whole = VersionStore.BaseOf(copy.Service, copy.Service.Find(copy.Task.Version)!).Version;
+        var record = copy.Record with { Task = copy.Task with { Version = whole }, ScaledVersion = copy.Task.Version };
+        Turn.Put(ServiceRecords.Copy, copy.Task.InstanceId, record);
+        Touch(copy.Service);
     }
 
     private void CountPorts(ServiceDefinition definition, int change)

@@ -65,6 +65,6 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         });
     }
 
-    private async Task<IEnumerable<ServiceDefinition>> Succeeded(string id) =>
-        ServiceRollback.WithoutFailed(await _scheduler.Versions(id), await _scheduler.Ask(grain => grain.Deployments(id)));
+    private async Task<IEnumerable<ServiceDefinition>> Succeeded(string id) => ServiceRollback.Proven(
+        await _scheduler.App(id), await _scheduler.Versions(id), await _scheduler.Ask(grain => grain.Deployments(id)));
 }

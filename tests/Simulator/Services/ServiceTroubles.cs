@@ -74,7 +74,7 @@ internal sealed class ServiceTroubles(SimulatedCluster cluster, SimulatedService
         {
             services.Copies.Restoring();
             (services.Store.Records, services.Store.Writer) = (saved.ToDictionary(), null);
-            services.Store.Records[("service-restored", "")] = "";
+            services.Store.Records[(ServiceRecords.Restored.Name, "")] = "";
             services.Volumes.Restored();
         };
     }

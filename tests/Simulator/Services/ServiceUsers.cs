@@ -131,7 +131,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
             0 => null,
             1 => current with { Instances = 0 },
             < 5 => current with { Instances = Count(id, random) },
-            5 => ServiceRollback.Previous(current, ServiceRollback.WithoutFailed(versions, snapshot.History(id))) ?? current,
+            5 => ServiceRollback.Previous(current, ServiceRollback.Proven(status, versions, snapshot.History(id))) ?? current,
             6 => current with { Task = task, Instances = Count(id, random) },
             _ => current with { Task = task },
         };

@@ -79,6 +79,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
             _driver = new(Cluster, Silo, framework, (driver, happening) => Post(next => Handle(driver, happening, next)));
         }
 
+        Machine.TakeFrameworksToEnd().ForEach(TearDown);
         if (Machine.BeginSurvey(World.GetUtcNow()) is { } query)
             Inspect(query);
         SetAlarm();
@@ -94,6 +95,14 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
             Cluster.Trace?.Invoke($"the scheduler hears {status.State} of {status.TaskId}: {status.Message}");
         Machine.Session.Handle(Cluster.Machinery.ServiceEvent(happening), turn);
     }
+
+    private void TearDown(FrameworkInfo framework) => _ = new SimulatedDriver(Cluster, Silo, framework, (driver, happening) =>
+    {
+        if (happening is SchedulerEvent.Subscribed)
+            driver.Teardown();
+        else if (happening is SchedulerEvent.Error)
+            Post(turn => Machine.FrameworkEnded(driver.Id, turn));
+    });
 
     private void SetAlarm()
     {

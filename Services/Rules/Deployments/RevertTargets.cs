@@ -1,0 +1,38 @@
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// Chooses what a service goes back to. The configuration is one that has served. The number of copies is the one from before the
+/// change, so a number that the user set separately stays.
+/// </summary>
+internal static class RevertTargets
+{
+    /// <summary>Returns null if the service stays as it is.</summary>
+    public static ServiceEdit? AfterFailure(ServiceState service, DeploymentAction action)
+    {
+        if (!service.Definition.Update.AutoRevert || service.Served is not { } served
+            || (!service.Record.IsDeleted && served.ConfigVersion == service.Definition.ConfigVersion))
+        {
+            return null;
+        }
+
+        return Edit(served, (action.Type == DeploymentActionType.Restart ? service.Find(action.From) : null) ?? service.Definition);
+    }
+
+    /// <summary>A forced change may have replaced a configuration that never became available. Undoing it skips that one.</summary>
+    public static ServiceEdit Undo(ServiceState service, Deployment deployment, DeploymentAction action)
+    {
+        if (service.Find(action.From) is not { } former)
+        {
+            return new() { Id = service.Id };
+        }
+
+        var proven = service.Find(service.Record.CanaryBase) ?? (deployment.Reverts is null ? service.Served : null);
+        return Edit(action.Type == DeploymentActionType.Stop ? former : proven ?? former, former);
+    }
+
+    private static ServiceEdit Edit(ServiceDefinition config, ServiceDefinition count) => new()
+    {
+        Id = config.Id,
+        Definition = config.EveryAgent == count.EveryAgent ? config with { Instances = count.Instances } : config,
+    };
+}

@@ -1,0 +1,182 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// Keeps each copy with its volumes. It follows them to a new agent ID, remembers those that belong to no service, and gives them to the
+/// next service of their name. It forgets a volume only when its agent shows that there is none (invariant 11).
+/// </summary>
+internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, CopyRules copies, VolumeReleases releases, string principal)
+{
+    private readonly Dictionary<string, CopyRecord> _orphans = new(stored.All(ServiceRecords.Orphan));
+
+    /// <summary>The volumes that may or may not exist. A person can destroy an orphan at any time.</summary>
+    public IEnumerable<CopyRecord> Unverified =>
+        table.InDoubt.Where(copy => copy.HasEnded).Select(copy => copy.Record).Concat(_orphans.Values);
+
+    /// <summary>Takes volumes that no task uses. Returns the copies that own them.</summary>
+    public List<CopyState> Found(SlaveInfo agent, long session, Resources resources)
+    {
+        List<CopyState> owners = [];
+        foreach (var volumes in resources.Volumes.List.Where(one => one.Disk!.Persistence!.Principal == principal)
+            .GroupBy(VolumeMatcher.OwnerOf).Where(volumes => !releases.Destroys(volumes.Key!)))
+        {
+            if (!table.Copies.TryGetValue(volumes.Key!, out var copy))
+            {
+                var record = _orphans.GetValueOrDefault(volumes.Key!) ?? Describe(volumes.Key!, Resources.Of([.. volumes]));
+                if (record.Task.AgentId != agent.Id!.Value.Value)
+                {
+                    Put(On(agent, session, record));
+                    table.Services.Values.Where(service => IsFor(record, service.Id)).ToList().ForEach(table.Touch);
+                }
+            }
+
+            if (copy is not null && copy.Task.AgentId != agent.Id!.Value.Value && (copy.HasEnded || session > copy.Record.AgentSession
+                || copy.Task.State == TaskState.Unreachable))
+            {
+                Move(copy, agent, session);
+            }
+
+            owners.AddRange(table.Copies.TryGetValue(volumes.Key!, out var owner) ? [owner] : []);
+        }
+
+        return owners;
+    }
+
+    /// <summary>Takes the view of a connected agent, which shows all of its volumes.</summary>
+    public void Verify(SlaveView agent, DateTimeOffset askedAt)
+    {
+        var present = agent.Total.Volumes.List.Select(volume => volume.Disk!.Persistence!.Id).ToHashSet();
+        var isSettled = agent.Operations.All(operation => operation.HasOutcome);
+        foreach (var record in Unverified.Where(one => isSettled && one.EndedAt < askedAt && agent.Session >= one.AgentSession).ToList())
+        {
+            var (task, copy) = (record.Task, table.Copies.GetValueOrDefault(record.Task.InstanceId));
+            if (copy is not null && task.VolumeIds.All(present.Contains))
+            {
+                table.Put(copy, copy.Record with { HasReachedAgent = true });
+            }
+            else if (!task.VolumeIds.Any(present.Contains)
+                && (task.AgentId == agent.Info.Id!.Value.Value || (task.Host, record.AgentPort) == (agent.Info.Hostname, agent.Info.Port)))
+            {
+                releases.Add(task, keepsVolumes: true);
+                Forget(task.InstanceId);
+            }
+        }
+    }
+
+    /// <summary>Gives a service the orphans of its name. Of two volumes with one number, the one in use or used last stays.</summary>
+    public void Claim(ServiceState service)
+    {
+        foreach (var orphan in _orphans.Values.Where(one => IsFor(one, service.Id) && Suits(one, service.Definition)).ToList())
+        {
+            Forget(orphan.Task.InstanceId);
+            var task = orphan.Task with
+            {
+                ServiceId = service.Id,
+                Version = service.Definition.Version,
+                Index = orphan.Task.Index ?? CopyNumbers.LowestFree(service.Copies),
+                VolumeIds = VolumeMatcher.VolumeIds(service.Definition, orphan.Task.InstanceId),
+            };
+            table.Add(orphan with { Task = task, OwnDefinition = null, HasReachedAgent = false });
+        }
+
+        foreach (var rivals in service.Copies.Where(copy => copy.HasVolumes && !copy.Record.IsWiped).ToLookup(one => one.Number))
+        {
+            var ranked = rivals.OrderByDescending(copy => (copy.IsLive && copy.IsConfirmed && !IsAway(copy), copy.Task.StagedAt));
+            ranked.Skip(1).Where(IsAway).ToList().ForEach(copy => Abandon(copy, isSuperseded: true));
+        }
+
+        static bool IsAway(CopyState copy) => copy.HasEnded || copy.Task.State == TaskState.Unreachable;
+    }
+
+    /// <summary>Takes a copy from its service, and keeps its data.</summary>
+    public void Abandon(CopyState copy, bool isSuperseded = false)
+    {
+        table.Remove(copy);
+        Put(copy.Record with
+        {
+            Task = copy.Task with { State = TaskState.Lost },
+            OwnDefinition = new() { Id = "", Task = new(), Volumes = copy.Definition.Volumes, IsRecovered = true },
+            IsSuperseded = isSuperseded,
+            IsStopping = false,
+            UnreachableSince = null,
+            EndedAt = table.Now,
+        });
+    }
+
+    /// <summary>Refuses a new service that could not use the volumes under its name, and so would start on empty ones.</summary>
+    public ServiceResult? Conflict(PlannedEdit edit) => edit is { Before: null, After: { Volumes.IsEmpty: false } after }
+        && _orphans.Values.FirstOrDefault(one => IsFor(one, edit.Id) && !Suits(one, after)) is { Task: var task } orphan
+            ? Refusals.Invalid("/container/volumes", $"Volume {task.VolumeIds[0]} on {task.Host} has the data of an earlier {edit.Id}. "
+                + $"Use the role '{task.Role}' and the paths {string.Join(", ", PathsOf(orphan.OwnDefinition!))} to get it back, "
+                + "or remove it with 'mesos volumes destroy'.")
+            : null;
+
+    public void Forget(string instance)
+    {
+        if (_orphans.Remove(instance))
+        {
+            table.Turn.Delete(ServiceRecords.Orphan, instance);
+        }
+
+        if (table.Copies.TryGetValue(instance, out var copy))
+        {
+            table.Remove(copy);
+        }
+    }
+
+    private static bool IsFor(CopyRecord orphan, string service) =>
+        !orphan.IsSuperseded && InstanceIds.IsOf(orphan.Task.InstanceId, service);
+
+    private static bool Suits(CopyRecord orphan, ServiceDefinition service) => orphan.Task.Role == service.Task.Role
+        && !orphan.Task.VolumeIds.Zip(PathsOf(orphan.OwnDefinition!))
+            .Except(VolumeMatcher.VolumeIds(service, orphan.Task.InstanceId).Zip(PathsOf(service))).Any();
+
+    private static IEnumerable<string> PathsOf(ServiceDefinition service) => service.Volumes.Select(volume => volume.ContainerPath);
+
+    private static CopyRecord On(SlaveInfo agent, long session, CopyRecord record) => record with
+    {
+        Task = record.Task with { AgentId = agent.Id!.Value.Value, Host = agent.Hostname, Attributes = agent.Attributes },
+        AgentPort = agent.Port,
+        AgentSession = session,
+    };
+
+    /// <summary>A work directory has one agent, and that agent takes a new ID only when its tasks have ended.</summary>
+    private void Move(CopyState copy, SlaveInfo agent, long session)
+    {
+        if (!copy.HasEnded)
+        {
+            table.Turn.Kills.Add(new(copy.Task.Id));
+            copies.Update(copy, AgentReports.Replaced(new(copy.Task.Id), new(copy.Task.AgentId)));
+        }
+
+        if (table.Copies.ContainsKey(copy.Task.InstanceId))
+        {
+            table.Put(copy, On(agent, session, copy.Record));
+        }
+    }
+
+    private CopyRecord Describe(string instance, Resources volumes) => new()
+    {
+        Task = new()
+        {
+            InstanceId = instance,
+            Index = InstanceIds.NumberOf(instance),
+            ServiceId = "",
+            AgentId = "",
+            Host = "",
+            State = TaskState.Lost,
+            Role = volumes.List[0].Role,
+            StagedAt = InstanceIds.CreatedAt(instance),
+            VolumeIds = [.. RecoveredDefinitions.VolumesOf(volumes).Select(volume => volume.Disk!.Persistence!.Id)],
+        },
+        OwnDefinition = RecoveredDefinitions.ServiceOf("", new(), volumes),
+        IsRestored = true,
+        EndedAt = table.Now,
+    };
+
+    private void Put(CopyRecord orphan) =>
+        table.Turn.Put(ServiceRecords.Orphan, orphan.Task.InstanceId, _orphans[orphan.Task.InstanceId] = orphan);
+}

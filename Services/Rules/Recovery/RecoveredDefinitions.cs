@@ -1,0 +1,46 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Rebuilds as much of a lost definition as an agent shows: enough to list the work, route to it and check rights.</summary>
+internal static class RecoveredDefinitions
+{
+    public const string Advice = "The restored backup lacks this definition. What runs goes on, but nothing new can start. "
+        + "Apply the definition again, or remove it.";
+
+    public static TaskTemplate TemplateOf(TaskSummary task) => new()
+    {
+        User = task.User,
+        Role = task.Role ?? Resource.AnyRole,
+        Cpus = task.Resources.Cpus,
+        Mem = task.Resources.Mem,
+        Disk = (task.Resources - task.Resources.Volumes).Disk,
+        Gpus = (int)(task.Resources.Milli("gpus") / 1000),
+        KillGracePeriodSeconds = task.KillPolicy?.GracePeriod?.TotalSeconds,
+        Labels = task.Labels.RemoveAll(label =>
+            label.Key is DrainPolicy.GroupLabel or DrainPolicy.BudgetLabel or ServiceTaskBuilder.VersionLabel),
+        Ports = [.. HostPorts(task).Select(port => new ServicePort { Name = port.Name, Labels = port.Labels })],
+    };
+
+    /// <summary>In the order of their declaration.</summary>
+    public static IEnumerable<DiscoveryPort> HostPorts(TaskSummary task) => (task.Discovery?.Ports ?? []).DistinctBy(port => port.Number)
+        .Where(port => task.Resources.RangesOf("ports")?.Contains(Ranges.Of(new ValueRange(port.Number, port.Number))) == true);
+
+    public static ServiceDefinition ServiceOf(string id, TaskTemplate task, Resources resources) => new()
+    {
+        Id = id,
+        Task = task,
+        IsRecovered = true,
+        Unreachable = null,
+        Volumes =
+        [
+            .. VolumesOf(resources).Select(volume =>
+                new PersistentVolume { ContainerPath = volume.Disk!.Volume?.ContainerPath ?? "", Size = volume.Milli / 1000.0 }),
+        ],
+    };
+
+    /// <summary>In the order of their declaration, which ends their IDs.</summary>
+    public static IEnumerable<Resource> VolumesOf(Resources resources) => resources.Volumes.List
+        .OrderBy(volume => volume.Disk!.Persistence!.Id.Length).ThenBy(volume => volume.Disk!.Persistence!.Id, StringComparer.Ordinal);
+}

@@ -1,0 +1,83 @@
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// Stores versions so that those of one configuration share a definition. The oldest of a configuration stays whole, and so does any that
+/// another record names, because a scheduler of format version 2 reads only whole versions during a rolling upgrade.
+/// </summary>
+internal sealed class VersionStore
+{
+    private const int VersionsKept = 50;
+
+    private readonly HashSet<string> _scaled = [];
+
+    /// <summary>The oldest version of the configuration, which holds its definition.</summary>
+    public static ServiceDefinition BaseOf(ServiceState service, ServiceDefinition version) =>
+        service.Versions.Last(one => one.ConfigVersion == version.ConfigVersion);
+
+    /// <summary>Each service's versions, newest first.</summary>
+    public ILookup<string, ServiceDefinition> Load(IStoredRecords stored, Turn turn)
+    {
+        var whole = stored.All(ServiceRecords.Version).Values.ToList();
+        var bases = whole.OrderBy(one => one.Version).ToLookup(one => (one.Id, one.ConfigVersion));
+        foreach (var (key, scaled) in stored.All(ServiceRecords.Scale))
+        {
+            if (bases[(scaled.Id, scaled.ConfigVersion)].FirstOrDefault() is { } shared && shared.Version < scaled.Version)
+            {
+                _scaled.Add(key);
+                whole.Add(Expand(shared, scaled));
+            }
+            else
+            {
+                // A scheduler of format version 2 has dropped its base.
+                turn.Delete(ServiceRecords.Scale, key);
+            }
+        }
+
+        return whole.OrderByDescending(one => one.Version).ToLookup(one => one.Id);
+    }
+
+    public void Add(ServiceState service, ServiceDefinition version, Turn turn)
+    {
+        DateTimeOffset?[] named = [service.Record.StableVersion, service.Record.CanaryBase, service.Lock?.Action.From];
+        var used = service.Copies.Select(copy => (DateTimeOffset?)copy.Task.Version)
+            .Concat([.. named, service.Served?.Version]).ToHashSet();
+        service.Versions = [version, .. service.Versions];
+        turn.Put(ServiceRecords.Version, ServiceRecords.KeyOf(version), version);
+
+        var kept = service.Versions.Where((one, index) => index < VersionsKept || used.Contains(one.Version))
+            .SelectMany(one => new[] { one.Version, BaseOf(service, one).Version }).ToHashSet();
+        Forget(service, [.. service.Versions.Where(old => !kept.Contains(old.Version))], turn);
+
+        // The new deployment names the second version.
+        foreach (var (index, old) in service.Versions.Index().Skip(2).Where(one => !named.Contains(one.Item.Version)))
+        {
+            var (shared, key) = (BaseOf(service, old), ServiceRecords.KeyOf(old));
+            if (shared.Version != old.Version && _scaled.Add(key))
+            {
+                var scaled = new ScaledVersion(old.Id, old.Version, old.ConfigVersion, old.Instances, old.Principal, old.Verbatim);
+                turn.Delete(ServiceRecords.Version, key);
+                turn.Put(ServiceRecords.Scale, key, scaled);
+                service.Versions = service.Versions.SetItem(index, Expand(shared, scaled));
+            }
+        }
+    }
+
+    public void Forget(ServiceState service, List<ServiceDefinition> versions, Turn turn)
+    {
+        foreach (var key in versions.Select(ServiceRecords.KeyOf))
+        {
+            turn.Writes[(_scaled.Remove(key) ? ServiceRecords.Scale.Name : ServiceRecords.Version.Name, key)] = null;
+        }
+
+        service.Versions = service.Versions.RemoveRange(versions);
+    }
+
+    private static ServiceDefinition Expand(ServiceDefinition shared, ScaledVersion scaled) => shared with
+    {
+        Version = scaled.Version,
+        LastScalingAt = scaled.Version,
+        Instances = scaled.Instances,
+        Principal = scaled.Principal,
+        Verbatim = scaled.Verbatim,
+    };
+}
