@@ -19,6 +19,10 @@ internal sealed record ReservationRow(JsonElement Json, Resource Resource)
         ? DateTimeOffset.UnixEpoch.AddSeconds(since.GetDouble()).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
         : "in-use";
 
+    private string Owner => Json.TryGetProperty("orphaned", out _) ? "nobody"
+        : Json.TryGetProperty("copy_index", out var index) ? $"{Cells.Of(Json, "service_id")}#{index}"
+        : Cells.Of(Json, "service_id");
+
     /// <summary>The rows as JSON, or as a table with these columns between the common ones.</summary>
     public static string Render(IEnumerable<ReservationRow> rows, bool json, params (string Name, Func<Resource, string?> Cell)[] columns)
     {
@@ -27,11 +31,12 @@ internal sealed record ReservationRow(JsonElement Json, Resource Resource)
             return ListingText.Json(rows.Select(row => row.Json));
         }
 
-        var table = new TextTable(["AGENT", "HOST", "ROLE", .. columns.Select(column => column.Name), "FRAMEWORK", "UNUSED_SINCE"]);
+        var table = new TextTable(
+            ["AGENT", "HOST", "ROLE", .. columns.Select(column => column.Name), "FRAMEWORK", "UNUSED_SINCE", "OWNER"]);
         foreach (var row in rows)
         {
             var cells = columns.Select(column => column.Cell(row.Resource) is { Length: > 0 } text ? text : "-");
-            table.Add([row.Agent, row.Host, row.Resource.Role, .. cells, Cells.Of(row.Json, "framework_id"), row.UnusedSince]);
+            table.Add([row.Agent, row.Host, row.Resource.Role, .. cells, Cells.Of(row.Json, "framework_id"), row.UnusedSince, row.Owner]);
         }
 
         return table.Render();

@@ -27,7 +27,8 @@ internal static class JobText
         ("job", job.Text("id")),
         ("schedule", Schedule(job) ?? "on request"),
         ("next run", Next(job)),
-        ("waiting", waitReason),
+        ("problem", job.Text("failure")),
+        ("waiting", job.Text("failure") is null ? waitReason : null),
         .. Task(job),
         ("overlap", job.Text("overlap")),
         ("retries", job.Text("retries")),
@@ -67,5 +68,8 @@ internal static class JobText
     private static string? Schedule(JsonElement job) => job.Text("cron") is { } cron ? $"{cron} ({job.Cell("timeZone")})" : null;
 
     private static string? Next(JsonElement job) =>
-        job.Is("deleting") ? "removing" : job.Cell("enabled") == "no" ? "paused" : Time(job.Time("nextRunAt"));
+        job.Is("deleting") ? "removing"
+        : job.Text("failure") is not null ? "failed"
+        : job.Cell("enabled") == "no" ? "paused"
+        : Time(job.Time("nextRunAt"));
 }

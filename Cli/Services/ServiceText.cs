@@ -23,7 +23,8 @@ internal static class ServiceText
     [
         ("service", service.Text("id")),
         ("state", $"{State(service)}, {Serving(service).Count()} of {service.Count("wanted")} healthy"),
-        ("waiting", waitReason),
+        ("problem", service.Text("failure")),
+        ("waiting", service.Text("failure") is null ? waitReason : null),
         .. Task(service),
         ("version", service.Text("version")),
         (service.Field("lastDeployment")?.Field("reverts") is null ? "deployment" : "rollback",
@@ -34,8 +35,8 @@ internal static class ServiceText
 
     public static string Copies(IEnumerable<JsonElement> services)
     {
-        var table = new TextTable("ADDRESS", "STATE", "TASK");
-        foreach (var task in services.SelectMany(service => service.Items("tasks")))
+        var table = new TextTable("ADDRESS", "STATE", "TASK", "COPY");
+        foreach (var task in services.SelectMany(service => service.Items("tasks").OrderBy(task => task.Count("index"))))
         {
             var state = task.Is("stopping") ? "stopping"
                 : task.Cell("state") != "TASK_RUNNING" ? task.Cell("state")["TASK_".Length..].ToLowerInvariant()
@@ -44,7 +45,7 @@ internal static class ServiceText
                 : task.Is("healthy") ? "healthy"
                 : "running";
             var address = Join(":", task.Cell("host"), Join(",", task.Items("ports")))!;
-            table.Add(address, task.Is("outdated") ? $"{state},old" : state, task.Cell("id"));
+            table.Add(address, task.Is("outdated") ? $"{state},old" : state, task.Cell("id"), task.Cell("index"));
         }
 
         return table.RowCount == 0 ? "" : table.Render();
@@ -104,7 +105,8 @@ internal static class ServiceText
         && (task.Is("healthy") || service.Items("healthChecks") is []));
 
     private static string State(JsonElement service) =>
-        service.Items("deployments") is not [] ? "deploying"
+        service.Text("failure") is not null ? "failed"
+        : service.Items("deployments") is not [] ? "deploying"
         : service.Count("instances") == 0 ? "suspended"
         : IsComplete(service) ? "running"
         : Serving(service).Any() ? "degraded"

@@ -2,6 +2,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Log;
 using MesosOrleans.Machines;
 using MesosOrleans.Registrar;
+using MesosOrleans.Services;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Storage;
@@ -81,6 +82,8 @@ internal static class RestoreCommand
     {
         var (draft, codec) = (new RegistryDraft(saved), OfflineRegistry.Records);
         draft.Write([.. codec.Put(saved.Records, RecordKinds.RestoreGrace, true)]);
+        // The service scheduler reads its records as objects. Services may run even if the backup has none.
+        draft.Write([.. codec.Put(saved.Records, new RecordKind<object>(ServiceRecords.Restored.Name), "restored")]);
         foreach (var (id, framework) in codec.GetAll(saved.Records, RecordKinds.Framework))
         {
             framework.Scheduler = Guid.Empty;

@@ -14,6 +14,8 @@ internal sealed class ServicesGrain(
     RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
     ServiceInstruments instruments, ILogger<ServicesGrain> log) : Grain, IServicesGrain, IJobsGrain, IDisposable
 {
+    private const int MaxChangeBytes = RecordSizes.MaxWrite - RecordSizes.MaxBatch;
+
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stop = new();
@@ -58,7 +60,7 @@ internal sealed class ServicesGrain(
 
     public async Task<ServiceEvents> Events(long? after) => _pages.Cut(await _scheduler.Events(after));
 
-    public Task<ServiceResult> Change(ServiceChange change) => Ask(requests => requests.Change(change));
+    public Task<ServiceResult> Change(ServiceChange change) => Ask(requests => requests.Change(change, TooLarge));
 
     public Task<ServiceResult> Kill(ServiceKill kill) => Ask(requests => requests.Kill(kill));
 
@@ -86,6 +88,12 @@ internal sealed class ServicesGrain(
         await _scheduler.Read(); // This fails if another scheduler has taken over.
         return await _scheduler.Ask((machine, _) => machine.Jobs.Read(id));
     }
+
+    /// <summary>A write that the registry refuses would restart the scheduler of all services.</summary>
+    private string? TooLarge(IEnumerable<ServiceDefinition> versions) =>
+        versions.Sum(version => serializer.SerializeToArray(version).LongLength) is > MaxChangeBytes and var bytes
+            ? $"The changed definitions have {bytes >> 20} MiB, and the limit is {MaxChangeBytes >> 20} MiB. Change fewer at a time."
+            : null;
 
     private Task<ServiceResult> Ask(Func<ServiceRequests, ServiceResult> request) =>
         _scheduler.Ask((machine, _) => request(machine.Services.Requests));

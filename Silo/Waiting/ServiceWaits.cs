@@ -13,6 +13,7 @@ internal static class ServiceWaits
     /// <summary>Returns null if the answer depends on the agents.</summary>
     public static WaitExplanation? WithoutAgents(ServiceStatus service, DateTimeOffset now) => service switch
     {
+        _ when (service.Failure ?? service.HoldReason) is { } reason => WaitExplanation.WithoutAgents(true, reason),
         { Queue.DelayedUntil: { } until } when until > now => WaitExplanation.WithoutAgents(
             true, $"the next launch is delayed until {Time(until)}, because a copy has ended{Detail(service.LastFailure?.Task.Message)}"),
         { Queue: not null } or { Wanted: 0, Definition: { EveryAgent: true, Instances: > 0 } } => null,
@@ -26,6 +27,7 @@ internal static class ServiceWaits
     public static WaitExplanation? WithoutAgents(Job job) =>
         job.Active.Where(run => run.State == JobRunState.Waiting).MinBy(run => run.RetryAt ?? default) switch
         {
+            _ when (job.Failure ?? job.HoldReason) is { } reason => WaitExplanation.WithoutAgents(true, reason),
             { RetryAt: { } at } run =>
                 WaitExplanation.WithoutAgents(true, $"run {run.Id} is retried at {Time(at)}, because it failed{Detail(run.Message)}"),
             not null => null,

@@ -13,7 +13,7 @@ public sealed class ServiceCommandTests(LocalCluster cluster) : IClassFixture<Lo
     public async Task A_service_from_flags_runs_and_a_plan_shows_the_difference()
     {
         var run = await Expect(0, "service run --name=web --instances=2", Sleep);
-        Assert.Matches(@"^ADDRESS +STATE +TASK(\n\S+:\d+ +running +web\.\S+){2}$", run.Printed);
+        Assert.Matches(@"^ADDRESS +STATE +TASK +COPY\n\S+:\d+ +running +web\.\S+ +0\n\S+:\d+ +running +web\.\S+ +1$", run.Printed);
 
         var plan = await Expect(0, "service plan --name=web --instances=3", Sleep);
         Assert.Equal("/web: scale\n  ~ /instances: 2 -> 3", plan.Printed);

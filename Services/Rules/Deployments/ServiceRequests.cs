@@ -4,11 +4,13 @@ namespace MesosOrleans.Services;
 internal sealed class ServiceRequests(
     ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access)
 {
-    public ServiceResult Change(ServiceChange change)
+    public ServiceResult Change(ServiceChange change, Func<IEnumerable<ServiceDefinition>, string?>? sizeError = null)
     {
         // Planning changes nothing, so a definition that makes it throw can simply be refused.
         ChangePlan plan = null!;
-        return RuleFailure.Catch(() => (plan = new(table, change)).Result()) is { } reason ? Refusals.Invalid("/", reason) : Start(plan);
+        var error = RuleFailure.Catch(() => (plan = new(table, change)).Result())
+            ?? sizeError?.Invoke(plan.Edits.Where(edit => edit is { Action: not null, After: not null }).Select(edit => edit.After!));
+        return error is null ? Start(plan) : Refusals.Invalid("/", error);
     }
 
     public ServiceResult Kill(ServiceKill kill)

@@ -66,7 +66,7 @@ internal static class JobRules
         if (ScheduleOf(definition) is not { } schedule)
         {
             job = job with { NextRunAt = now + ZoneRetryInterval };
-            return Omit(due, JobRunState.Missed, $"The scheduler's silo lacks the time zone {definition.TimeZone}: install tzdata");
+            return Omit(due, JobRunState.Missed, $"The time zone {definition.TimeZone} is not in this release's tzdata: choose another");
         }
 
         if (job.RestoredAt is { } restored && due <= restored)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Services;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
 
@@ -21,7 +22,8 @@ internal static class LaterEndpoints
         Map(app, "state-summary", "Slaves and frameworks with how many tasks of each state they have.", Summary);
         Map(app, "frameworks", "The frameworks with their tasks and offers as Mesos 1.x shows them.", Frameworks, RegistryFilter.Framework);
         Map(app, "slaves", "The slaves as Mesos 1.x shows them.", Slaves, RegistryFilter.Slave);
-        Map(app, "reservations", "Dynamic reservations and volumes, with their makers and use.", Reservations, RegistryFilter.Slave);
+        Map(app, "reservations", "Dynamic reservations and volumes, with their makers and use.",
+            document => Reservations(document, app.Services.GetRequiredService<IGrainFactory>()), RegistryFilter.Slave);
     }
 
     private static void Map(WebApplication app, string route, string summary, Func<Document, Task> write, RegistryFilter? filter = null)
@@ -68,11 +70,12 @@ internal static class LaterEndpoints
         document.Json.WriteEndArray();
     }
 
-    private static async Task Reservations(Document document)
+    private static async Task Reservations(Document document, IGrainFactory grains)
     {
+        var owners = await VolumeOwners.Read(grains, document.Head.Slaves);
         document.Json.WriteStartObject();
         document.Json.WriteStartArray("reservations");
-        await document.Frameworks.Each(document.Head.Slaves, slave => ReservationRows.Write(document.Json, slave));
+        await document.Frameworks.Each(document.Head.Slaves, slave => ReservationRows.Write(document.Json, slave, owners));
         document.Json.WriteEndArray();
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MesosOrleans.Silo.Services;
 using MesosOrleans.Slaves;
 using MesosOrleans.Wire;
 
@@ -7,7 +8,7 @@ namespace MesosOrleans.Http.Later;
 /// <summary>Writes one agent's entries of <c>/reservations</c>.</summary>
 internal static class ReservationRows
 {
-    public static void Write(Utf8JsonWriter json, SlaveView slave)
+    public static void Write(Utf8JsonWriter json, SlaveView slave, VolumeOwners? owners)
     {
         foreach (var (resource, framework, unusedSince) in slave.Reservations)
         {
@@ -21,6 +22,19 @@ internal static class ReservationRows
             if (unusedSince is not null)
             {
                 json.WriteNumber("unused_since", StateDocuments.Seconds(unusedSince));
+            }
+
+            if (owners?.Find(resource) is { } copy)
+            {
+                json.WriteString("service_id", copy.ServiceId);
+                if (copy.Index is { } index)
+                {
+                    json.WriteNumber("copy_index", index);
+                }
+            }
+            else if (owners is not null && unusedSince is not null && VolumeOwners.IsOfScheduler(resource))
+            {
+                json.WriteBoolean("orphaned", true);
             }
 
             json.WriteMessage("resource", ResourceMessageCodec.Instance, ResourceMessage.Of(resource, ResourceFormat.Both));

@@ -53,9 +53,10 @@ internal sealed class ServiceRow(ServiceStatus status)
 
     public StateLabel State => status switch
     {
+        { Failure: not null } => new("bad", "Failed"),
         _ when Unhealthy > 0 => new("bad", "Unhealthy"),
         { Queue.DelayedUntil: not null } => new("bad", "Failing"),
-        { Queue: not null } or { Wanted: 0, Definition.Instances: > 0 } => new("warn", "Waiting"),
+        { Queue: not null } or { HoldReason: not null } or { Wanted: 0, Definition.Instances: > 0 } => new("warn", "Waiting"),
         { DeploymentId: not null } => new("busy", "Deploying"),
         { Wanted: 0 } => new("past", "Suspended"),
         _ when Ready < status.Wanted => new("warn", "Degraded"),

@@ -41,11 +41,12 @@ public readonly record struct StateLabel(string Kind, string Text)
             JobRunState.Stopped or JobRunState.Skipped => "past",
             _ => "warn",
         },
-        run.State.ToString());
+        run is { OutcomeUnknown: true, EndedAt: not null } ? "Unknown" : run.State.ToString());
 
     internal static StateLabel Of(Job job) => job switch
     {
         { Deleting: true } => new("warn", "Deleting"),
+        { Failure: not null } => new("bad", "Failed"),
         { Active: [.., var run] } => Of(run),
         { Definition.Enabled: false } => new("past", "Paused"),
         { History: [var run, ..] } => Of(run),

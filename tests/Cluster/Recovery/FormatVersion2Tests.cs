@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Tests.Cluster.Machines;
-using MesosOrleans.Tests.Cluster.Marathon;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Postgres;
 using Xunit;

@@ -1,4 +1,3 @@
-using MesosOrleans.Tests.Cluster.Marathon;
 using MesosOrleans.Tests.Cluster.Recovery;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Postgres;

@@ -3,7 +3,6 @@ using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Tests.Cluster.Machines;
-using MesosOrleans.Tests.Cluster.Marathon;
 using MesosOrleans.Tests.Cluster.Operators;
 using MesosOrleans.Tests.Support;
 using Xunit;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MesosOrleans.Tests.Cluster.Marathon;
 using MesosOrleans.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,3 @@
-using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Values;

@@ -16,11 +16,11 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
 
     public JobHarness(JobDefinition definition)
     {
-        Book = new JobBook(this, this);
+        FailOver();
         Change(JobAction.Put, definition, "admin");
     }
 
-    public JobBook Book { get; private set; }
+    public JobBook Book { get; private set; } = null!;
 
     public Job? Stored { get; private set; }
 
@@ -42,7 +42,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
 
     public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) => new[] { Stored }.OfType<T>().ToDictionary(_ => Hourly.Id);
 
-    public void FailOver() => Book = new JobBook(this, this);
+    public void FailOver() => Book = new JobBook(this, this, new(this, new(_now, Random.Shared)));
 
     public ServiceRefusal? Change(JobAction action, JobDefinition? definition = null, string? principal = null)
     {

@@ -97,7 +97,7 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     public void FailOver(int seconds = 0)
     {
         Now = Now.AddSeconds(seconds);
-        Turn(turn => Book = new(this, this, "scheduler", turn));
+        Turn(turn => Book = new(this, this, "scheduler", new(this, turn), turn));
         Running.ForEach(task => Report(task, TaskState.Running));
     }
 
@@ -118,7 +118,11 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
             var pools = Book.WantedRoles.Any() ? Agents.Values.Select(Offer).ToList() : [];
             Turn(turn =>
             {
-                Book.Observe(new AgentFacts([.. Draining], [], Book.NeedsAgents ? Agents.ToDictionary() : null));
+                Book.Observe(new AgentFacts([.. Draining], [], Book.NeedsAgents ? Agents.ToDictionary() : null)
+                {
+                    AskedAt = Now,
+                    OverQuota = [],
+                });
                 pools.ForEach(pool => Book.Offer(pool, turn));
             });
             pools.SelectMany(pool => pool.Launches).ToList().ForEach(Launch);

@@ -2,13 +2,11 @@ using System.Net;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
 using MesosOrleans.Authentication;
-using MesosOrleans.Tests.Support;
-using Xunit;
 
-namespace MesosOrleans.Tests.Cluster.Marathon;
+namespace MesosOrleans.Tests.Support;
 
 /// <summary>Calls one silo's <c>/v2</c>. Bodies are written with single quotes.</summary>
-internal sealed class MarathonClient(string silo, params (string Name, string Value)[] headers)
+public sealed class MarathonClient(string silo, params (string Name, string Value)[] headers)
 {
     public static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(3) };
 
@@ -26,7 +24,8 @@ internal sealed class MarathonClient(string silo, params (string Name, string Va
     {
         using var response = await Send(request, body);
         var text = await response.Content.ReadAsStringAsync();
-        Assert.True(status == (int)response.StatusCode, $"{request}: expected {status}, got {(int)response.StatusCode} {text}");
+        if (status != (int)response.StatusCode)
+            throw new InvalidOperationException($"{request}: expected {status}, got {(int)response.StatusCode} {text}");
         return response.Content.Headers.ContentType?.MediaType == "application/json" ? JsonNode.Parse(text)! : text;
     }
 
@@ -39,8 +38,7 @@ internal sealed class MarathonClient(string silo, params (string Name, string Va
     public async Task<JsonNode> Ends(string id, string state = "succeeded")
     {
         var deployment = await Until($"deployments/{id}", one => (string?)one["state"] != "running");
-        Assert.True(state == (string?)deployment["state"], deployment.ToJsonString());
-        return deployment;
+        return state == (string?)deployment["state"] ? deployment : throw new InvalidOperationException($"not {state}: {deployment}");
     }
 
     public async Task<JsonNode> Until(string path, Func<JsonNode, bool> condition)

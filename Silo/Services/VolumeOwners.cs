@@ -1,0 +1,30 @@
+using MesosOrleans.Frameworks;
+using MesosOrleans.Services;
+using MesosOrleans.Slaves;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Silo.Services;
+
+/// <summary>Says which copy owns each volume that the service scheduler has made.</summary>
+internal sealed class VolumeOwners(ServicesView view)
+{
+    private readonly ILookup<string?, ServiceTask> _copies = view.Services
+        .SelectMany(service => service.Tasks.Concat(service.Stopping).Concat(service.Reserved)).ToLookup(string? (copy) => copy.InstanceId);
+
+    public static bool IsOfScheduler(Resource resource) => resource.Disk?.Persistence?.Principal == HostedFramework.Principal;
+
+    /// <summary>Returns null if there are no such volumes, or if the scheduler does not answer and so the owners are unknown.</summary>
+    public static async Task<VolumeOwners?> Read(IGrainFactory grains, IEnumerable<SlaveView> agents)
+    {
+        try
+        {
+            return agents.Any(agent => agent.Total.Volumes.List.Any(IsOfScheduler)) ? new(await grains.Services().ReadAll()) : null;
+        }
+        catch (Exception e) when (e is ServicesUnavailableException or TimeoutException or OrleansException)
+        {
+            return null;
+        }
+    }
+
+    public ServiceTask? Find(Resource volume) => _copies[VolumeMatcher.OwnerOf(volume)].FirstOrDefault();
+}
