@@ -55,9 +55,8 @@ internal sealed class SchedulerMachine
     public void Decide(Turn turn)
     {
         Array.ForEach(_workloads, workload => workload.Advance(turn));
-        var offers = Session.Offers.Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
-        Session.KeepsOffers = Services.WaitsForMore(offers);
-        foreach (var workload in Session.KeepsOffers || offers.Count == 0 ? [] : _workloads)
+        var offers = Session.OffersToMatch(turn).Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
+        foreach (var workload in offers.Count == 0 ? [] : _workloads)
         {
             offers.ForEach(offer => workload.Offer(offer, turn));
             workload.Advance(turn);

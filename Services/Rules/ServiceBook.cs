@@ -18,7 +18,6 @@ internal sealed class ServiceBook : IWorkload
     private readonly HealthRules _health;
     private readonly Recovery _recovery;
     private readonly OrphanVolumes _orphans;
-    private readonly OfferGathering _gathering;
     private readonly DeploymentRules _deployments;
     private readonly Func<LaunchRound> _newRound;
     private readonly List<OfferPool> _offers = [];
@@ -33,7 +32,6 @@ internal sealed class ServiceBook : IWorkload
         _copies = new(_table, _releases);
         _health = new(_table, _copies);
         _orphans = new(_table, stored, _copies, _releases, principal);
-        _gathering = new(_table, _agents);
         _deployments = new(_table);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         Requests = new(_table, _deployments, _copies, _orphans, access);
@@ -47,10 +45,10 @@ internal sealed class ServiceBook : IWorkload
 
     public bool IsEmpty => _table.Services.Count == 0;
 
-    public bool NeedsAgents => _onEveryAgent.Count > 0 || _gathering.NeedsAgents || _table.InDoubt.Count > 0;
+    public bool NeedsAgents => _onEveryAgent.Count > 0 || NeedsCandidates || _table.InDoubt.Count > 0;
 
     /// <summary>An update stops a copy ahead of its replacement only while the role is within its quota.</summary>
-    public bool NeedsQuota => _updating.Count > 0;
+    public bool NeedsQuota => _updating.Count > 0 || NeedsCandidates;
 
     public IEnumerable<string> AgentsToInspect => _orphans.Unverified.DistinctBy(record => record.Task.AgentId).SelectMany(record =>
         _agents.IsListed(record.Task.AgentId) ? [record.Task.AgentId] : _agents.At(record.Task.Host, record.AgentPort));
@@ -69,7 +67,9 @@ internal sealed class ServiceBook : IWorkload
     public IEnumerable<(TaskId Task, SlaveId Agent)> Tasks =>
         _table.Copies.Values.Where(copy => !copy.HasEnded).Select(copy => (new TaskId(copy.Task.Id), new SlaveId(copy.Task.AgentId)));
 
-    public DateTimeOffset? NextWake => new[] { _table.NextWake, _gathering.Until > _table.Now ? _gathering.Until : null }.Min();
+    public DateTimeOffset? NextWake => _table.NextWake;
+
+    private bool NeedsCandidates => _table.Waiting.Any(service => service.SpreadWait is { Expected: null });
 
     /// <summary>All calls until <see cref="Publish"/> belong to this turn.</summary>
     public void Begin(Turn turn) => _table.Turn = turn;
@@ -91,12 +91,10 @@ internal sealed class ServiceBook : IWorkload
 
     public void Offer(OfferPool offer, Turn turn) => _offers.Add(offer);
 
-    /// <summary>True if the offers should be kept for a later turn.</summary>
-    public bool WaitsForMore(IReadOnlyCollection<OfferPool> offers) => _gathering.Waits(offers, Guard);
-
     public void Observe(AgentFacts facts)
     {
         _replansAll |= _agents.Observe(facts, watchesAll: _onEveryAgent.Count > 0, _table.Now);
+        _table.Turn.RetriesKeptOffers |= _agents.IsKnown && NeedsCandidates;
         _updating.ToList().ForEach(_table.Touch);
         foreach (var agent in facts.Inspected)
         {
@@ -244,6 +242,11 @@ internal sealed class ServiceBook : IWorkload
             && old.Count >= demand.Count && old.NeedRoom.Count >= demand.NeedRoom.Count));
         (service.Demands, service.Queue, service.Wanted) = (result.Launches, result.Queue, result.Wanted);
         _ = service.Demands.Count > 0 ? _table.Waiting.Add(service) : _table.Waiting.Remove(service);
+        if (service.SpreadWait is { Until: { } until } wait && _table.IsDue(service, until))
+        {
+            wait.EndPeriod();
+            _table.Turn.Revive |= _agents.HasLimit(service.Definition.Task.Role);
+        }
     }
 
     /// <summary>A deletion can be undone until its deployment has ended, so the volumes go only then.</summary>

@@ -30,6 +30,9 @@ internal sealed record AgentFacts(
     /// <summary>The roles that use more than their limit, and so would not get back what they free. Null unless asked for.</summary>
     public ImmutableHashSet<string>? OverQuota { get; init; }
 
+    /// <summary>The roles that have a limit. Null unless asked for.</summary>
+    public ImmutableHashSet<string>? Limited { get; init; }
+
     public static AgentFacts Of(
         AllocationOrders orders, IEnumerable<SlaveInfo>? agents, Func<SlaveId, bool> isUnreachable, IEnumerable<SlaveView> views,
         UsageReport? usage)
@@ -41,6 +44,7 @@ internal sealed record AgentFacts(
         {
             Unreachable = [.. byOutage?[true] ?? []],
             Inspected = [.. views.Where(view => view.Connected)],
+            Limited = usage?.Roles.Where(role => role.Value.Quota.Limits.Count > 0).Select(role => role.Key).ToImmutableHashSet(),
             OverQuota = usage?.Roles
                 .Where(role => role.Value.Quota.Limits.Any(limit => role.Value.Consumed.GetValueOrDefault(limit.Key) > limit.Value))
                 .Select(role => role.Key).ToImmutableHashSet(),

@@ -32,18 +32,21 @@ internal sealed class FrameworkSession(
 
     public string? FrameworkId { get; private set; } = frameworkId;
 
-    /// <summary>Set in a turn whose offers stay unanswered until a later one.</summary>
-    public bool KeepsOffers { get; set; }
-
-    public DateTimeOffset? NextWake => _retryAt ?? new[] { _reviveAt, _reconcileAt }.Min();
-
-    public IReadOnlyCollection<OfferPool> Offers => _offers.Values;
+    public DateTimeOffset? NextWake => _retryAt ?? new[] { _reviveAt, _reconcileAt, _offers.Values.Min(pool => pool.KeptUntil) }.Min();
 
     private IEnumerable<string> NeededRoles => workloads.SelectMany(workload => workload.Roles).Distinct().Where(settings.HasRole);
 
     /// <summary>Even without services, a registered framework must kill the tasks that return from a partition.</summary>
     public bool MustSubscribe(DateTimeOffset now) => recovery.Hold is null
         && (_retryAt is { } retry ? retry <= now : (FrameworkId is not null && _roles.Count == 0) || !NeededRoles.All(_roles.Contains));
+
+    /// <summary>The new offers, and the kept ones that are due.</summary>
+    public List<OfferPool> OffersToMatch(Turn turn)
+    {
+        _offers.Values.Where(pool => pool.KeptUntil is { } until && (until <= turn.Now || turn.RetriesKeptOffers)).ToList()
+            .ForEach(pool => Add(pool.Offer, turn));
+        return [.. _offers.Values.Where(pool => pool.KeptUntil is null)];
+    }
 
     /// <summary>Asks about all tasks soon, once there is a subscription.</summary>
     public void ReconcileSoon(Turn turn) => _reconcileAt = _reconcileAt is null ? null : turn.Now;
@@ -62,8 +65,7 @@ internal sealed class FrameworkSession(
             Answer(driver, turn);
             Reconcile(driver, turn.Now);
         }
-
-        if (!KeepsOffers)
+        else
         {
             _offers.Clear();
         }
@@ -89,8 +91,7 @@ internal sealed class FrameworkSession(
             case SchedulerEvent.OffersMade made:
                 foreach (var offer in made.Offers)
                 {
-                    _offers[offer.Id] =
-                        new(offer, turn.Random) { IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now) };
+                    Add(offer, turn);
                 }
 
                 break;
@@ -117,6 +118,9 @@ internal sealed class FrameworkSession(
                 break;
         }
     }
+
+    private void Add(Offer offer, Turn turn) =>
+        _offers[offer.Id] = new(offer, turn.Random) { IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now) };
 
     private FrameworkInfo Subscribe()
     {
@@ -148,10 +152,13 @@ internal sealed class FrameworkSession(
             _offeredRoles.ExceptWith(idle);
         }
 
-        foreach (var pool in KeepsOffers ? [] : Offers)
+        var answered = _offers.Values
+            .Where(pool => pool.KeptUntil is null || pool.IsUsed || pool.YieldsQuota || !wanted.Contains(pool.Offer.Role)).ToList();
+        foreach (var pool in answered)
         {
+            _offers.Remove(pool.Offer.Id);
             // After a launch, a filter on the rest would also hide the same amount when a task frees it.
-            var filters = pool.Launches.Count + pool.Operations.Count == 0 ? Declined : Filters.None;
+            var filters = pool.YieldsQuota ? Filters.Default : pool.IsUsed ? Filters.None : Declined;
             scheduler.Accept(pool.Offer, [.. pool.Operations, OfferOperation.Launch(pool.Launches)], filters);
         }
 
@@ -159,7 +166,7 @@ internal sealed class FrameworkSession(
         _kills.ForEach(scheduler.Kill);
         _kills.Clear();
         _updates.FindAll(update => !update.Status.IsReconciliation).ForEach(scheduler.Acknowledge);
-        _offersSinceRevive += KeepsOffers ? 0 : _offers.Count;
+        _offersSinceRevive += answered.Count;
         var pause = Math.Clamp(RevivePausePerOffer.Ticks * _offersSinceRevive, RevivePause.Ticks, RevivePauseMax.Ticks);
         var needsRevive = wanted.Count > 0 && (turn.Revive || _reviveAt is not null || !wanted.SetEquals(_offeredRoles));
         _reviveAt = needsRevive ? _revivedAt.AddTicks(pause) : null;

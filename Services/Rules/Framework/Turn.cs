@@ -20,6 +20,9 @@ internal sealed class Turn(DateTimeOffset now, Random random)
     /// <summary>Set when there is something new to launch, so that declined resources are offered again.</summary>
     public bool Revive { get; set; }
 
+    /// <summary>Set when the offers that earlier turns have kept should be matched again. <see cref="Revive"/> implies it.</summary>
+    public bool RetriesKeptOffers { get => field || Revive; set; }
+
     /// <summary>Set when the turn drops something that a successor of this scheduler might know.</summary>
     public bool NeedsFence { get; set; }
 

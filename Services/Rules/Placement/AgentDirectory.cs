@@ -6,6 +6,8 @@ namespace MesosOrleans.Services;
 /// <summary>Knows which agents copies must leave, and which agents a service on every agent needs.</summary>
 internal sealed class AgentDirectory
 {
+    private const int SpareCandidates = 64;
+
     private static readonly TimeSpan MaintenanceNotice = TimeSpan.FromMinutes(5);
 
     /// <summary>Inverse offers repeat while an agent is scheduled, and nothing says that it no longer is.</summary>
@@ -13,6 +15,10 @@ internal sealed class AgentDirectory
 
     private readonly Dictionary<string, DateTimeOffset> _scheduled = [];
     private AgentFacts _facts = new([], [], null);
+    private IEnumerable<string> _limited = [];
+    private List<(string Id, Resources Size, AgentPlace Place)>? _byZone;
+
+    public bool IsKnown => _facts is { Agents: not null, OverQuota: not null };
 
     public static bool IsNear(Unavailability? window, DateTimeOffset now) =>
         window is not null && window.StartsAt <= now + MaintenanceNotice && !(window.EndsAt <= now);
@@ -23,7 +29,7 @@ internal sealed class AgentDirectory
         var expired = _scheduled.Where(pair => pair.Value < now).ToList();
         expired.ForEach(pair => _scheduled.Remove(pair.Key));
         var before = _facts;
-        _facts = facts with { Inspected = [] };
+        (_facts, _byZone, _limited) = (facts with { Inspected = [] }, null, facts.Limited ?? _limited);
 
         // A list that merely comes and goes with the scheduler's needs is no reason to plan every service.
         var comparable = watchesAll ? before : before with { Agents = facts.Agents };
@@ -57,19 +63,33 @@ internal sealed class AgentDirectory
         return _facts.OverQuota is { } over && !_facts.Deactivated.Contains(copy.Task.AgentId) && task.Role == copy.Task.Role
             && (copy.HasVolumes || copy.Resources.Unreserved.Cpus == 0
                 || !over.Any(role => role == task.Role || Reservation.IsBelow(task.Role, role)))
-            && (copy.HasVolumes || task.Constraints.All(constraint => Constraints.Fits(constraint, copy.Place, [])))
+            && (copy.HasVolumes || task.Constraints.All(SurelyFits))
             && copy.Resources.Where(entry => !entry.IsVolume && (copy.HasVolumes || OfferMatcher.MayUse(task, entry))).Flatten()
                 .Contains(OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort)));
+
+        // A new constraint that counts copies may allow only some of the places that are in use.
+        bool SurelyFits(PlacementConstraint constraint) => Constraints.Fits(constraint, copy.Place, [])
+            && (copy.Definition.Task.Constraints.Contains(constraint)
+                || constraint.Operator is ConstraintOperator.Is or ConstraintOperator.Like or ConstraintOperator.Unlike);
     }
 
     public bool IsDeactivated(string agent) => _facts.Deactivated.Contains(agent);
 
-    /// <summary>The agents that could take a copy if they had room, or null if the agents are not known.</summary>
-    public IEnumerable<(string Id, AgentPlace Place)>? Candidates(LaunchDemand demand) => _facts.Agents
-        ?.Where(pair => pair.Value.Checkpoint && !IsDeactivated(pair.Key) && !IsLeaving(pair.Key, pair.Value.Hostname, demand.Definition)
-            && OfferMatcher.Shortage(demand.Definition.Task, pair.Value.Resources.AllocatableTo(demand.Definition.Task.Role)) is null)
-        .Select(pair => (pair.Key, Place: new AgentPlace(pair.Value.Hostname, pair.Value.Attributes)))
-        .Where(agent => demand.Definition.Task.Constraints.All(constraint => Constraints.Fits(constraint, agent.Place, [])));
+    public bool HasLimit(string role) => _limited.Any(other => other == role || Reservation.IsBelow(role, other));
+
+    /// <summary>Enough of the agents that could take a copy if they had room, or null if the agents are not known.</summary>
+    public Dictionary<string, AgentPlace>? Candidates(ServiceDefinition service)
+    {
+        // The zones take turns, so that a short list has them all.
+        _byZone ??= (IsKnown ? _facts.Agents : null)?.Where(pair => pair.Value.Checkpoint && !IsDeactivated(pair.Key))
+            .Select(pair => (pair.Key, pair.Value.Resources, Place: new AgentPlace(pair.Value.Hostname, pair.Value.Attributes)))
+            .GroupBy(agent => Spread.ZoneOf(agent.Place)).SelectMany(zone => zone.Index()).OrderBy(one => one.Index)
+            .Select(one => one.Item).ToList();
+        return _byZone?.Where(agent => !IsLeaving(agent.Id, agent.Place.Host, service)
+                && service.Task.Constraints.All(constraint => Constraints.Fits(constraint, agent.Place, []))
+                && OfferMatcher.Shortage(service.Task, agent.Size.AllocatableTo(service.Task.Role)) is null)
+            .Take(SpareCandidates + Math.Min(service.Instances, _byZone.Count)).ToDictionary(agent => agent.Id, agent => agent.Place);
+    }
 
     /// <summary>The reachable agents that have this host name and port, and so may be the same agent under a new ID.</summary>
     public IEnumerable<string> At(string host, int? port) =>

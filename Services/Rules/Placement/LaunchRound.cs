@@ -15,10 +15,10 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             .ToLookup(demand => demand.Definition.Task is var task ? (task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus) : default);
         foreach (var shape in shapes)
         {
-            var (fitting, lacks) = (pools.ToList(), new Dictionary<OfferMismatch, int>());
+            var (fitting, lacks, tooSmall) = (pools.ToList(), new Dictionary<OfferMismatch, int>(), new List<OfferPool>());
             foreach (var demand in shape.Where(demand => demand.Count > 0))
             {
-                guard(demand.Service, () => Place(demand, fitting, lacks));
+                guard(demand.Service, () => Place(demand, fitting, lacks, tooSmall));
             }
         }
 
@@ -30,26 +30,27 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         table.Turn.Revive |= _launches == LaunchesMax;
     }
 
-    private void Place(LaunchDemand demand, List<OfferPool> fitting, Dictionary<OfferMismatch, int> lacks)
+    private void Place(LaunchDemand demand, List<OfferPool> fitting, Dictionary<OfferMismatch, int> lacks, List<OfferPool> tooSmall)
     {
-        var (task, spread) = (demand.Definition.Task, new Spread(demand));
+        var (task, refused) = (demand.Definition.Task, new Dictionary<OfferPool, OfferMismatch>());
+        tooSmall.AddRange(fitting.Where(pool => Lack(pool) is not (null or OfferMismatch.UnfulfilledRole)));
         fitting.RemoveAll(pool => Lack(pool) is { } lack && (lacks[lack] = lacks.GetValueOrDefault(lack) + 1) > 0);
-        var (open, refused) = (fitting.ToList(), new Dictionary<OfferPool, OfferMismatch>());
-        while (demand.Count > 0 && _launches < LaunchesMax
-            && open.MinBy(pool => (spread.RankOf(pool.Offer.SlaveId.Value, pool.Place), -pool.Left.Cpus)) is { } best)
+        var choice = new OfferChoice(table, agents, demand, fitting, tooSmall);
+        while (demand.Count > 0 && _launches < LaunchesMax && choice.Best() is { } best)
         {
-            if (TryLaunch(demand, best, out var why) is not { } copy)
+            if (TryLaunch(demand, best, choice, out var why) is { } copy)
             {
-                open.Remove(best);
-                refused[best] = why;
-                continue;
+                table.Raise(ServiceEventType.StatusUpdate, copy);
+                choice.Took(best);
+                _launches++;
             }
-
-            table.Raise(ServiceEventType.StatusUpdate, copy);
-            spread.Add(copy.Task.AgentId, copy.Place);
-            _launches++;
+            else if (choice.Refuse(best, why))
+            {
+                refused[best] = why;
+            }
         }
 
+        choice.KeepDeferred();
         foreach (var (why, count) in lacks.Concat(refused.CountBy(pair => pair.Value)))
         {
             Decline(demand, why, count);
@@ -85,18 +86,19 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         : demand.Agents is { } open ? open.Contains(pool.Offer.SlaveId.Value) ? null : OfferMismatch.UnfulfilledConstraint
         : OfferMatcher.Objection(demand.Definition.Task, pool, peers);
 
-    private CopyState? TryLaunch(LaunchDemand demand, OfferPool pool, out OfferMismatch why)
+    private CopyState? TryLaunch(LaunchDemand demand, OfferPool pool, OfferChoice choice, out OfferMismatch why)
     {
         var (service, agent) = (demand.Definition, pool.Offer.SlaveId.Value);
         if (!service.Volumes.IsEmpty)
         {
-            return TryLaunchResident(demand, pool, out why);
+            return TryLaunchResident(demand, pool, choice, out why);
         }
 
         var objection = Objection(demand, pool, demand.Peers);
         why = objection ?? default;
         if (objection is not null
-            || OfferMatcher.Pick(service.Task, pool, default, OfferMatcher.Usable(service.Task, pool), out why) is not { } placement)
+            || OfferMatcher.Pick(service.Task, pool, default, OfferMatcher.Usable(service.Task, pool), out why) is not { } placement
+            || choice.Defers(pool))
         {
             return null;
         }
@@ -114,7 +116,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
     }
 
     /// <summary>A copy returns to its volumes whatever the constraints say. Only a number that has no volumes gets new ones.</summary>
-    private CopyState? TryLaunchResident(LaunchDemand demand, OfferPool pool, out OfferMismatch why)
+    private CopyState? TryLaunchResident(LaunchDemand demand, OfferPool pool, OfferChoice choice, out OfferMismatch why)
     {
         var (service, agent) = (demand.Definition, pool.Offer.SlaveId.Value);
         var all = demand.Service.Copies.Where(copy => !copy.Record.IsWiped).ToList();
@@ -147,7 +149,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         }
 
         var instance = InstanceIds.New(service.Id, number, table.Turn);
-        return VolumeMatcher.Match(service, instance, mayCreate: true, pool, principal, out why) is { } placement
+        return !choice.Defers(pool) && VolumeMatcher.Match(service, instance, mayCreate: true, pool, principal, out why) is { } placement
             ? Launch(demand, pool, placement, instance, number, null)
             : null;
     }

@@ -16,6 +16,14 @@ internal sealed class OfferPool(Offer offer, Random random)
     /// <summary>The agent's scheduled maintenance is near or under way.</summary>
     public bool IsInMaintenance { get; init; }
 
+    /// <summary>A service would take this offer at that time, unless it gets one that spreads its copies better.</summary>
+    public DateTimeOffset? KeptUntil { get; set; }
+
+    /// <summary>The rest should go back for a while, so that the role's quota has room for an offer from another agent.</summary>
+    public bool YieldsQuota { get; set; }
+
+    public bool IsUsed => Launches.Count + Operations.Count > 0;
+
     public Resources Left { get; private set; } = offer.Resources;
 
     /// <summary>These are applied before the launches.</summary>

@@ -29,6 +29,11 @@ internal sealed class ServiceState(string id)
 
     public LaunchQueue? Queue { get; set; }
 
+    /// <summary>Each time that copies begin to queue, the service may wait anew.</summary>
+    public SpreadWait? SpreadWait => field = Queue is null || Definition is { EveryAgent: true } or { Instances: < 2 } ? null
+        : field?.QueuedAt == Queue.Since ? field
+        : new(Queue.Since);
+
     public int Wanted { get; set; }
 
     public DateTimeOffset? WakeAt { get; set; }

@@ -1,0 +1,99 @@
+namespace MesosOrleans.Services;
+
+/// <summary>Chooses among one turn's offers for one demand, and defers those of agents that have their share.</summary>
+internal sealed class OfferChoice
+{
+    private readonly ServiceTable _table;
+    private readonly AgentDirectory _agents;
+    private readonly LaunchDemand _demand;
+    private readonly SpreadWait? _wait;
+    private readonly List<OfferPool> _open, _deferred = [];
+
+    /// <summary>A limit cuts offers. So a small offer does not show that its agent is full, and a kept one prevents others.</summary>
+    private readonly bool _hasLimit;
+
+    private bool _hasChanged;
+
+    public OfferChoice(ServiceTable table, AgentDirectory agents, LaunchDemand demand, List<OfferPool> fitting, List<OfferPool> tooSmall)
+    {
+        (_table, _agents, _demand, _open) = (table, agents, demand, [.. fitting]);
+        (_wait, _hasLimit) = (demand.Service.SpreadWait, agents.HasLimit(demand.Definition.Task.Role));
+        _wait?.Expected ??= agents.Candidates(demand.Definition);
+        if (!_hasLimit && _wait?.Expected is { Count: > 0 } expected)
+        {
+            tooSmall.ForEach(pool => expected.Remove(pool.Offer.SlaveId.Value));
+        }
+    }
+
+    private Spread Spread => field ??= NewSpread();
+
+    public OfferPool? Best()
+    {
+        if (_open.Count == 0 && _hasChanged)
+        {
+            _open.AddRange(_deferred);
+            _deferred.Clear();
+            _hasChanged = false;
+        }
+
+        return _open.MinBy(pool => (Spread.RankOf(pool.Offer.SlaveId.Value, pool.Place), -pool.Left.Cpus));
+    }
+
+    /// <summary>Call this before a copy takes a new place.</summary>
+    public bool Defers(OfferPool pool)
+    {
+        if (_wait is null || (_wait.Expected is not null && Spread.IsWithinShare(pool.Offer.SlaveId.Value, pool.Place, _demand.Count)))
+        {
+            return false;
+        }
+
+        _deferred.Add(pool);
+        return _open.Remove(pool);
+    }
+
+    public void Took(OfferPool pool)
+    {
+        Spread.Add(pool.Offer.SlaveId.Value, pool.Place);
+        _hasChanged = true;
+        if (_hasLimit)
+        {
+            _wait?.Prolong(_table.Now);
+        }
+    }
+
+    /// <summary>Returns false if the offer was only deferred.</summary>
+    public bool Refuse(OfferPool pool, OfferMismatch why)
+    {
+        var wasOpen = _open.Remove(pool);
+        var isFinal = !_hasLimit || why is OfferMismatch.UnfulfilledConstraint or OfferMismatch.AgentMaintenance;
+        if (wasOpen && isFinal && _wait?.Expected?.Remove(pool.Offer.SlaveId.Value) == true)
+        {
+            Spread.Expect(pool.Offer.SlaveId.Value, pool.Place, -1);
+            _hasChanged = true;
+        }
+
+        return wasOpen;
+    }
+
+    public void KeepDeferred()
+    {
+        foreach (var pool in _demand.Count > 0 ? _deferred : [])
+        {
+            var until = _wait!.Defer(pool, _table.Now);
+            _table.Wake(_demand.Service, until);
+            pool.YieldsQuota |= _hasLimit && _wait.Expected is not null;
+            pool.KeptUntil = pool.KeptUntil < until ? pool.KeptUntil : until;
+        }
+    }
+
+    private Spread NewSpread()
+    {
+        var spread = new Spread(_demand, _agents);
+        foreach (var (agent, place) in _wait?.Expected ?? [])
+        {
+            spread.Expect(agent, place, 1);
+        }
+
+        return spread;
+    }
+}
