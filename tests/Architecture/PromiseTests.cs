@@ -8,8 +8,6 @@ namespace MesosOrleans.Tests.Architecture;
 /// <summary>Checks that <c>./test</c>, without <c>--long</c>, tests each invariant and core promise with real processes.</summary>
 public sealed partial class PromiseTests
 {
-    private static readonly string[] ExemptInvariants = ["11", "12"];
-
     private static readonly string[] Promises =
     [
         "agent lost while the masters are down", "removal limit", "strict registry", "agent recovery",
@@ -29,7 +27,7 @@ public sealed partial class PromiseTests
         var invariants = ItemNumber().Matches(section).Select(match => match.Value).ToList();
 
         Assert.NotEmpty(invariants);
-        Assert.Empty(invariants.Except(ExemptInvariants).Except(Covered["Invariant"].Select(value => value.Split(' ')[0])));
+        Assert.Empty(invariants.Except(Covered["Invariant"].Select(value => value.Split(' ')[0])));
     }
 
     [Fact]

@@ -112,6 +112,10 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
         return service.Queue is { DelayedUntil: null } queue && result.IsDue(queue.Since + time);
     }
 
+    /// <summary>The room that a stopped copy frees is for the new version first, or old copies would stop and start for ever.</summary>
+    private bool IsStuck() =>
+        HasFoundNoRoomFor(StuckAfter) && result.IsDue(service.Progress.At + StuckAfter) && !_planned.Exists(copy => copy.IsStopping);
+
     private RolloutLimits Limits(int wanted)
     {
         var limits = RolloutLimits.Of(wanted, target.Update, _isInPlace);
@@ -126,7 +130,7 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
     private int FallbackCount(RolloutLimits limits, int available)
     {
         var count = _fallback is null ? 0
-            : HasFoundNoRoomFor(StuckAfter) && !service.Backoffs.ContainsKey(target.ConfigVersion)
+            : IsStuck() && !service.Backoffs.ContainsKey(target.ConfigVersion)
                 ? Math.Max(limits.Keep - available, limits.Wanted - _planned.Count(Stays))
             : available == 0 || service.Backoffs.ContainsKey(target.ConfigVersion) ? limits.Keep - available
             : 0;

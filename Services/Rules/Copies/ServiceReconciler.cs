@@ -39,10 +39,13 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
             return Plan(target, target.Instances, all);
         }
 
-        var isCanary = all.ToLookup(copy => copy.Task.ConfigVersion == target.ConfigVersion);
-        Plan(canaryBase, target.Instances, [.. isCanary[false]]);
+        // A restore can find more new copies than there may be canaries. The old version replaces those within its limits.
+        var updated = InKeepOrder(all.Where(copy => copy.IsLive && copy.Task.ConfigVersion == target.ConfigVersion), target);
         var numbers = CopyNumbers.Choose(
-            Math.Min(target.Update.Canaries, target.Instances), (result.Numbers ?? service.Numbers).All.Take(service.Copies.Count));
+            Math.Min(target.Update.Canaries, target.Instances),
+            updated.Select(copy => copy.Number).Concat(service.Numbers.All.Take(service.Copies.Count)));
+        var isCanary = all.ToLookup(copy => copy.Task.ConfigVersion == target.ConfigVersion && numbers.Contains(copy.Number));
+        Plan(canaryBase, target.Instances, [.. isCanary[false]]);
         return new Rollout(service, target, agents, result).Plan([.. isCanary[true]], numbers);
     }
 
@@ -86,7 +89,8 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
     private CopyNumbers Resize(ServiceDefinition target, int wanted, List<CopyState> all)
     {
         var numbers = service.Numbers;
-        if (numbers.Count == wanted)
+        // A copy without data that runs under another number is better than a number whose copy is missing.
+        if (numbers.Count == wanted && !all.Exists(copy => copy is { IsLive: true, HasVolumes: false } && !numbers.Contains(copy.Number)))
         {
             return numbers;
         }
@@ -99,7 +103,7 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
         return result.Numbers = CopyNumbers.Choose(wanted, ranked.Select(copy => copy.Number));
     }
 
-    /// <summary>Healthy copies come first, then those that keep GROUP_BY even, and then the lowest numbers or the newest tasks.</summary>
+    /// <summary>Healthy copies come first, then those that keep GROUP_BY even, and then those that killSelection spares.</summary>
     private static IEnumerable<CopyState> InKeepOrder(IEnumerable<CopyState> all, ServiceDefinition target)
     {
         var field = target.Task.Constraints.FirstOrDefault(constraint => constraint.Operator == ConstraintOperator.GroupBy)?.Field;
@@ -107,6 +111,6 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
             .OrderBy(one => (one.Item.Record.HealthySince is null, one.Item.Task.State != TaskState.Running, one.Index, Rank(one.Item)))
             .Select(one => one.Item);
 
-        long Rank(CopyState copy) => target.KillOldestFirst ? -(copy.Task.StartedAt ?? copy.Task.StagedAt).UtcTicks : copy.Number;
+        (long, int) Rank(CopyState copy) => (copy.Task.StagedAt.UtcTicks * (target.KillOldestFirst ? -1 : 1), copy.Number);
     }
 }

@@ -245,7 +245,8 @@ internal sealed class JobBook : IWorkload
         Index(job, turn.Now);
         job = _jobs[id];
         turn.Revive |= _launchable.Contains(id);
-        if (job is { Deleting: true, Active: [] })
+        // After a restore, a removed job stays until its unknown runs have been found.
+        if (job is { Deleting: true, Active: [] } && _recovery.ExclusiveHold is null)
         {
             _jobs.Remove(id);
             _wakes.Remove(id);
@@ -274,7 +275,7 @@ internal sealed class JobBook : IWorkload
         }
 
         DateTimeOffset? wake = null;
-        var failure = job.Failure ?? RuleFailure.Catch(() => wake = JobRules.NextWake(job));
+        var failure = job.Failure ?? RuleFailure.Catch(() => wake = job is { Deleting: true, Active: [] } ? now : JobRules.NextWake(job));
         _jobs[id] = failure == job.Failure ? job : job with { Failure = failure };
         _ = failure is null && JobRules.NextToLaunch(job) is not null ? _launchable.Add(id) : _launchable.Remove(id);
         _ = job.Active.Any(run => run.State == JobRunState.Unreachable) ? _unreachable.Add(id) : _unreachable.Remove(id);

@@ -86,7 +86,10 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
 
     /// <summary>For each volume, the IDs of the tasks that have used it.</summary>
     private string[][] Volumes() =>
-        [.. Directory.GetFiles($"{_site.Folder}/agent/volumes", "writers", SearchOption.AllDirectories).Order().Select(File.ReadAllLines)];
+    [
+        .. Directory.GetFiles($"{_site.Folder}/agent/volumes/roles", "writers", SearchOption.AllDirectories).Order()
+            .Select(File.ReadAllLines),
+    ];
 
     /// <summary>A later version may add fields to an answer, but must keep the others.</summary>
     private static void AssertIncludes(JsonNode? expected, JsonNode? actual, string path)

@@ -52,7 +52,7 @@ public sealed class ServiceFailoverTests
         await site.Shell("mesos restore file");
         await site.StartSilo();
         Assert.Equal(tasks, await api.Tasks("web"));
-        await Eventually.Holds("the copy that the backup lacks is killed", () => newer.Count == 0);
+        await api.Until("apps", answer => answer["apps"]!.AsArray().Count == 2);
 
         await site.Cluster.Silo.Kill9();
         site.Settings["MESOS_CLUSTER_DATABASE"] = await server.CreateDatabase("empty");
@@ -61,7 +61,7 @@ public sealed class ServiceFailoverTests
         await api.Deploy("PATCH apps/web", "{'instances': 3}");
 
         Assert.Equal(tasks, (await api.Tasks("web"))[..2]);
-        Assert.Equal(3, kept.Count);
+        Assert.Equal((3, 1), (kept.Count, newer.Count));
     }
 
     private static string App(MarkedTasks tasks, int count) => $$"""

@@ -46,7 +46,7 @@ public sealed class ServiceSchedulerTests(ServiceCluster site) : IClassFixture<S
         "'healthChecks': [{'protocol': 'COMMAND', 'command': {'value': 'test -e up'}, "
         + "'delaySeconds': 0, 'intervalSeconds': 1, 'timeoutSeconds': 60}]";
 
-    private const string Volume =
+    internal const string Volume =
         "'container': {'type': 'MESOS', 'volumes': [{'containerPath': 'data', 'mode': 'RW', 'persistent': {'size': 16}}]}";
 
     private readonly MarathonClient _api = new MarathonClient(site.Cluster.Master).As(GuardedCluster.Ada);
@@ -82,8 +82,25 @@ public sealed class ServiceSchedulerTests(ServiceCluster site) : IClassFixture<S
         Assert.Equal(first[0][..^1] + "2", restarted);
 
         await _api.Expect(200, $"DELETE apps/app/tasks/{restarted}?wipe=true");
-        await Eventually.Holds("only the other volume is left, and in use", async () =>
-            (await _api.Tasks("app")).Contains(first[1][..^1] + "2") && (await Reserved()).Sum(one => (double)one["disk"]!) == 16);
+        await Eventually.Holds("the copy has a new volume, and the other number keeps its own", async () =>
+            await _api.Tasks("app") is [var next] && first.TrueForAll(task => task[..^1] != next[..^1])
+            && (await Reserved()).Sum(one => (double)one["disk"]!) == 32);
+    }
+
+    [Fact]
+    [Trait("Invariant", "12 one user cannot stop another")]
+    public async Task A_service_starts_beside_definitions_that_never_fit_always_crash_or_name_a_skipped_time()
+    {
+        await _api.Begin("PUT apps/huge", "{'cmd': 'true', 'instances': 100000, 'mem': 1e9}", 201);
+        await _api.Begin("PUT apps/crash", "{'cmd': 'false', 'cpus': 0.1, 'backoffSeconds': 0}", 201);
+        await _api.Expect(201, "POST jobs", "{'id': 'gap', 'cmd': 'true', 'cron': '30 1 * 3 SUNL', 'timeZone': 'Europe/Dublin'}");
+
+        await Create($"'cmd': '{_tasks.Sleep()}', 'instances': 2, 'ports': [], 'constraints': [['hostname', 'UNIQUE']]");
+
+        Assert.Equal(["m0", "m1"], await Hosts());
+        Assert.EndsWith("T01:00:00.000Z", (string?)(await _api.Get("jobs/gap"))["nextRunAt"], StringComparison.Ordinal);
+        await _api.Deploy("DELETE apps/huge?force=true");
+        await _api.Deploy("DELETE apps/crash?force=true");
     }
 
     [Fact]

@@ -25,7 +25,11 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
 
     public bool WasOutOfSight(AgentMachine machine) => _outOfSight.Contains(machine);
 
-    public void KilledByUser(ServiceTask copy) => _killedByUser.Add(copy.Id);
+    public void KilledByUser(ServiceTask copy, bool wipe)
+    {
+        _killedByUser.Add(copy.Id);
+        _toAdopt.RemoveWhere(task => wipe && task.StartsWith(copy.InstanceId, StringComparison.Ordinal));
+    }
 
     public void Restoring()
     {
@@ -57,7 +61,7 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
                 Changing(deployment, action, turn);
         }
 
-        foreach (var copy in turn.Writes.Values.OfType<CopyRecord>().Where(copy => copy.IsStopping))
+        foreach (var copy in turn.Writes.Values.OfType<CopyRecord>().Where(copy => copy is { IsStopping: true, HealthySince: not null }))
         {
             if (services.Store.Find(ServiceRecords.Copy, copy.Task.InstanceId) is { IsStopping: false, HealthySince: not null })
                 Stopping(copy.Task, turn, scheduler.Facts);
@@ -138,6 +142,9 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
         var target = After(ServiceRecords.Version, turn).Where(one => one.Id == copy.ServiceId).MaxBy(one => one.Version)!;
         var key = (ServiceRecords.Service.Name, copy.ServiceId);
         var record = (ServiceRecord)(turn.Writes.GetValueOrDefault(key) ?? services.Store.Records[key]);
+        if (_versions.TryGetValue((copy.ServiceId, record.CanaryBase), out var canaryBase))
+            target = canaryBase with { Instances = target.Instances };
+
         var isOrdered = _killedByUser.Contains(copy.Id) || record.IsDeleted || facts.Draining.Contains(copy.Host)
             || turn.Writes.Values.OfType<Deployment>().SelectMany(one => one.Actions)
                 .Any(action => action.ServiceId == copy.ServiceId && action.Type == DeploymentActionType.Stop);

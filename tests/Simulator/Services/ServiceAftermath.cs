@@ -8,6 +8,8 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 /// <summary>What must be so some time after the faults have stopped.</summary>
 internal sealed class ServiceAftermath(SimulatedCluster cluster, SimulatedServices services)
 {
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(40);
+
     /// <summary>Returns what still has to happen, or null.</summary>
     public string? Unsettled()
     {
@@ -33,6 +35,9 @@ internal sealed class ServiceAftermath(SimulatedCluster cluster, SimulatedServic
         if (service.Failure is not null || definition.IsRecovered)
             return $"rule 9: {id} has failed: {service.Failure}";
 
+        if (services.Tasks.All.Exists(task => task.Service == id && task.HasServed && task.Launch.StoppedAt > cluster.World.Now - Rest))
+            return $"rule 5: the scheduler keeps stopping healthy copies of {id}";
+
         if (KindOf(definition.Task.Cmd) != Serves)
         {
             var (serving, floor) = (running.Count(task => task.HasServed), services.Copies.Floors.GetValueOrDefault(id));
@@ -45,8 +50,11 @@ internal sealed class ServiceAftermath(SimulatedCluster cluster, SimulatedServic
         var wanted = definition.EveryAgent ? definition.Instances * services.Machines.Count : definition.Instances;
         var places = services.Machines.Where(machine => !definition.EveryAgent || !running.Exists(task => task.Machine == machine));
         var fits = Fits(definition.Task, places);
-        var hasAllVolumes = !definition.Volumes.IsEmpty && running.Count + service.Reserved.Length >= wanted;
-        var summary = $"{current.Count} of {wanted} copies of {id} run, and {running.Count - current.Count} old ({service.HoldReason})";
+        var scaledAway = services.Store.Find(ServiceRecords.Service, id)?.NumberGaps ?? [];
+        var waiting = service.Reserved.Count(copy => copy.Index < wanted + scaledAway.Length && !scaledAway.Contains(copy.Index.Value));
+        var hasAllVolumes = !definition.Volumes.IsEmpty && running.Count + waiting >= wanted;
+        var summary = $"{current.Count} of {wanted} copies of {id} run, and {running.Count - current.Count} old "
+            + $"({service.HoldReason}{string.Concat(service.Queue?.Declined ?? [])})";
         if (services.Store.Find(ServiceRecords.Service, id)?.CanaryBase is not null)
             return running.Count < wanted && service.DeploymentId is not null && fits ? $"rule 6: {summary}" : null;
         if (running.Count < wanted && hasAllVolumes && service.Reserved.All(copy => HasRoom(copy, definition)))

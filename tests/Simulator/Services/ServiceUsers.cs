@@ -153,7 +153,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
         var result = scheduler.Machine.Services.Requests.Kill(new() { TaskIds = [copy.Id], Scale = scale, Wipe = wipe, Force = true });
         Trace($"kills {copy.Id} (scale {scale}, wipe {wipe})", result);
         if (result.Refusal is null)
-            scheduler.WhenStored.Add(() => services.Copies.KilledByUser(copy));
+            scheduler.WhenStored.Add(() => services.Copies.KilledByUser(copy, wipe));
         if (result.Refusal is null && wipe)
             scheduler.WhenStored.Add(() => services.Volumes.Wiped(copy));
     }

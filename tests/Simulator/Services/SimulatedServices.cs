@@ -4,11 +4,12 @@ using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
-/// <summary>The service scheduler of a simulated cluster, its users, and the checks of the rules in <c>docs/services.md</c>.</summary>
+/// <summary>The service scheduler of a simulated cluster, its users, and the checks of the rules in <c>docs/architecture.md</c>.</summary>
 internal sealed class SimulatedServices : IServiceAccess
 {
     private readonly SimulatedCluster _cluster;
     private readonly ServiceAftermath _aftermath;
+    private readonly SpreadChecks _spread;
     private int _frameworks;
 
     public SimulatedServices(SimulatedCluster cluster, IReadOnlyList<AgentMachine> machines)
@@ -16,6 +17,7 @@ internal sealed class SimulatedServices : IServiceAccess
         (_cluster, Machines, Store) = (cluster, machines, new(cluster.Machinery));
         (Tasks, Users, Troubles) = (new(cluster, this), new(cluster, this), new(cluster, this));
         (Volumes, Runs, Copies, _aftermath) = (new(cluster, this), new(cluster, this), new(cluster, this), new(cluster, this));
+        _spread = new(cluster, this);
         cluster.World.After(TimeSpan.FromSeconds(1), KeepSchedulerActive);
         cluster.World.After(ServiceUsers.FirstChange, Users.CreateAll);
         if (cluster.Scenario.Services!.HasHungFramework)
@@ -66,6 +68,7 @@ internal sealed class SimulatedServices : IServiceAccess
         Runs.Storing(turn);
         Copies.Storing(turn, scheduler);
         Store.Write(turn);
+        _spread.Stored();
         return true;
     }
 

@@ -59,11 +59,10 @@ public sealed class LostGrainTests
         Assert.Equal(CensusState.Pending, (await slave.ListFrameworks(round, membershipVersion: 0)).State);
 
         var answer = slave.ListFrameworks(round, long.MaxValue);
-        await silo.WakesUntil("the slave answers", () =>
-        {
-            silo.Time.Advance(TimeSpan.FromMilliseconds(500));
-            return Task.FromResult(answer.IsCompleted);
-        });
+        // The answer to a later call shows that the first has begun to wait. Moving the clock earlier could time it out.
+        await slave.ListFrameworks(round, membershipVersion: 0);
+        Assert.False(answer.IsCompleted);
+        silo.Time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(CensusState.AskDirectly, (await answer).State);
     }

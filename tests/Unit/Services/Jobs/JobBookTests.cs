@@ -9,8 +9,6 @@ namespace MesosOrleans.Tests.Unit.Services.Jobs;
 
 public sealed class JobBookTests
 {
-    private const string Unknown = "Reconciliation: Task is unknown to the slave";
-
     [Fact]
     public void Each_planned_time_starts_once_through_failovers_lost_launches_and_clocks_that_go_back() =>
         Gen.Select(Gen.Int[-5, 14], Gen.Bool, Gen.Bool).Array[100].Sample(steps =>
@@ -24,7 +22,7 @@ public sealed class JobBookTests
                 job.At(minutes);
                 if (failsOver) job.FailOver();
                 if (!job.Book.Tasks.Any()) continue;
-                if (failsOver && losesLaunch) job.Report(TaskState.Lost, Unknown);
+                if (failsOver && losesLaunch) job.LoseLaunch();
                 job.At(minutes);
                 started.Add(job.Launches[^1].Command!.Environment.Single(one => one.Name == "MESOS_JOB_PLANNED_AT").Value);
                 Assert.True(job.Report(TaskState.Finished));
@@ -35,16 +33,21 @@ public sealed class JobBookTests
         });
 
     [Theory]
-    [InlineData(TaskState.Staging, Unknown, "Waiting")]
-    [InlineData(TaskState.Running, Unknown, "Failed")]
-    [InlineData(TaskState.Staging, "Reconciliation: Slave is unknown/removed", "Failed")]
-    public void Without_retries_only_a_task_that_cannot_have_started_is_launched_again(TaskState seen, string message, string runs)
+    [InlineData(TaskState.Staging, false, "services", 60, "Waiting")]
+    [InlineData(TaskState.Running, false, "services", 60, "Failed")]
+    [InlineData(TaskState.Staging, true, "services", 60, "Failed")]
+    [InlineData(TaskState.Staging, false, "after a teardown", 60, "Failed")]
+    [InlineData(TaskState.Staging, false, "services", 62, "Failed")]
+    public void Without_retries_only_a_task_that_cannot_have_started_is_launched_again(
+        TaskState seen, bool hasRestarted, string framework, int minutes, string runs)
     {
         var job = Launched(Hourly);
         job.Report(seen);
         job.FailOver();
-        job.Report(TaskState.Lost, message);
+        job.At(minutes);
+        job.LoseLaunch(hasRestarted, framework);
         Assert.Equal(runs, job.Runs);
+        Assert.All(job.Stored!.History, run => Assert.True(run.OutcomeUnknown));
     }
 
     [Theory]
@@ -183,7 +186,26 @@ public sealed class JobBookTests
         var job = new JobHarness(Hourly with { Task = task, Overlap = OverlapPolicy.Allow, HistoryLimit = 2 });
         for (var hour = 1; hour <= 110; hour++) job.At(60 * hour);
         Assert.Equal((100, 1), (job.Stored!.Active.Length, job.Launches.Count));
-        Assert.Equal([110, 109], job.Stored.History.Select(run => run.Id));
+        Assert.Equal([(101, 9)], job.Stored.History.Select(run => (run.Id, run.Repeats)));
+    }
+
+    [Fact]
+    public void Skipped_times_do_not_push_a_failure_out_of_the_history()
+    {
+        var job = Launched(Hourly with { HistoryLimit = 1 });
+        job.Report(TaskState.Failed);
+        for (var hour = 2; hour < 10; hour++) job.At(60 * hour);
+        Assert.Equal("Failed Starting Skipped", job.Runs);
+    }
+
+    [Fact]
+    public void A_job_whose_rule_throws_is_failed_until_its_definition_is_corrected()
+    {
+        var job = Launched(Hourly with { TimeLimitSeconds = double.MaxValue });
+        Assert.Contains(nameof(ArgumentOutOfRangeException), job.Stored!.Failure, StringComparison.Ordinal);
+        job.Change(JobAction.Put, Hourly);
+        job.Report(TaskState.Finished);
+        Assert.Equal((null, "Succeeded"), (job.Stored.Failure, job.Runs));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
+using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Tests.Unit.Services.Jobs;
@@ -72,13 +73,24 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
     }
 
     /// <summary>Reports on the latest task, and returns whether the book knows it.</summary>
-    public bool Report(TaskState state, string? message = null)
+    public bool Report(TaskState state, string? message = null, TaskStatusReason? reason = null)
     {
         var turn = new Turn(_now, Random.Shared);
         var known = Book.Update(
-            new() { TaskId = Launches[^1].TaskId, State = state, Message = message, Source = TaskStatusSource.Master }, turn);
+            new() { TaskId = Launches[^1].TaskId, State = state, Message = message, Source = TaskStatusSource.Master, Reason = reason },
+            turn);
         Commit(turn);
         return known;
+    }
+
+    /// <summary>The agent does not know the latest task, and the scheduler then inspects it.</summary>
+    public void LoseLaunch(bool hasRestarted = false, string framework = "services")
+    {
+        Report(TaskState.Lost, "Task is unknown", TaskStatusReason.Reconciliation);
+        var turn = new Turn(_now, Random.Shared);
+        var agent = new SlaveView { Info = new() { Hostname = "host" }, Session = 1, FirstSession = hasRestarted ? 1 : 0 };
+        Book.Observe(new([], [], null) { AskedAt = _now, Inspected = [agent] }, framework, TimeSpan.FromMinutes(1), turn);
+        Commit(turn);
     }
 
     private void Commit(Turn turn)

@@ -180,10 +180,10 @@ public sealed class ServiceCopyTests
     }
 
     [Theory]
-    [InlineData(TaskState.Killed, false, 0, 1)]
-    [InlineData(TaskState.Lost, true, 0, 0)]
-    [InlineData(TaskState.Failed, false, 1, 0)]
-    public void A_first_launch_loses_its_volume_only_if_it_surely_never_ran(TaskState end, bool reconciled, int kept, int destroyed)
+    [InlineData(TaskState.Killed, false)]
+    [InlineData(TaskState.Lost, true)]
+    [InlineData(TaskState.Failed, false)]
+    public void A_first_launch_keeps_its_volume_however_it_ends(TaskState end, bool reconciled)
     {
         _world.Put(App("db", 1) with { Volumes = [new() { ContainerPath = "data", Size = 10 }] });
         var pool = _world.Offer(_world.Agents["m0"]);
@@ -192,7 +192,7 @@ public sealed class ServiceCopyTests
         _world.Turn(
             turn => _world.Book.Update(new() { TaskId = pool.Launches[0].TaskId, State = end, IsReconciliation = reconciled }, turn));
 
-        Assert.Equal((kept, destroyed), (_world.Web.Reserved.Length, _world.All(ServiceRecords.Release).Count));
+        Assert.Equal((1, 0), (_world.Web.Reserved.Length, _world.All(ServiceRecords.Release).Count));
     }
 
     private static PlacementConstraint Constraint(string text)

@@ -1,0 +1,74 @@
+using MesosOrleans.Bench.Simulation.Cluster;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using Xunit;
+
+namespace MesosOrleans.Tests.Simulation;
+
+/// <summary>Runs the service scheduler under mixed changes and faults, and checks that the simulator finds a planted fault.</summary>
+public sealed class ServiceSimulationTests(ITestOutputHelper output)
+{
+    private static readonly Dictionary<string, (string Finding, ClusterMachinery Machinery)> Planted = new()
+    {
+        ["a copy that was never heard running is wiped"] = ("rule 1", new()
+        {
+            ServiceRecord = record => record is CopyRecord { HasReachedAgent: false } copy ? copy with { IsWiped = true } : record,
+        }),
+        ["a failover renumbers the copies"] = ("rule 2", new()
+        {
+            ServiceRecord = record =>
+                record is CopyRecord copy ? copy with { Task = copy.Task with { Index = copy.Task.Index ^ 1 } } : record,
+        }),
+        ["a failover forgets the attempts of a run"] = ("rule 3", new()
+        {
+            ServiceRecord = record => record is Job job
+                ? job with { Active = [.. job.Active.Select(run => run with { Attempts = 0 })] }
+                : record,
+        }),
+        ["a restore does not see the agents' tasks"] = ("rule 4", new()
+        {
+            AgentFacts = facts => facts with { Inspected = [.. facts.Inspected.Select(agent => agent with { Tasks = [] })] },
+        }),
+        ["a failover forgets how many copies served before an update"] = ("rule 5", new()
+        {
+            ServiceRecord = record => record is ServiceRecord service ? service with { ServingBefore = 0 } : record,
+        }),
+        ["offers of less than two CPUs are dropped"] = ("rule 6", new()
+        {
+            ServiceEvent = happening => happening is SchedulerEvent.OffersMade made
+                ? new SchedulerEvent.OffersMade([.. made.Offers.Where(offer => offer.Resources.Cpus >= 2)])
+                : happening,
+        }),
+        ["the scheduler does not wait for the offers of other agents"] = ("rule 7", new()
+        {
+            AgentFacts = facts => facts with { Agents = facts.Agents?.Take(1).ToDictionary() },
+        }),
+        ["the masters' downtime counts against an agent"] = ("invariant 8", new() { MastersWereDown = _ => false }),
+    };
+
+    public static TheoryData<string> Faults => [.. Planted.Keys];
+
+    [Fact]
+    public void Services_and_jobs_keep_their_rules() => Search(1, 200);
+
+    [Fact, Trait("Category", "Long")]
+    public void Services_and_jobs_keep_their_rules_under_more_seeds() => Search(201, 2_000);
+
+    [Theory, MemberData(nameof(Faults))]
+    public void A_planted_fault_is_found(string fault)
+    {
+        var (finding, machinery) = Planted[fault];
+        var seed = Enumerable.Range(1, 1_000).FirstOrDefault(seed =>
+            ClusterSimulation.Run(ServicePlan.Scenario(seed), machinery).Violation?.Contains(finding, StringComparison.Ordinal) == true);
+        Assert.True(seed > 0, $"no seed reported '{finding}'");
+        output.WriteLine($"{fault}: seed {seed}");
+        Assert.Null(ClusterSimulation.Run(ServicePlan.Scenario(seed), new()).Violation);
+    }
+
+    private static void Search(int from, int count)
+    {
+        var failed = ClusterSimulationCommand.Search(from, count, ServicePlan.Scenario, new(), out _);
+        Assert.True(failed is null, failed is null ? "" : ClusterSimulationCommand.Report(failed, new()));
+    }
+}
