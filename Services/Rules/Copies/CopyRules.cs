@@ -14,7 +14,10 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
 
     private static readonly TimeSpan KillRetry = TimeSpan.FromSeconds(30), LaunchTimeout = TimeSpan.FromMinutes(15);
 
-    private readonly HashSet<CopyState> _withdrawn = [];
+    /// <summary>What <see cref="WithdrawalTime"/> leaves to a load balancer for reading the tasks.</summary>
+    private static readonly TimeSpan ReadTime = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<CopyState> _withdrawn = [], _awaitingKill = [];
     private DateTimeOffset _killsHeldUntil;
 
     public void Update(CopyState copy, TaskStatus status)
@@ -117,8 +120,15 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     /// <summary>A withdrawal counts from when readers can see it, however long it took to store.</summary>
     public void Published(DateTimeOffset now)
     {
+        if (now - table.Now > ReadTime)
+        {
+            PostponeKills(now);
+        }
+
+        _awaitingKill.RemoveWhere(copy => copy.HasEnded);
         foreach (var copy in _withdrawn.Where(copy => !copy.HasEnded))
         {
+            _awaitingKill.Add(copy);
             copy.KillAt = now + WithdrawalTime;
             table.Wake(copy.Service, copy.KillAt.Value);
         }
@@ -132,6 +142,21 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         { State: TaskState.Killed } => status.Healthy == false,
         _ => copy.Task.StartedAt is null && status is { IsReconciliation: false, Reason: not TaskStatusReason.InvalidOffers },
     };
+
+    /// <summary>
+    /// A stalled registry holds up readers too, so a load balancer may still route to a withdrawn copy. Each copy is withdrawn again only
+    /// once, or a registry that stays slow would prevent every kill.
+    /// </summary>
+    private void PostponeKills(DateTimeOffset now)
+    {
+        var copies = _awaitingKill.Where(copy => copy is { HasEnded: false, WasKillPostponed: false }).ToDictionary(copy => copy.Task.Id);
+        table.Turn.Kills.RemoveAll(task => copies.ContainsKey(task.Value));
+        foreach (var copy in copies.Values)
+        {
+            (copy.KillAt, copy.WasKillPostponed) = (null, true);
+            table.Wake(copy.Service, now);
+        }
+    }
 
     private bool IsExpunged(CopyState copy, DateTimeOffset since) =>
         copy.Service.Definition.Unreachable is { } strategy && table.IsDue(copy.Service, since + Seconds.Of(strategy.ExpungeAfterSeconds));

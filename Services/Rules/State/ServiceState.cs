@@ -109,6 +109,8 @@ internal sealed class CopyState(ServiceState service, CopyRecord record)
     /// <summary>When the next kill is sent. It is null until load balancers have been told.</summary>
     public DateTimeOffset? KillAt { get; set; }
 
+    public bool WasKillPostponed { get; set; }
+
     /// <summary>When each of the scheduler's own checks is next due.</summary>
     public Dictionary<int, DateTimeOffset> ProbeAt => field ??= [];
 }

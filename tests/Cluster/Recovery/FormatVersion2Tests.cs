@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Tests.Cluster.Machines;
+using MesosOrleans.Tests.Cluster.Operators;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Postgres;
 using Xunit;
@@ -23,7 +24,7 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
     public async Task A_work_directory_opens_with_its_services_jobs_and_volumes()
     {
         await Unpack("work-dir");
-        await AssertWhole();
+        await AssertWhole("drained");
     }
 
     [Fact]
@@ -31,7 +32,8 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
     {
         await Unpack("work-dir");
         await _site.Shell("rm -r silo; mesos restore backup --work_dir=$PWD/silo");
-        await AssertWhole();
+        // A restore makes every drain wait for an operator.
+        await AssertWhole("failed");
     }
 
     [Fact]
@@ -42,13 +44,14 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
         var dump = await File.ReadAllTextAsync($"{_site.Folder}/database.sql");
         // A replica's name has its port.
         await server.Restore("mesos", dump.Replace("127.0.0.1:25432/", $"127.0.0.1:{server.Port}/", StringComparison.Ordinal));
-        await AssertWhole($"--cluster_database={server.ConnectionString("mesos")}");
+        await AssertWhole("drained", $"--cluster_database={server.ConnectionString("mesos")}");
     }
 
     private Task<string> Unpack(string name) => _site.Shell($"tar -xzf '{Repository.Root}/tests/Cluster/Recovery/format-2/{name}.tar.gz'");
 
-    private async Task AssertWhole(params string[] flags)
+    private async Task AssertWhole(string machineState, params string[] flags)
     {
+        flags = [$"--credentials={GuardedCluster.Write(Directory.CreateDirectory($"{_site.Folder}/logins").FullName)}", .. flags];
         await using var silo = TestProgram.Start(
             "Silo", ["--port=0", $"--work_dir={_site.Folder}/silo", "--allocation_interval=200ms", .. flags]);
         var master = new Uri(await silo.Line("silo ready: ")).Authority;
@@ -59,7 +62,12 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
             AssertIncludes(expected, JsonNode.Parse(await MarathonClient.Http.GetStringAsync(new Uri($"http://{master}{path}"))), path);
         }
 
-        await new MachinesApi(master).Shows("m1", "state", "drained");
+        await new MachinesApi(master).Shows("m1", "state", machineState);
+        // After a restore, jobs wait for every agent.
+        var absent = JsonNode.Parse(await MarathonClient.Http.GetStringAsync(new Uri($"http://{master}/slaves")))!["recovered_slaves"]!
+            .AsArray().Single(agent => (string?)agent!["hostname"] == "m1")!;
+        await new MachinesApi(master)
+            .Post("/api/v1", OperatorApi.Call("MARK_AGENT_GONE", OperatorApi.Id("agent_id", (string)absent["id"]!)));
         await AssertWorkResumes(master, api);
     }
 

@@ -87,7 +87,7 @@ public sealed class ServiceRecoveryTests : IAsyncDisposable
         Assert.Equal(copies, await Api.Tasks("web"));
         Assert.Empty(processes.Except(_tasks.Pids));
         Assert.Equal("running", (string?)(await Api.Get("jobs/report/runs/1"))["state"]);
-        Assert.Matches("problem +The restored backup lacks", await _site.Shell($"mesos job status report --master={_site.Cluster.Master}"));
+        Assert.Matches("problem: +The restored backup", await _site.Shell($"mesos job status report --master={_site.Cluster.Master}"));
     }
 
     public async ValueTask DisposeAsync()

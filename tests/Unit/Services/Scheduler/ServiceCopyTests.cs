@@ -82,6 +82,19 @@ public sealed class ServiceCopyTests
     }
 
     [Fact]
+    public void A_kill_that_waited_for_the_registry_is_announced_once_more()
+    {
+        _world.Deploy(App("v1", 2));
+        _world.StallBeforeKills = TimeSpan.FromSeconds(5);
+
+        _world.Put(App("v1", 1));
+        _world.Pass(11);
+        Assert.Equal("v1 v1", _world.Commands);
+        _world.Pass(10);
+        Assert.Equal("v1", _world.Commands);
+    }
+
+    [Fact]
     public void Failures_delay_launches_more_and_more_and_want_no_offers_meanwhile()
     {
         _world.Deploy(App("crash", 1) with { BackoffSeconds = 2, BackoffFactor = 3, MaxLaunchDelaySeconds = 20 });

@@ -45,6 +45,9 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
 
     public string Hosts => string.Join(' ', Running.Select(task => task.SlaveId.Value).Order());
 
+    /// <summary>How long the write of a turn with kills takes.</summary>
+    public TimeSpan StallBeforeKills { get; set; }
+
     public string? RemovedRole { get; set; }
 
     public string DefaultUser => "www";
@@ -161,6 +164,7 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
             if (value is not null) Records[key] = value;
         }
 
+        Now += turn.Kills.Count > 0 ? StallBeforeKills : default;
         (Snapshot, var probes) = Book.Publish(Now);
         Running.FindAll(task => turn.Kills.Contains(task.TaskId)).ForEach(task => Report(task, TaskState.Killed));
         Invariant();
