@@ -98,7 +98,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     {
         _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
         _machine.Operations.Allows = Allows;
-        _lifecycle = new FrameworkLifecycle(Id, _machine);
+        _lifecycle = new FrameworkLifecycle(Id, _machine) { InverseOffers = _inverseOffers };
         _failover = new FailoverClient(Id, _machine, new(_machine, _inverseOffers), GrainFactory, _time)
         {
             Effects = _effects,
@@ -273,7 +273,6 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
                 return Receipt.Gone;
         }
 
-        _inverseOffers.Report(slave, facts.Items.AsSpan(), _time.GetUtcNow(), _effects.Events);
         (SlaveId, FrameworkCall)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
         if (overrulings.Length > 0 && !await Overrule(overrulings))

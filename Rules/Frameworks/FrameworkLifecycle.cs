@@ -1,4 +1,5 @@
 using MesosOrleans.Allocation;
+using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -18,6 +19,8 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
     private int _missedPings;
     private bool _hidesPartitionAwareness;
     private bool _hasSubscribed;
+
+    internal InverseOfferBook? InverseOffers { get; init; }
 
     /// <summary>False until a scheduler has subscribed here and the census has found the slaves of previous activations.</summary>
     public bool KnowsItsSlaves => _hasSubscribed && !machine.IsSearching;
@@ -134,7 +137,9 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             _inboxes.Add(slave, inbox = new Inbox());
         }
 
-        machine.Report(slave, epoch, inbox.Take(facts), now, effects);
+        var fresh = inbox.Take(facts);
+        machine.Report(slave, epoch, fresh, now, effects);
+        InverseOffers?.Report(slave, fresh, DateTimeOffset.UnixEpoch.AddSeconds(now), effects.Events);
         return ReportResult.Taken;
     }
 

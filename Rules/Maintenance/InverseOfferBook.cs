@@ -46,7 +46,7 @@ internal sealed class InverseOfferBook(FrameworkId framework, Func<OfferId> newI
         _isActive = isActive;
     }
 
-    /// <summary>Takes an agent's facts. Repeating them is harmless.</summary>
+    /// <summary>Takes an agent's facts, each only once: a late copy of a notice would bring back a window that has ended.</summary>
     public void Report(SlaveId slave, ReadOnlySpan<SlaveFact> facts, DateTimeOffset now, List<SchedulerEvent> events)
     {
         foreach (var fact in facts)

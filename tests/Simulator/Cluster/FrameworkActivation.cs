@@ -32,8 +32,8 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
         Id = id;
         Read();
         Machine = new FrameworkMachine(id, World.Draw);
-        _lifecycle = new FrameworkLifecycle(id, Machine);
         _inverseOffers = new InverseOfferBook(id, cluster.NewOfferId, cluster.Settings.OfferTimeout);
+        _lifecycle = new FrameworkLifecycle(id, Machine) { InverseOffers = _inverseOffers };
         _audit = new SessionAudit(Machine, _inverseOffers);
         _downtimeSeen = cluster.Downtime.Total;
         Every(FrameworkPings.Interval, Tick);
@@ -106,7 +106,6 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
                 return Receipt.Gone;
         }
 
-        _inverseOffers.Report(slave, facts.Items.AsSpan(), World.GetUtcNow(), _effects.Events);
         (SlaveId Slave, FrameworkCall Call)[] overrulings = [.. _effects.Overrulings];
         CarryOut();
         // While the network is faulty, the cluster database often answers too late.

@@ -2,6 +2,7 @@ using MesosOrleans.Frameworks;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Tests.Unit.Frameworks;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Maintenance;
@@ -83,6 +84,21 @@ public sealed class InverseOfferBookTests
         Assert.Equal("", Report("a", new SlaveFact.TasksListed(new Epoch(Guid.Empty, 2), [], [])));
         Assert.Equal("-1", Report("a", new SlaveFact.TasksListed(new Epoch(Guid.Empty, 3), [], [])));
         Assert.Equal("-2", Report("b", new SlaveFact.SlaveLost("h")));
+    }
+
+    [Fact]
+    public void A_late_copy_of_a_report_does_not_bring_back_a_window()
+    {
+        var framework = new FrameworkLifecycle(AFramework.Id, new AFramework().Machine) { InverseOffers = _book };
+        var (state, stream) = (new FrameworkState { Info = new() { Name = "f" }, Epoch = 1 }, Guid.NewGuid());
+
+        Assert.Equal([1, 0, 0], [Deliver(1, Notice), Deliver(2, Notice with { Unavailability = null }), Deliver(1, Notice)]);
+
+        int Deliver(long number, UnavailabilityNotice notice)
+        {
+            framework.Report(state, new("a"), 1, new(stream, number, [new SlaveFact.History([]) { Maintenance = notice }]), 0, new());
+            return _book.Outstanding.Length;
+        }
     }
 
     // "+1a" is inverse offer 1 for agent a, and "-1" rescinds it.
