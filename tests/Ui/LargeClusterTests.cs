@@ -65,6 +65,8 @@ public sealed class LargeClusterTests(WatchedCluster watched, ITestOutputHelper 
         await Assertions.Expect(window.Page.Locator("table.data tbody tr:has(a)")).ToHaveCountAsync(22);
         await window.Picture("large-tasks-search");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "held-2499", Exact = true }).First.ClickAsync();
+        // The list says "Running" too, so only the number of links shows that the task's page has come.
+        await Assertions.Expect(window.Page.GetByRole(AriaRole.Link, new() { Name = "emulated-" })).ToHaveCountAsync(1);
         await window.Reads("Running");
         await window.Picture("large-task");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "emulated-" }).ClickAsync();

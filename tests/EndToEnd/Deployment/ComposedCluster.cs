@@ -77,7 +77,8 @@ internal sealed partial class ComposedCluster(string composer) : IAsyncDisposabl
     {
         await Run(
             """
-            mkdir "$0/mesos" && cd "$2" && cp -r docker-compose.yml .dockerignore deploy LICENSE README.md SECURITY.md CHANGELOG.md Directory.Build.props "$0/mesos"
+            mkdir "$0/mesos" && cd "$2" && cp -r docker-compose.yml .dockerignore deploy docs LICENSE *.md Directory.Build.props \
+                "$0/mesos"
             rm -rf "$0/mesos/deploy/secrets" && "$0/mesos/deploy/secrets.sh"
             tests/EndToEnd/Deployment/stand-ins.sh "$0" "$2/artifacts/bin"
             """);
