@@ -41,7 +41,14 @@ internal sealed class ReservationClient(FlagValues values, CancellationToken can
     {
         var agents = values.Get(ReservationFlags.Agent) is { } text ? (await FindAgents(text)).Select(one => Cells.Of(one, "id")) : null;
         var role = values.Get(ReservationFlags.Role);
-        return [.. Cells.Items(await _operator.Master.Json("master/reservations", cancel), "reservations")
+        var answer = await _operator.Master.Json("master/reservations", cancel);
+        if (agents is null && Cells.Items(answer, "absent_hostnames").ToList() is [var first, ..] absent)
+        {
+            await Console.Error.WriteLineAsync(TerminalText.Escape("The list leaves out agents that are not connected: "
+                + (absent.Count == 1 ? $"one on {first}" : $"one on {first}, and {absent.Count - 1} more")));
+        }
+
+        return [.. Cells.Items(answer, "reservations")
             .Select(row => new ReservationRow(row, Read(row.GetProperty("resource"))))
             .Where(row => agents?.Contains(row.Agent) != false && (role is null || row.Resource.Role == role))];
     }

@@ -62,7 +62,7 @@ internal static class DeploymentWatch
             return (deployment, outcome);
         }
 
-        ServiceSession.Report("rolling back");
+        ServiceSession.Report($"rolling back: {deployment.Text("message")}");
         return (deployment, $"{outcome}\nthe rollback {ServiceText.Outcome(await Follow(session, rollback))}");
     }
 

@@ -69,7 +69,7 @@ internal static class JobText
 
     private static string? Next(JsonElement job) =>
         job.Is("deleting") ? "removing"
-        : job.Text("failure") is not null ? "failed"
+        : job.Text("failure") is not null ? "blocked"
         : job.Cell("enabled") == "no" ? "paused"
         : Time(job.Time("nextRunAt"));
 }

@@ -24,7 +24,7 @@ internal static class ServiceText
         ("service", service.Text("id")),
         ("state", $"{State(service)}, {Serving(service).Count()} of {service.Count("wanted")} healthy"),
         ("problem", service.Text("failure")),
-        ("waiting", service.Text("failure") is null ? waitReason : null),
+        ("waiting", service.Text("failure") is null ? waitReason ?? service.Text("holdReason") : null),
         .. Task(service),
         ("version", service.Text("version")),
         (service.Field("lastDeployment")?.Field("reverts") is null ? "deployment" : "rollback",

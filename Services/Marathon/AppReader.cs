@@ -13,7 +13,7 @@ internal static class AppReader
     [
         "version", "versionInfo", "tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy", "taskStats", "deployments",
         "lastTaskFailure", "readinessCheckResults", "wanted", "waiting", "delayedUntil", "stableVersion", "lastDeployment", "reserved",
-        "failure",
+        "failure", "holdReason",
     ];
 
     /// <summary>Ten minutes, plus the time that a copy may take to pass its checks.</summary>

@@ -12,6 +12,9 @@ internal static class AppUpdate
     /// <summary>A partial update: a field that is given replaces the stored one whole, and the others stay.</summary>
     public static JsonObject Merge(ServiceDefinition stored, JsonObject update)
     {
+        if (stored.IsRecovered && update["cmd"] is null && update["args"] is null && update["container"] is null)
+            throw new MarathonException(409, RecoveredDefinitions.Advice);
+
         var app = AppWriter.WriteSettings(stored);
         // These defaults depend on other fields, so they are computed again.
         if (stored.Task.Role == "*") app.Remove("role");

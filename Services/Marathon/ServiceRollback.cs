@@ -8,7 +8,7 @@ internal static class ServiceRollback
     // Undoing any other deployment would delete a new service, change other services, or return to a failed version.
     public static bool Undoes(Deployment deployment) => deployment is
     {
-        State: DeploymentState.Running, Reverts: null, Actions: [{ Type: DeploymentActionType.Restart or DeploymentActionType.Scale }],
+        State: DeploymentState.Running, Reverts: null, Actions: [{ Type: not DeploymentActionType.Start }],
     };
 
     /// <summary>The newest version with other settings, at the current scale. Versions that only scaled or restarted are skipped.</summary>

@@ -49,7 +49,7 @@ internal static class StatusWriter
     {
         return App(app, Embed.LastTaskFailure, now, extras: true).With(
             ("wanted", app.Wanted), ("waiting", app.Queue?.Count ?? 0), ("delayedUntil", Time(app.Queue?.DelayedUntil)),
-            ("stableVersion", Time(app.StableVersion)), ("failure", app.Failure),
+            ("stableVersion", Time(app.StableVersion)), ("failure", app.Failure), ("holdReason", app.HoldReason),
             ("tasks", new JsonArray([.. app.Tasks.Select(task => Copy(task, false)), .. app.Stopping.Select(task => Copy(task, true))])),
             ("reserved", app.Reserved.ToJson(task => Task(app.Definition, task).With(("index", task.Index)))));
 

@@ -96,7 +96,7 @@ internal sealed class SchedulerMachine
         }
 
         var facts = _facts = answer with { AskedAt = _pacing.AskedAt };
-        if (facts.Replaced() is { Count: > 0 } replaced)
+        if (facts.Replaced(_recovery.Awaited) is { Count: > 0 } replaced)
         {
             Tasks().FindAll(one => replaced.Contains(one.Agent.Value))
                 .ForEach(one => Update(AgentReports.Replaced(one.Task, one.Agent), turn));

@@ -30,9 +30,11 @@ internal static class BackupCommand
     public static string Describe(Registry registry)
     {
         var services = registry.Records.OfKind(MesosOrleans.Services.ServiceRecords.Service.Name).Count();
+        var jobs = registry.Records.OfKind(MesosOrleans.Services.Jobs.JobBook.Kind.Name).Count();
         return $"cluster {OfflineRegistry.ClusterIdOf(registry)} (agents: {registry.Slaves.Count}, "
             + $"deactivated: {Count(RecordKinds.Deactivated)}, frameworks: {Count(RecordKinds.Framework)}, "
-            + $"weights: {Count(RecordKinds.Weight)}{(services > 0 ? $", services: {services}" : "")})";
+            + $"weights: {Count(RecordKinds.Weight)}{(services > 0 ? $", services: {services}" : "")}"
+            + $"{(jobs > 0 ? $", jobs: {jobs}" : "")})";
 
         int Count<T>(RecordKind<T> kind) => registry.Records.OfKind(kind.Name).Count();
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Values;
@@ -17,6 +18,10 @@ internal static class ServiceWaits
         { Queue.DelayedUntil: { } until } when until > now => WaitExplanation.WithoutAgents(
             true, $"the next launch is delayed until {Time(until)}, because a copy has ended{Detail(service.LastFailure?.Task.Message)}"),
         { Queue: not null } or { Wanted: 0, Definition: { EveryAgent: true, Instances: > 0 } } => null,
+        _ when service.Tasks.Where(copy => copy.State == TaskState.Unreachable).ToList() is [var away, ..] all
+            && service.Tasks.Length - all.Count < service.Wanted => WaitExplanation.WithoutAgents(
+                true, $"copy {away.Index} waits for the unreachable agent on {away.Host}, "
+                + (away.VolumeIds.IsEmpty ? "as long as unreachableStrategy says" : "which has its volume")),
         { Wanted: 0 } => WaitExplanation.WithoutAgents(false, "the service is scaled to 0"),
         { Tasks.IsEmpty: true, DeploymentId: not null, Definition.Dependencies: { IsEmpty: false } needed } =>
             WaitExplanation.WithoutAgents(true, $"its dependencies are deployed first: {string.Join(", ", needed)}"),

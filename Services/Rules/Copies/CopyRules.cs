@@ -190,7 +190,9 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
 
         if (task.ConfigVersion != service.Definition.ConfigVersion && copy.Record.IsStopping && service.Record.CanaryBase is null)
         {
-            service.Progress = service.Progress with { At = table.Now };
+            // A fallback can start old copies without end, so only the end of one from before the change is progress.
+            service.RoomFreedAt = table.Now;
+            service.Progress = task.StagedAt <= service.Definition.Version ? service.Progress with { At = table.Now } : service.Progress;
         }
 
         table.Put(copy, copy.Record with
@@ -224,6 +226,11 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         var delay =
             Math.Min(isRecent ? last.Seconds * definition.BackoffFactor : definition.BackoffSeconds, definition.MaxLaunchDelaySeconds);
         service.Backoffs[task.ConfigVersion] = (delay, table.Now + Seconds.Of(delay));
+        if (task.ConfigVersion == service.Definition.ConfigVersion && copy.Record.HealthySince is { } since)
+        {
+            service.FailedAfter = table.Now - since;
+        }
+
         table.Put(service, service.Record with { LastFailure = new() { Task = task, At = table.Now } });
     }
 }

@@ -12,6 +12,8 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
     /// <summary>Without checks, a command that fails at once would count as a success for the moment in which it runs.</summary>
     private const double UncheckedSeconds = 2;
 
+    private const double YoungSeconds = 60;
+
     /// <summary>A version that has found no room for this long counts as stuck.</summary>
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(10);
 
@@ -97,11 +99,17 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
         var isChecked = copy.Definition is { HealthChecks.IsEmpty: false } or { ReadinessCheck: not null };
         var isLeaving = agents.IsLeaving(copy.Task.AgentId, copy.Task.Host, target);
         var trial = Math.Max(copy.Definition.Update.MinHealthySeconds, isChecked ? 0 : UncheckedSeconds);
+        trial = isOutdated ? trial : Math.Max(trial, TrialAfterFailure());
         var isAvailable = copy.Record.HealthySince is { } since && (trial == 0 || result.IsDue(since + Seconds.Of(trial)));
 
         // Doubt must neither make room for a kill nor cause one.
         return new(isAvailable && (copy.IsConfirmed || isOutdated || isLeaving), isOutdated, isLeaving, isStopping);
     }
+
+    /// <summary>Once a new copy has died young, the others must outlive it before more old copies stop for them.</summary>
+    private double TrialAfterFailure() => _fallback is null || service.FailedAfter.TotalSeconds > YoungSeconds
+        ? 0
+        : Math.Min(2 * service.FailedAfter.TotalSeconds, target.Update.DeadlineSeconds / 2 ?? double.MaxValue);
 
     private bool IsInactive(CopyState copy) => copy is { HasVolumes: false, Record.UnreachableSince: { } since }
         && service.Definition.Unreachable is { } strategy && result.IsDue(since + Seconds.Of(strategy.InactiveAfterSeconds));
@@ -114,7 +122,7 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
 
     /// <summary>The room that a stopped copy frees is for the new version first, or old copies would stop and start for ever.</summary>
     private bool IsStuck() =>
-        HasFoundNoRoomFor(StuckAfter) && result.IsDue(service.Progress.At + StuckAfter) && !_planned.Exists(copy => copy.IsStopping);
+        HasFoundNoRoomFor(StuckAfter) && result.IsDue(service.RoomFreedAt + StuckAfter) && !_planned.Exists(copy => copy.IsStopping);
 
     private RolloutLimits Limits(int wanted)
     {

@@ -5,6 +5,9 @@ namespace MesosOrleans.Services;
 /// <summary>Decides which version a service should run, and under which numbers. It changes nothing.</summary>
 internal sealed class ServiceReconciler(ServiceState service, AgentDirectory agents, Reconciliation result)
 {
+    /// <summary>Copies of one change that start this close together differ only by the order of their offers.</summary>
+    private static readonly TimeSpan SameAge = SpreadWait.Period * 2;
+
     public static Reconciliation Reconcile(ServiceState service, AgentDirectory agents, DateTimeOffset now)
     {
         var result = new Reconciliation(now);
@@ -107,10 +110,18 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
     private static IEnumerable<CopyState> InKeepOrder(IEnumerable<CopyState> all, ServiceDefinition target)
     {
         var field = target.Task.Constraints.FirstOrDefault(constraint => constraint.Operator == ConstraintOperator.GroupBy)?.Field;
-        return all.OrderBy(Rank).GroupBy(copy => field is null ? null : copy.Place.ValueOf(field)).SelectMany(group => group.Index())
+        Dictionary<CopyState, long> ages = [];
+        ServiceTask? first = null;
+        foreach (var copy in all.OrderBy(copy => copy.Task.StagedAt))
+        {
+            first = first?.Version == copy.Task.Version && copy.Task.StagedAt - first.StagedAt < SameAge ? first : copy.Task;
+            ages[copy] = first.StagedAt.UtcTicks;
+        }
+
+        return ages.Keys.OrderBy(Rank).GroupBy(copy => field is null ? null : copy.Place.ValueOf(field)).SelectMany(group => group.Index())
             .OrderBy(one => (one.Item.Record.HealthySince is null, one.Item.Task.State != TaskState.Running, one.Index, Rank(one.Item)))
             .Select(one => one.Item);
 
-        (long, int) Rank(CopyState copy) => (copy.Task.StagedAt.UtcTicks * (target.KillOldestFirst ? -1 : 1), copy.Number);
+        (long, int) Rank(CopyState copy) => (ages[copy] * (target.KillOldestFirst ? -1 : 1), copy.Number);
     }
 }

@@ -247,7 +247,7 @@ internal sealed class DeploymentRules
         var hasCanaries = after is { Update.Canaries: > 0, Instances: > 0 } && !goesBack && running?.ConfigVersion != after.ConfigVersion
             && running is not null && service.Copies.Any(copy => copy.IsLive);
         service.Backoffs.Clear();
-        (service.Queue, service.Failure) = (null, null);
+        (service.Queue, service.Failure, service.FailedAfter) = (null, null, default);
         _table.Put(service, isNew ? new() { NumberEnd = 0 } : service.Record with
         {
             IsDeleted = false,

@@ -63,12 +63,14 @@ internal sealed record AgentFacts(
         return Agents?.Where(pair => addresses.Contains(AddressOf(pair.Value))).Select(pair => pair.Key) ?? [];
     }
 
-    /// <summary>The unreachable agents whose address a connected agent has. Their processes are gone, and their tasks with them.</summary>
-    public HashSet<string> Replaced()
+    /// <summary>The unreachable or awaited agents whose address a connected agent has. Their processes and tasks are gone.</summary>
+    public HashSet<string> Replaced(IEnumerable<string> awaited)
     {
         var taken = Inspected.Where(view => Agents?.ContainsKey(view.Info.Id!.Value.Value) == true).Select(view => AddressOf(view.Info))
             .ToHashSet();
-        return [.. Unreachable.Where(agent => taken.Contains(AddressOf(agent))).Select(agent => agent.Id!.Value.Value)];
+        var absent = awaited.Except(Inspected.Select(view => view.Info.Id!.Value.Value)).Select(id => Agents?.GetValueOrDefault(id))
+            .OfType<SlaveInfo>().Concat(Unreachable);
+        return [.. absent.Where(agent => taken.Contains(AddressOf(agent))).Select(agent => agent.Id!.Value.Value)];
     }
 
     private static (string Host, string? Ip, int Port) AddressOf(SlaveInfo agent) => (agent.Hostname, agent.Ip, agent.Port);

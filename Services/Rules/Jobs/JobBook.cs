@@ -59,7 +59,7 @@ internal sealed class JobBook : IWorkload
     public ImmutableArray<Job> Read(string? id) =>
         id is null ? [.. _jobs.Values.Select(Shown)] : _jobs.TryGetValue(id, out var job) ? [Shown(job)] : [];
 
-    public void Restored(Turn turn) => _jobs.Values.ToList().ForEach(job => Store(RunAdoption.Restored(job, turn.Now), turn));
+    public void Restored(Turn turn) => _jobs.Values.ToList().ForEach(job => Apply(job, () => RunAdoption.Restored(job, turn.Now), turn));
 
     public void Adopt(TaskSummary task, SlaveView agent, Turn turn)
     {

@@ -57,6 +57,18 @@ internal static class JobRules
         return job.NextRunAt is { } due && due <= now ? StartDue(job, due, now) : job;
     }
 
+    /// <summary>An upper bound for the planned times that have passed without a run. It is exact for the first thousand.</summary>
+    public static long CountDue(Job job, DateTimeOffset now)
+    {
+        var (count, due) = (0, job.NextRunAt);
+        for (var schedule = due <= now ? ScheduleOf(job.Definition) : null; due <= now && count < 1000; count++)
+        {
+            due = schedule?.Next(due.Value);
+        }
+
+        return count + (due <= now ? (long)(now - due.Value).TotalSeconds + 1 : 0);
+    }
+
     public static Job WithRun(Job job, JobRun changed) => WithRuns(job, job.Active.Select(run => run.Id == changed.Id ? changed : run));
 
     // Of several due times only the latest can run, so an outage is not followed by a burst.
@@ -84,11 +96,11 @@ internal static class JobRules
 
         if (latest > due)
         {
-            job = Omit(due, JobRunState.Missed, $"The scheduler was down: no run from this one until {latest:u} started");
+            job = Omit(due, JobRunState.Missed, $"The scheduler was down or recovering: no run from this one until {latest:u} started");
         }
 
         return definition.Missed == MissedRunPolicy.Skip && (now - latest).TotalSeconds > definition.StartingDeadlineSeconds
-            ? Omit(latest, JobRunState.Missed, "The scheduler was down until after the starting deadline")
+            ? Omit(latest, JobRunState.Missed, "The scheduler was down or recovering until after the starting deadline")
             : BlockingRun(job) is { } active ? Skip(latest, active)
             : Start(job, latest, manual: false, now);
 

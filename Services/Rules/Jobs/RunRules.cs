@@ -81,7 +81,12 @@ internal static class RunRules
     public static JobRun Unknown(JobRun run, string cause) => run with
     {
         OutcomeUnknown = true,
-        Message = $"It is unknown {(run.State == JobRunState.Running ? "how the command ended" : "whether the command ran")}: {cause}",
+        Message = run.State switch
+        {
+            JobRunState.Running => $"It is unknown how the command ended: {cause}",
+            JobRunState.Unreachable => $"It is unknown whether the command ran to its end: {cause}",
+            _ => $"It is unknown whether the command ran: {cause}",
+        },
     };
 
     /// <summary>The agent does not know a task that was never seen running. <see cref="NeverArrived"/> says what that means.</summary>

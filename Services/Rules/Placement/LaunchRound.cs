@@ -15,10 +15,10 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             .ToLookup(demand => demand.Definition.Task is var task ? (task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus) : default);
         foreach (var shape in shapes)
         {
-            var (fitting, lacks, tooSmall) = (pools.ToList(), new Dictionary<OfferMismatch, int>(), new List<OfferPool>());
+            var (fitting, lacks) = (pools.ToList(), new Dictionary<OfferMismatch, int>());
             foreach (var demand in shape.Where(demand => demand.Count > 0))
             {
-                guard(demand.Service, () => Place(demand, fitting, lacks, tooSmall));
+                guard(demand.Service, () => Place(demand, fitting, lacks));
             }
         }
 
@@ -30,12 +30,11 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         table.Turn.Revive |= _launches == LaunchesMax;
     }
 
-    private void Place(LaunchDemand demand, List<OfferPool> fitting, Dictionary<OfferMismatch, int> lacks, List<OfferPool> tooSmall)
+    private void Place(LaunchDemand demand, List<OfferPool> fitting, Dictionary<OfferMismatch, int> lacks)
     {
         var (task, refused) = (demand.Definition.Task, new Dictionary<OfferPool, OfferMismatch>());
-        tooSmall.AddRange(fitting.Where(pool => Lack(pool) is not (null or OfferMismatch.UnfulfilledRole)));
         fitting.RemoveAll(pool => Lack(pool) is { } lack && (lacks[lack] = lacks.GetValueOrDefault(lack) + 1) > 0);
-        var choice = new OfferChoice(table, agents, demand, fitting, tooSmall);
+        var choice = new OfferChoice(table, agents, demand, fitting);
         while (demand.Count > 0 && _launches < LaunchesMax && choice.Best() is { } best)
         {
             if (TryLaunch(demand, best, choice, out var why) is { } copy)
@@ -109,7 +108,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             table.Remove(former);
         }
 
-        var number = !service.EveryAgent ? demand.Numbers[0]
+        var number = !service.EveryAgent ? choice.NumberAmong(demand.Numbers)
             : former is not null && demand.Service.Copies.All(copy => copy.Number != former.Number) ? former.Number
             : CopyNumbers.LowestFree(demand.Service.Copies);
         return Launch(demand, pool, placement, InstanceIds.New(service.Id, number, table.Turn), number, null);
@@ -134,10 +133,10 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             VolumeMatcher.WithholdRoom(former, pool);
         }
 
-        var vacant = !service.EveryAgent ? demand.Numbers.Except(all.Select(copy => copy.Number)).Cast<int?>().FirstOrDefault()
-            : all.Exists(copy => copy.Task.AgentId == agent) ? null
-            : CopyNumbers.LowestFree(demand.Service.Copies);
-        if (vacant is not { } number || recovery.NewVolumesHold is not null)
+        var vacant = !service.EveryAgent ? demand.Numbers.Except(all.Select(copy => copy.Number)).ToList()
+            : all.Exists(copy => copy.Task.AgentId == agent) ? []
+            : [CopyNumbers.LowestFree(demand.Service.Copies)];
+        if (vacant.Count == 0 || recovery.NewVolumesHold is not null)
         {
             return null;
         }
@@ -148,8 +147,14 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             return null;
         }
 
+        if (choice.Defers(pool))
+        {
+            return null;
+        }
+
+        var number = choice.NumberAmong(vacant);
         var instance = InstanceIds.New(service.Id, number, table.Turn);
-        return !choice.Defers(pool) && VolumeMatcher.Match(service, instance, mayCreate: true, pool, principal, out why) is { } placement
+        return VolumeMatcher.Match(service, instance, mayCreate: true, pool, principal, out why) is { } placement
             ? Launch(demand, pool, placement, instance, number, null)
             : null;
     }

@@ -9,20 +9,17 @@ internal sealed class OfferChoice
     private readonly SpreadWait? _wait;
     private readonly List<OfferPool> _open, _deferred = [];
 
-    /// <summary>A limit cuts offers. So a small offer does not show that its agent is full, and a kept one prevents others.</summary>
+    /// <summary>An offer can use up the role's limit, so keeping it would prevent the others.</summary>
     private readonly bool _hasLimit;
 
     private bool _hasChanged;
+    private int _ahead;
 
-    public OfferChoice(ServiceTable table, AgentDirectory agents, LaunchDemand demand, List<OfferPool> fitting, List<OfferPool> tooSmall)
+    public OfferChoice(ServiceTable table, AgentDirectory agents, LaunchDemand demand, List<OfferPool> fitting)
     {
         (_table, _agents, _demand, _open) = (table, agents, demand, [.. fitting]);
         (_wait, _hasLimit) = (demand.Service.SpreadWait, agents.HasLimit(demand.Definition.Task.Role));
         _wait?.Expected ??= agents.Candidates(demand.Definition);
-        if (!_hasLimit && _wait?.Expected is { Count: > 0 } expected)
-        {
-            tooSmall.ForEach(pool => expected.Remove(pool.Offer.SlaveId.Value));
-        }
     }
 
     private Spread Spread => field ??= NewSpread();
@@ -42,7 +39,8 @@ internal sealed class OfferChoice
     /// <summary>Call this before a copy takes a new place.</summary>
     public bool Defers(OfferPool pool)
     {
-        if (_wait is null || (_wait.Expected is not null && Spread.IsWithinShare(pool.Offer.SlaveId.Value, pool.Place, _demand.Count)))
+        if (_wait is null
+            || (_wait.Expected is not null && Spread.IsWithinShare(pool.Offer.SlaveId.Value, pool.Place, _demand.Count, out _ahead)))
         {
             return false;
         }
@@ -50,6 +48,9 @@ internal sealed class OfferChoice
         _deferred.Add(pool);
         return _open.Remove(pool);
     }
+
+    /// <summary>Leaves the lower numbers to agents that have yet to offer, so that the copies stay spread after scaling down.</summary>
+    public int NumberAmong(List<int> open) => open[Math.Min(_ahead, Math.Min(open.Count, _demand.Count) - 1)];
 
     public void Took(OfferPool pool)
     {
@@ -65,7 +66,8 @@ internal sealed class OfferChoice
     public bool Refuse(OfferPool pool, OfferMismatch why)
     {
         var wasOpen = _open.Remove(pool);
-        var isFinal = !_hasLimit || why is OfferMismatch.UnfulfilledConstraint or OfferMismatch.AgentMaintenance;
+        // A small offer does not show that its agent is full, because the rest may be on offer to another role.
+        var isFinal = (pool.IsUsed && !_hasLimit) || why is OfferMismatch.UnfulfilledConstraint or OfferMismatch.AgentMaintenance;
         if (wasOpen && isFinal && _wait?.Expected?.Remove(pool.Offer.SlaveId.Value) == true)
         {
             Spread.Expect(pool.Offer.SlaveId.Value, pool.Place, -1);

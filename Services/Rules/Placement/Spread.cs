@@ -29,10 +29,13 @@ internal sealed class Spread
     public void Expect(string agent, AgentPlace place, int change) =>
         Array.ForEach(PathOf(agent, place), domain => domain.ExpectedAgents += change);
 
-    /// <summary>True if the agent can take one of the waiting copies, and the rest can still even out the expected agents.</summary>
-    public bool IsWithinShare(string agent, AgentPlace place, int waiting)
+    /// <summary>
+    /// True if the agent can take one of the waiting copies, and the rest can still even out the expected agents. In a round robin,
+    /// about <paramref name="ahead"/> of the rest would come before it.
+    /// </summary>
+    public bool IsWithinShare(string agent, AgentPlace place, int waiting, out int ahead)
     {
-        var parent = _all;
+        (var parent, ahead) = (_all, 0);
         foreach (var domain in PathOf(agent, place).TakeWhile(domain => domain.Copies > 0))
         {
             var others = parent.Parts.Values.Where(other => other != domain && other.ExpectedAgents > 0).CountBy(other => other.Copies)
@@ -41,6 +44,8 @@ internal sealed class Spread
             {
                 return false;
             }
+
+            ahead += (int)Shortfall(domain.Copies);
 
             // A binary search finds how many copies this domain is sure to get. Its parts share those.
             var (low, high) = (1, waiting);

@@ -24,6 +24,7 @@ internal sealed class Recovery
     private RecoveryRecord? _record;
     private List<string>? _awaited;
     private List<string> _unreachable = [];
+    private Dictionary<string, string> _hosts = [];
 
     public Recovery(IStoredRecords stored, Turn turn)
     {
@@ -95,9 +96,11 @@ internal sealed class Recovery
             return;
         }
 
-        facts.Replaced().Where(IsUnseen).ToList().ForEach(agent => See(agent, turn));
+        facts.Replaced(Awaited).Where(IsUnseen).ToList().ForEach(agent => See(agent, turn));
         _awaited = [.. facts.Agents.Keys.Where(IsUnseen)];
         _unreachable = [.. facts.Unreachable.Select(agent => agent.Id!.Value.Value).Where(IsUnseen)];
+        _hosts = facts.Agents.Values.Concat(facts.Unreachable).Where(agent => IsUnseen(agent.Id?.Value))
+            .ToDictionary(agent => agent.Id!.Value.Value, agent => agent.Hostname);
         if (!_record.HasResumed && facts.AskedAt >= _loadedAt + (_awaited is [] ? ShortestHold : LongestHold))
         {
             Put(_record with { HasResumed = true }, turn);
@@ -108,8 +111,9 @@ internal sealed class Recovery
         }
     }
 
-    private static string Reason(IEnumerable<string> agents) => agents.FirstOrDefault() is { } agent
-        ? $"the cluster was restored, and agent {agent} has not reported its tasks and volumes yet: start it, or mark it gone"
+    private string Reason(IEnumerable<string> agents) => agents.FirstOrDefault() is { } agent
+        ? $"the cluster was restored, and agent {agent} on {_hosts[agent]} has not reported its tasks and volumes yet: "
+            + "start it, or call MARK_AGENT_GONE of the operator API"
         : "the cluster was restored, and the scheduler is waiting for the agents to report their tasks and volumes";
 
     private void See(string agent, Turn turn)

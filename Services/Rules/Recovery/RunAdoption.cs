@@ -9,8 +9,9 @@ namespace MesosOrleans.Services.Jobs;
 internal static partial class RunAdoption
 {
     /// <summary>A run that was waiting in the backup has probably run since, so it must not start.</summary>
+    /// <remarks>The run numbers that the schedule may have used since are skipped.</remarks>
     public static Job Restored(Job job, DateTimeOffset now) => JobRules.WithRuns(
-        job with { RestoredAt = now },
+        job with { RestoredAt = now, LastRunId = job.LastRunId + JobRules.CountDue(job, now) },
         job.Active.Select(run => run with { IsRestored = true }).Select(run => run.HasTask
             ? run
             : RunRules.End(RunRules.Unknown(run, "the cluster was restored from an older backup"), JobRunState.Failed, now)));

@@ -25,6 +25,12 @@ internal sealed class ServiceState(string id)
 
     public Dictionary<DateTimeOffset, (double Seconds, DateTimeOffset Until)> Backoffs { get; } = [];
 
+    /// <summary>When an old copy that the scheduler had stopped last ended.</summary>
+    public DateTimeOffset RoomFreedAt { get; set; }
+
+    /// <summary>How long the last failed copy of the newest version had been healthy.</summary>
+    public TimeSpan FailedAfter { get; set; }
+
     public List<LaunchDemand> Demands { get; set; } = [];
 
     public LaunchQueue? Queue { get; set; }

@@ -77,6 +77,11 @@ internal static class LaterEndpoints
         document.Json.WriteStartArray("reservations");
         await document.Frameworks.Each(document.Head.Slaves, slave => ReservationRows.Write(document.Json, slave, owners));
         document.Json.WriteEndArray();
+        document.Json.WriteStartArray("absent_hostnames");
+        await document.Frameworks.Each(
+            LaterState.Unreachable(document.Head).Concat(LaterState.Recovered(document.Head)),
+            slave => document.Json.WriteStringValue(slave.Info.Hostname));
+        document.Json.WriteEndArray();
     }
 
     private static async Task Summary(Document document)

@@ -49,7 +49,8 @@ internal sealed class ServiceRoutes(MarathonRequest request)
     private async Task<ServiceResult> RollBack(string id)
     {
         var version = request.Value("version");
-        if (version is null && (await _scheduler.Read(id)).Deployments is [var running] && ServiceRollback.Undoes(running))
+        if (version is null
+            && (await _scheduler.Ask(grain => grain.Deployments(id))).FirstOrDefault(ServiceRollback.Undoes) is { } running)
         {
             return await _scheduler.Command(grain => grain.Cancel(running.Id, revert: true, request.Principal));
         }

@@ -41,7 +41,7 @@ public readonly record struct StateLabel(string Kind, string Text)
             JobRunState.Stopped or JobRunState.Skipped => "past",
             _ => "warn",
         },
-        run is { OutcomeUnknown: true, EndedAt: not null } ? "Unknown" : run.State.ToString());
+        run.State.ToString());
 
     internal static StateLabel Of(Job job) => job switch
     {

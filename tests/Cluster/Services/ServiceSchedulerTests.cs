@@ -88,6 +88,23 @@ public sealed class ServiceSchedulerTests(ServiceCluster site) : IClassFixture<S
     }
 
     [Fact]
+    public async Task A_rollback_undoes_a_deletion_whose_copy_is_still_stopping()
+    {
+        var stubborn = $"'cmd': 'trap \\'\\' TERM; touch up; {_tasks.Sleep()}', 'taskKillGracePeriodSeconds': 600";
+        await Create($"{stubborn}, 'ports': [], {Volume}, {Checked}");
+        var first = Assert.Single(await _api.Tasks("app"));
+        await _api.Begin("DELETE apps/app");
+
+        await _api.Expect(200, "POST services/app/rollback");
+
+        var processes = _tasks.Pids;
+        var update = await _api.Begin("PATCH apps/app?force=true", "{'taskKillGracePeriodSeconds': 1}");
+        await using var kill = TestProgram.StartCommand(["sh", "-c", $"kill -9 {string.Join(' ', processes)}"]);
+        await _api.Ends(update);
+        Assert.Equal(first[..^1] + "2", Assert.Single(await _api.Tasks("app")));
+    }
+
+    [Fact]
     [Trait("Invariant", "12 one user cannot stop another")]
     public async Task A_service_starts_beside_definitions_that_never_fit_always_crash_or_name_a_skipped_time()
     {

@@ -190,6 +190,10 @@ public sealed class JobBookTests
     }
 
     [Fact]
+    public void A_restore_skips_the_run_numbers_that_the_schedule_may_have_used() =>
+        Assert.Equal(5, RunAdoption.Restored(Launched(Hourly).Stored!, Start.AddHours(5.5)).LastRunId);
+
+    [Fact]
     public void Skipped_times_do_not_push_a_failure_out_of_the_history()
     {
         var job = Launched(Hourly with { HistoryLimit = 1 });

@@ -89,6 +89,26 @@ public sealed class ServiceSafetyTests
         Assert.Equal(("v1 v1 v1 v1 v1 v1 v2 v2 v2", 12), (_world.Commands, _world.Launches.Count));
     }
 
+    [Theory]
+    [InlineData(20, 6)]
+    [InlineData(8, 12)]
+    public void A_version_that_dies_soon_after_it_is_healthy_fails_at_its_deadline(int deadline, int oldStartsMax)
+    {
+        _world.Deploy(App("v1"));
+        var policy = App("").Update with { DeadlineSeconds = deadline, MinHealthySeconds = 2 };
+        var update = _world.Put(App("v2") with { Update = policy, MaxLaunchDelaySeconds = 1 }).Deployment!.Id;
+
+        for (var second = 0; second < 90; second++)
+        {
+            _world.Launches.FindAll(one => one.Task.Command!.Value == "v2" && one.At.AddSeconds(5) == _world.Now)
+                .ForEach(one => _world.Report(one.Task, TaskState.Failed));
+            _world.Pass(1);
+        }
+
+        Assert.Equal((DeploymentState.Failed, "v1 v1 v1"), (_world.Snapshot.Deployments[update].State, _world.Commands));
+        Assert.InRange(_world.Launches.Count(one => one.Task.Command!.Value == "v1"), 3, oldStartsMax);
+    }
+
     [Fact]
     public void Versions_that_differ_in_their_count_share_a_definition_and_load_again()
     {

@@ -37,6 +37,26 @@ public sealed class SpreadTests
         Assert.Equal(4, world.Web.Tasks.Length);
     }
 
+    [Fact]
+    public void An_agent_keeps_its_share_if_it_first_offers_only_a_part()
+    {
+        var world = Waiting([0, 1], 2);
+        world.Turn(turn => world.Book.Offer(world.Offer(world.Agents["m1"] with { Resources = Resources.Parse("cpus:1") }), turn));
+
+        Assert.Single(Offer(world, "m0")!.Launches);
+    }
+
+    [Fact]
+    public void Copies_stay_spread_after_scaling_down()
+    {
+        var world = Waiting([0, 1, 2], 6);
+        world.Agents.Keys.ToList().ForEach(agent => Offer(world, agent));
+
+        world.Change(new() { Force = true, Edits = [new() { Id = "/web", Definition = world.Web.Definition with { Instances = 3 } }] });
+
+        Assert.Equal(["0 m0", "1 m1", "2 m2"], world.Web.Tasks.Select(task => $"{task.Index} {task.Host}").Order());
+    }
+
     private static ServiceWorld Waiting(int[] zones, int count, bool hasLimit = false)
     {
         var world = new ServiceWorld(zones.Length);
