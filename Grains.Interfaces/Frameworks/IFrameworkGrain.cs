@@ -68,8 +68,9 @@ public interface IFrameworkGrain : IGrainWithStringKey
     Task<FrameworkView?> Describe();
 
     /// <summary>The latest answers to inverse offers, one for each agent.</summary>
+    /// <remarks>The default body keeps implementations that were written against version 0.1.0 working.</remarks>
     [Alias("ReadInverseOfferAnswers")]
-    Task<ImmutableArray<InverseOfferAnswer>> ReadInverseOfferAnswers();
+    Task<ImmutableArray<InverseOfferAnswer>> ReadInverseOfferAnswers() => throw new NotSupportedException();
 
     /// <summary>
     /// The same in pages, all of one moment, so that a framework of any size can be read without a message or a document of its size; none if there is no such framework. The first page says

@@ -32,8 +32,9 @@ public interface ISlaveGrain : IGrainWithStringKey
     Task<Receipt> Confirm(Epoch epoch);
 
     /// <summary>The agent has ended its tasks and leaves for good. Returns before the removal is stored.</summary>
+    /// <remarks>The default body keeps implementations that were written against version 0.1.0 working.</remarks>
     [Alias("Unregister"), CallableBy(Callers.Slaves)]
-    Task<Receipt> Unregister(Epoch epoch);
+    Task<Receipt> Unregister(Epoch epoch) => throw new NotSupportedException();
 
     /// <summary>What a framework wants of this slave, in order. A framework's epoch older than one seen before is answered <see cref="Receipt.UnknownSession"/>.</summary>
     [Alias("Submit")]
@@ -48,8 +49,9 @@ public interface ISlaveGrain : IGrainWithStringKey
     Task RescindOffers();
 
     /// <summary>The maintenance schedule has changed for this agent's machine. Late and repeated notices are harmless.</summary>
+    /// <remarks>The default body keeps implementations that were written against version 0.1.0 working.</remarks>
     [Alias("SetMaintenance")]
-    Task SetMaintenance(SlaveInfo info, MaintenanceNotice notice);
+    Task SetMaintenance(SlaveInfo info, MaintenanceNotice notice) => throw new NotSupportedException();
 
     /// <summary>All its tasks are to end, and nothing more is offered; null: not any more. One that has done so is removed if the order wants it. What is not known here yet is asked for by the next report of the ledger.</summary>
     [Alias("Drain")]

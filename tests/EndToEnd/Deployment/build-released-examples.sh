@@ -26,8 +26,10 @@ build "$folder/old/examples.slnx"
 pack "$folder/old/Grains.Interfaces" -o "$folder/baseline"
 
 pack libraries/Hosting -o "$folder/feed"
+pack libraries/ZooKeeper -o "$folder/feed"
 baseline=("$folder"/baseline/*.nupkg)
-pack Grains.Interfaces -o "$folder/feed" -p:EnablePackageValidation=true "-p:PackageValidationBaselinePath=${baseline[0]}"
+pack Grains.Interfaces -o "$folder/feed" -p:EnablePackageValidation=true "-p:PackageValidationBaselinePath=${baseline[0]}" \
+    "-p:CompatibilitySuppressionFilePath=$PWD/tests/EndToEnd/Deployment/generated-codecs.xml"
 
 unpack "$folder/new"
 rm -r "$folder/new/Grains.Interfaces"
