@@ -37,6 +37,12 @@ internal static class JobRules
 
     public static Job Start(Job job, DateTimeOffset plannedAt, bool manual, DateTimeOffset now)
     {
+        // After a restore, only the planned time tells two runs apart.
+        while (job.Active.Any(other => other.PlannedAt.ToUnixTimeMilliseconds() == plannedAt.ToUnixTimeMilliseconds()))
+        {
+            plannedAt = plannedAt.AddMilliseconds(1);
+        }
+
         var run = new JobRun { Id = job.LastRunId + 1, PlannedAt = plannedAt, Manual = manual };
         var others = job.Active.Select(
             other => job.Definition.Overlap == OverlapPolicy.Replace ? RunRules.Stop(other, $"Replaced by run {run.Id}", now) : other);

@@ -33,7 +33,7 @@ internal sealed class RunChecks(SimulatedCluster cluster, SimulatedServices serv
                     cluster.Model.Violate("rule 3", $"the history of {id} is wrong about a run that started {starts} times: {run}");
             }
 
-            if (services.Store.Find(JobBook.Kind, id) is { } before
+            if (services.Store.Find(JobBook.Kind, id) is { Deleting: false } before && job.LastRunId >= before.LastRunId
                 && RealRuns(job) < Math.Min(RealRuns(before), job.Definition.HistoryLimit))
                 cluster.Model.Violate("rule 3", $"skipped times push a real run out of the history of {id}");
             if (job.Failure is not null)

@@ -54,7 +54,7 @@ internal sealed class VolumeChecks(SimulatedCluster cluster, SimulatedServices s
         var copies = turn.Writes.Values.OfType<CopyRecord>().Select(record => record.Task).ToList();
         _forgotten.ExceptWith(copies.SelectMany(copy => copy.VolumeIds));
         foreach (var copy in copies.Where(copy => !copy.VolumeIds.All(_serviceOf.ContainsKey)))
-            Creating(copy);
+            Creating(copy, turn);
     }
 
     public void Started(SimulatedTask task)
@@ -81,14 +81,16 @@ internal sealed class VolumeChecks(SimulatedCluster cluster, SimulatedServices s
 
     private bool IsPrecious(string volume) => _used.ContainsKey(volume) && !_condemned.ContainsKey(volume);
 
-    private void Creating(ServiceTask copy)
+    private void Creating(ServiceTask copy, Turn turn)
     {
+        var service = turn.Writes.GetValueOrDefault((ServiceRecords.Service.Name, copy.ServiceId))
+            ?? services.Store.Find(ServiceRecords.Service, copy.ServiceId);
         foreach (var volume in copy.VolumeIds)
         {
             _serviceOf[volume] = copy.ServiceId;
 
             // A deletion that waits for an earlier step also covers the volumes that are made meanwhile.
-            if (services.Store.Find(ServiceRecords.Service, copy.ServiceId) is { IsDeleted: true })
+            if (service is ServiceRecord { IsDeleted: true })
                 _condemned[volume] = Wipe;
         }
 

@@ -194,6 +194,14 @@ public sealed class JobBookTests
         Assert.Equal(5, RunAdoption.Restored(Launched(Hourly).Stored!, Start.AddHours(5.5)).LastRunId);
 
     [Fact]
+    public void Runs_that_start_in_one_moment_have_different_planned_times()
+    {
+        var job = Launched(Hourly with { Overlap = OverlapPolicy.Allow });
+        job.Change(JobAction.StartRun);
+        Assert.Equal(2, job.Stored!.Active.DistinctBy(run => run.PlannedAt).Count());
+    }
+
+    [Fact]
     public void Skipped_times_do_not_push_a_failure_out_of_the_history()
     {
         var job = Launched(Hourly with { HistoryLimit = 1 });
