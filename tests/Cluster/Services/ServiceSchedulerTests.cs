@@ -90,17 +90,16 @@ public sealed class ServiceSchedulerTests(ServiceCluster site) : IClassFixture<S
     [Fact]
     public async Task A_rollback_undoes_a_deletion_whose_copy_is_still_stopping()
     {
-        var stubborn = $"'cmd': 'trap \\'\\' TERM; touch up; {_tasks.Sleep()}', 'taskKillGracePeriodSeconds': 600";
-        await Create($"{stubborn}, 'ports': [], {Volume}, {Checked}");
+        using var gate = new Gate($"{site.Cluster.Folder}/may-stop");
+        var command = $"stop() {{ {gate.Wait}; exit; }}; trap stop TERM; touch up; {_tasks.Sleep()}";
+        await Create($"'cmd': '{command}', 'taskKillGracePeriodSeconds': 150, 'ports': [], {Volume}, {Checked}");
         var first = Assert.Single(await _api.Tasks("app"));
         await _api.Begin("DELETE apps/app");
 
         await _api.Expect(200, "POST services/app/rollback");
 
-        var processes = _tasks.Pids;
-        var update = await _api.Begin("PATCH apps/app?force=true", "{'taskKillGracePeriodSeconds': 1}");
-        await using var kill = TestProgram.StartCommand(["sh", "-c", $"kill -9 {string.Join(' ', processes)}"]);
-        await _api.Ends(update);
+        gate.Open();
+        await _api.Until("deployments", all => all.AsArray().Count == 0);
         Assert.Equal(first[..^1] + "2", Assert.Single(await _api.Tasks("app")));
     }
 
