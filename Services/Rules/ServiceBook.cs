@@ -143,6 +143,7 @@ internal sealed class ServiceBook : IWorkload
             _offers.ForEach(pool => OwnersIn(pool));
             Plan();
             _offers.ForEach(pool => OwnersIn(pool).ForEach(copy => Guard(copy.Service, () => VolumeMatcher.WithholdRoom(copy, pool))));
+            _offers.ForEach(_orphans.WithholdRoom);
             _newRound().Run(_offers, Guard);
             _offers.Clear();
             Plan();

@@ -55,6 +55,9 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Long")]
     public void Services_and_jobs_keep_their_rules_under_more_seeds() => Search(201, 2_000);
 
+    [Fact]
+    public void An_undone_service_finds_its_statically_reserved_room_again() => Search(100_303, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {

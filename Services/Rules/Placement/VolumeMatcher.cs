@@ -26,11 +26,20 @@ internal static class VolumeMatcher
     /// </summary>
     public static void WithholdRoom(CopyState copy, OfferPool pool)
     {
-        var (task, instance) = (copy.Definition.Task, copy.Task.InstanceId);
-        var needed = OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort));
+        var task = copy.Definition.Task;
+        WithholdRoom(copy.Task, task, OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort)), pool);
+    }
+
+    /// <summary>An orphan keeps what its last task used, as it would with a reservation of its own.</summary>
+    public static void WithholdRoom(CopyRecord orphan, OfferPool pool) =>
+        WithholdRoom(orphan.Task, new(), orphan.Resources.Where(entry => entry.Disk is null).Flatten(), pool);
+
+    private static void WithholdRoom(ServiceTask copy, TaskTemplate task, Resources needed, OfferPool pool)
+    {
+        var instance = copy.InstanceId;
         needed -= needed.Intersect(pool.Left.Where(entry => entry.Disk is null && ReservedFor(entry) == instance).Flatten());
-        var shared = OfferMatcher.Usable(task, pool).Where(entry => entry.Disk is null && entry.Role == copy.Task.Role);
-        pool.Withhold(instance, shared.Find(needed.Intersect(shared.Flatten()), copy.Task.Role) ?? default);
+        var shared = OfferMatcher.Usable(task, pool).Where(entry => entry.Disk is null && entry.Role == copy.Role);
+        pool.Withhold(instance, shared.Find(needed.Intersect(shared.Flatten()), copy.Role) ?? default);
     }
 
     /// <summary>

@@ -45,6 +45,10 @@ internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, C
         return owners;
     }
 
+    public void WithholdRoom(OfferPool pool) => pool.Left.Volumes.List.Select(VolumeMatcher.OwnerOf).Distinct()
+        .Select(instance => _orphans.GetValueOrDefault(instance!)).OfType<CopyRecord>().ToList()
+        .ForEach(orphan => VolumeMatcher.WithholdRoom(orphan, pool));
+
     /// <summary>Takes the view of a connected agent, which shows all of its volumes.</summary>
     public void Verify(SlaveView agent, DateTimeOffset askedAt)
     {
