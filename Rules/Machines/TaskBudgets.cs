@@ -108,9 +108,9 @@ internal sealed class TaskBudgets(MachineTable table)
         var (name, tally) = (member.Labels.Group, TallyOf(member));
         return IsGoing(member) ? null : member.Labels.Error
             ?? (tally.IsSizeCounted && _awaited is not null ? $"the size of group '{name}' is unknown until agent {_awaited.Id()} is back"
-                : member.IsAvailable && tally.Available <= tally.Size - tally.Allowed
-                    ? $"{tally.Available} of the {tally.Size} tasks of group '{name}' are healthy, and {tally.Allowed} may be down"
-                : null);
+                : !member.IsAvailable || tally.Available > tally.Size - tally.Allowed ? null
+                : tally.Allowed == 0 ? $"group '{name}' allows no eviction, so its scheduler must move or stop the task"
+                : $"{tally.Available} of the {tally.Size} tasks of group '{name}' are healthy, and {tally.Allowed} may be down");
     }
 
     private string? Take(Member member, bool force)

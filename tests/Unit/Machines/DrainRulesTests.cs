@@ -67,6 +67,11 @@ public sealed class DrainRulesTests
         Assert.Equal(killed, Service(limit).Drain("a", "b", "c").Killed.Count);
 
     [Fact]
+    public void A_group_that_allows_no_eviction_is_said_to_wait_for_its_scheduler() => Assert.EndsWith(
+        "group 'default' allows no eviction, so its scheduler must move or stop the task", Service("0").Drain("a")["a"].Detail,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void An_unhealthy_copy_uses_the_budget_and_goes_freely() =>
         Assert.Equal(["2"], Service().Runs("b", Copy("2") with { IsHealthy = false }).Drain("a", "b").Killed);
 
