@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using MesosOrleans.Tests.Support;
 using Xunit;
@@ -85,7 +87,7 @@ public sealed class MarathonToolTests : IAsyncDisposable
         [
             Path.Combine(Repository.Root, "artifacts/traefik/bin/traefik"), "--global.checkNewVersion=false",
             "--global.sendAnonymousUsage=false", $"--entryPoints.web.address={address}",
-            $"--providers.marathon.endpoint=http://{string.Join(',', silos)}",
+            $"--providers.marathon.endpoint=http://{string.Join(',', silos)}", $"--providers.file.filename={DefaultCertificate()}",
         ]);
         await Eventually.Holds("traefik routes", async () => await Fetch(address) == "200 one");
         var answers = new ConcurrentQueue<string>();
@@ -120,6 +122,19 @@ public sealed class MarathonToolTests : IAsyncDisposable
     {
         await _copies.DisposeAsync();
         _folder.Dispose();
+    }
+
+    /// <summary>Without one, traefik generates an RSA key before it applies each change, which can take seconds.</summary>
+    private string DefaultCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+        return _folder.File("tls.toml", $"""
+            [tls.stores.default.defaultCertificate]
+            certFile = "{_folder.File("default.crt", certificate.ExportCertificatePem())}"
+            keyFile = "{_folder.File("default.key", key.ExportPkcs8PrivateKeyPem())}"
+            """);
     }
 
     private static async Task ReadsAreAsNewAsEvents(MarathonClient one, MarathonClient other)
