@@ -17,7 +17,9 @@ internal sealed class ClusterSimulation
 {
     private const int EventsMax = 30_000_000;
     private static readonly TimeSpan Healed = TimeSpan.FromSeconds(1_000);
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(5);
+
+    /// <summary>Offers that time out return in cycles of whole seconds. This period visits every phase of such a cycle.</summary>
+    private static readonly TimeSpan Look = TimeSpan.FromSeconds(5.3);
 
     private readonly ClusterScenario _scenario;
     private readonly SimulatedCluster _cluster;
