@@ -26,7 +26,18 @@ public sealed class BuiltRelease : IAsyncLifetime
             mv "$2/src/artifacts/release" "$2" && rm -rf "$2/src"
             """,
             Repository.Root, _folder.Path);
-        Assert.True(await build.Exit(BuildLimit) == 0, build.Output);
+        try
+        {
+            Assert.True(await build.Exit(BuildLimit) == 0, build.Output);
+        }
+        catch (TimeoutException)
+        {
+            // Disposal would end only the shell, and leave the compilers running.
+            using var shell = System.Diagnostics.Process.GetProcessById(build.Pid);
+            shell.Kill(entireProcessTree: true);
+            throw;
+        }
+
         Path = _folder.Path + "/release";
     }
 
