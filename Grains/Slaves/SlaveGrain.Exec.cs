@@ -25,7 +25,10 @@ public sealed partial class SlaveGrain : IExecAccessGrain
 
         var authenticates = ServiceProvider.GetRequiredService<AuthenticationSettings>();
         var acls = ServiceProvider.GetRequiredService<AuthorizationService>();
-        var access = new ExecAccess(authenticates.Frameworks || authenticates.Http, _settings.RootSubmissions, acls.WouldAllow);
+        var credentials = ServiceProvider.GetRequiredService<CredentialsSource>();
+        var access = new ExecAccess(
+            authenticates.Frameworks || authenticates.Http, _settings.RootSubmissions, acls.WouldAllow,
+            name => credentials.Find(name) is not null);
         return Task.FromResult(access.Decide(principal, question.User, question.Roles));
     }
 }

@@ -7,7 +7,9 @@ namespace MesosOrleans.Exec;
 /// <param name="RequiresPrincipal">Whether the masters authenticate frameworks or HTTP.</param>
 /// <param name="RootSubmissions"><c>--root_submissions</c>.</param>
 /// <param name="Allows">Asks the ACLs about an action, a principal and an object.</param>
-internal sealed record ExecAccess(bool RequiresPrincipal, bool RootSubmissions, Func<AclAction, string?, string?, bool> Allows)
+/// <param name="Knows">Whether a principal is in the silos' <c>--credentials</c>. An agent has logins of its own.</param>
+internal sealed record ExecAccess(
+    bool RequiresPrincipal, bool RootSubmissions, Func<AclAction, string?, string?, bool> Allows, Func<string, bool> Knows)
 {
     private static readonly (ExecActions Call, AclAction Action)[] Guards =
     [
@@ -29,6 +31,7 @@ internal sealed record ExecAccess(bool RequiresPrincipal, bool RootSubmissions, 
     private string? ValidateLaunch(string? principal, string user, IEnumerable<string> roles)
     {
         if (principal is null && RequiresPrincipal) return "this cluster requires authentication; give a credential";
+        if (principal is not null && !Knows(principal)) return "exec needs a principal of the silos' --credentials";
         if (!RootSubmissions && user == FrameworkValidation.Root) return "the task runs as root, and --root_submissions is off";
         if (!Allows(AclAction.RunTasks, principal, user)) return $"--acls denies run_tasks for user '{user}'";
         return roles.FirstOrDefault(role => !Allows(AclAction.RegisterFrameworks, principal, role)) is { } denied

@@ -44,6 +44,10 @@ public sealed class ExecRulesTests
     }
 
     [Fact]
+    public void A_login_that_only_an_agent_knows_may_not_exec() =>
+        Assert.Equal(ExecActions.None, AccessOf("{}").Decide("prometheus", "root", ["*"]).Allowed);
+
+    [Fact]
     public void A_ticket_works_once_and_expires()
     {
         var (tickets, now) = (new ExecTickets(), DateTimeOffset.UnixEpoch);
@@ -74,5 +78,5 @@ public sealed class ExecRulesTests
         Assert.Equal(used, new TaskNetwork(pid, [(31000, 80)]).Translate(named));
 
     private static ExecAccess AccessOf(string acls) => new(false, true, (action, principal, target) =>
-        Authorizer.Allows(AclsText.Parse(acls), AuthorizationRequest.Of(action, principal, target)));
+        Authorizer.Allows(AclsText.Parse(acls), AuthorizationRequest.Of(action, principal, target)), name => name is "ada" or "bob");
 }
