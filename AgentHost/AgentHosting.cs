@@ -162,9 +162,11 @@ internal static class AgentHosting
     {
         var log = services.GetRequiredService<ILogger<CredentialsStore>>();
         return new AgentReaders(
-            flags.Get(SecurityFlags.AuthenticateHttp),
-            flags.Get(SecurityFlags.HttpCredentials) is { } path ? new CredentialsStore(path, services.GetRequiredService<TimeProvider>(), log) : null,
-            services.GetRequiredService<AgentMaster>().Credential);
+            flags.Get(SecurityFlags.AuthenticateHttp), Read(SecurityFlags.HttpCredentials),
+            services.GetRequiredService<AgentMaster>().Credential, Read(SecurityFlags.MetricsCredentials));
+
+        CredentialsStore? Read(Flag<string?> flag) =>
+            flags.Get(flag) is { } path ? new(path, services.GetRequiredService<TimeProvider>(), log) : null;
     }
 
     private static AgentIdentity IdentityOf(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt)

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Http.Access;
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
@@ -15,8 +16,10 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
     /// <summary>The user is the one that <c>run_tasks</c> was asked about at the launch.</summary>
     public static ExecQuestion About(AgentExecutor executor) => new()
     {
-        User = new[] { executor.Info.Command.User, executor.Framework.Info.User, "root" }.First(user => !string.IsNullOrEmpty(user))!,
-        Roles = executor.Framework.Info.AllRoles(),
+        User = WorkOwner.Of(executor.Framework.Info, executor.Info.Command.User, null).User,
+        Roles = WorkOwner.IsShared(executor.Framework.Info)
+            ? [.. AgentView.OwnersOf(executor).Select(owner => owner.Role)]
+            : executor.Framework.Info.AllRoles(),
     };
 
     /// <summary>Returns null after refusing the request.</summary>

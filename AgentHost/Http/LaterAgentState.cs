@@ -3,6 +3,7 @@ using System.Text.Json;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Allocation;
+using MesosOrleans.Authentication;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Operators;
@@ -16,7 +17,7 @@ namespace MesosOrleans.AgentHost.Http;
 /// The agent's <c>/state</c> (Mesos 1.11 <c>src/slave/http.cpp</c>). The constructor copies what it needs from the machine, so that
 /// writing needs no lock. The fields of Mesos 0.19 that 1.11 dropped or changed stay, because release 0.1.0 served them here.
 /// </summary>
-internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
+internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent, ViewRights rights)
 {
     private static readonly (string Name, TaskState State)[] Counters =
     [
@@ -25,8 +26,8 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
     ];
 
     private readonly (string Name, long Count)[] _counts = [.. Counters.Select(counter => (counter.Name, machine.Count(counter.State)))];
-    private readonly FrameworkCopy[] _frameworks = [.. machine.Frameworks.Select(CopyFramework)];
-    private readonly FrameworkCopy[] _completed = [.. machine.CompletedFrameworks.Select(CopyFramework)];
+    private readonly FrameworkCopy[] _frameworks = [.. new AgentView(machine, rights).Frameworks.Select(CopyFramework)];
+    private readonly FrameworkCopy[] _completed = [.. new AgentView(machine, rights).CompletedFrameworks.Select(CopyFramework)];
     private readonly Resources _allocated = machine.LiveExecutors.Aggregate(Resources.Empty, (sum, executor) => sum + executor.Resources);
 
     public void Write(Utf8JsonWriter json, SlaveDrain? drain = null)
@@ -56,7 +57,7 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
         json.WriteResources("resources", info.Resources);
         json.WriteByReservation("", agent.Total, json.WriteResources);
         json.WriteByReservation("_full", agent.Total, json.WriteFullResources);
-        json.WriteByReservation("_allocated", _allocated, json.WriteResources);
+        json.WriteByReservation("_allocated", _allocated.Where(rights.Shows), json.WriteResources);
         json.WriteStrings("resource_providers", []);
         foreach (var (name, count) in _counts)
         {
@@ -140,8 +141,8 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent)
         json.WriteEndObject();
     }
 
-    private static FrameworkCopy CopyFramework(AgentFramework framework) =>
-        new(framework.Info, [.. framework.Executors.Values.Select(CopyExecutor)], [.. framework.Completed.Select(CopyExecutor)]);
+    private static FrameworkCopy CopyFramework(ShownFramework framework) =>
+        new(framework.Info, [.. framework.Executors.Select(CopyExecutor)], [.. framework.Completed.Select(CopyExecutor)]);
 
     private static ExecutorCopy CopyExecutor(AgentExecutor executor) => new(
         executor.Info,

@@ -20,7 +20,11 @@ internal static class MonitorEndpoint
                 path, "What every container uses and may use, measured no longer ago than --resource_monitoring_interval.",
                 "container_id=ID: only this container. jsonp=NAME: the answer as the script NAME(document);");
 
-        async Task<IEnumerable<ContainerUsage>> Sample(HttpRequest request) =>
-            (await monitor.Sample()).Where(usage => request.Query["container_id"] is not [.., var id] || usage.Spec.Id.Value == id);
+        async Task<IEnumerable<ContainerUsage>> Sample(HttpRequest request)
+        {
+            var (all, rights) = (await monitor.Sample(), AgentView.RightsOf(request.HttpContext));
+            var shown = executors.Read(machine => all.RemoveAll(usage => !new AgentView(machine, rights).Shows(usage.Spec.Id)));
+            return shown.Where(usage => request.Query["container_id"] is not [.., var id] || usage.Spec.Id.Value == id);
+        }
     }
 }

@@ -10,8 +10,9 @@ internal static class StateEndpoint
     {
         const string Summary = "The slave with its flags, and its frameworks, executors and tasks, as one JSON document.";
         const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
-        app.Map("/slave(1)/state.json", IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
-            ?? JsonResult.Of(executors.Read(machine => StateView.Of(machine, agent.Identity)), AgentJson.Readable.StateDocument, jsonp))
+        app.Map("/slave(1)/state.json", IResult (HttpContext http, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
+                executors.Read(machine => StateView.Of(machine, agent.Identity, AgentView.RightsOf(http))),
+                AgentJson.Readable.StateDocument, jsonp))
             .WithHelp("/slave(1)/state.json", Summary, Jsonp);
         app.Map("/slave(1)/state", async (HttpContext http, string? jsonp) =>
         {
@@ -21,7 +22,8 @@ internal static class StateEndpoint
                 return;
             }
 
-            var state = executors.Read(machine => new LaterAgentState(machine, agent.Identity));
+            var rights = AgentView.RightsOf(http);
+            var state = executors.Read(machine => new LaterAgentState(machine, AgentView.Filter(agent.Identity, rights), rights));
             using var body = JsonBody.Begin(http, jsonp);
             state.Write(body.Json, agent.Drain);
             await body.End();

@@ -1,5 +1,6 @@
 using System.Text;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Authentication;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -14,16 +15,20 @@ internal static class StateView
 {
     /// <param name="machine">Nothing may change it meanwhile.</param>
     /// <param name="agent">What the machine does not know.</param>
-    public static StateDocument Of(AgentMachine machine, AgentIdentity agent) => new(
+    /// <param name="rights">What the reader may see. Null means everything.</param>
+    public static StateDocument Of(AgentMachine machine, AgentIdentity agent, ViewRights? rights = null) =>
+        Of(machine, AgentView.Filter(agent, rights ??= ViewRights.All), new AgentView(machine, rights));
+
+    private static StateDocument Of(AgentMachine machine, AgentIdentity agent, AgentView view) => new(
         Attributes: AttributesDocument.Of(agent.Info.Attributes),
         BuildDate: BuildText.Date(agent.BuiltAt),
         BuildTime: agent.BuiltAt.ToUnixTimeSeconds(),
         BuildUser: "",
-        CompletedFrameworks: [.. machine.CompletedFrameworks.Select(FrameworkOf)],
+        CompletedFrameworks: [.. view.CompletedFrameworks.Select(FrameworkOf)],
         FailedTasks: machine.Count(TaskState.Failed),
         FinishedTasks: machine.Count(TaskState.Finished),
         Flags: agent.Flags,
-        Frameworks: [.. machine.Frameworks.Select(FrameworkOf)],
+        Frameworks: [.. view.Frameworks.Select(FrameworkOf)],
         GitBranch: agent.Git.Branch,
         GitSha: agent.Git.Sha,
         GitTag: agent.Git.Tag,
@@ -40,12 +45,12 @@ internal static class StateView
         StartedTasks: machine.Count(TaskState.Starting),
         Version: MesosRelease.OfDocuments);
 
-    private static FrameworkDocument FrameworkOf(AgentFramework framework)
+    private static FrameworkDocument FrameworkOf(ShownFramework framework)
     {
         var info = framework.Info;
         return new FrameworkDocument(
-            info.Checkpoint, [.. framework.Completed.Select(ExecutorOf)], [.. framework.Executors.Values.Select(ExecutorOf)], info.FailoverTimeout,
-            info.Hostname, framework.Id.Value, info.Name, info.Role, info.User);
+            info.Checkpoint, [.. framework.Completed.Select(ExecutorOf)], [.. framework.Executors.Select(ExecutorOf)], info.FailoverTimeout,
+            info.Hostname, info.Id!.Value.Value, info.Name, info.Role, info.User);
     }
 
     private static ExecutorDocument ExecutorOf(AgentExecutor executor) => new(

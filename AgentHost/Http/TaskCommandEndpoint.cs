@@ -17,17 +17,18 @@ internal static class TaskCommandEndpoint
                 return TypedResults.Text("Give one framework_id and one task_id.\n", statusCode: StatusCodes.Status400BadRequest);
             }
 
-            return executors.Read(machine => Find(machine, new(framework), new(task))) is { } found
+            var rights = AgentView.RightsOf(request.HttpContext);
+            return executors.Read(machine => Find(new(machine, rights), new(framework), new(task))) is { } found
                 ? JsonResult.Of(new(found.Value, found.Shell, found.Arguments), TaskCommandJson.Default.TaskCommandDocument, jsonp: null)
                 : TypedResults.Text($"This agent knows no task {framework}/{task}.\n", statusCode: StatusCodes.Status404NotFound);
         }).WithHelp(Route, "The command of a task, or else of its executor.", "framework_id=ID and task_id=ID are required.");
 
     // An ID may be reused, so the live task comes first, and then the one that ended last.
-    private static CommandInfo? Find(AgentMachine machine, FrameworkId framework, TaskId id)
+    private static CommandInfo? Find(AgentView view, FrameworkId framework, TaskId id)
     {
-        var owners = machine.CompletedFrameworks.Concat(machine.Frameworks).Where(one => one.Id == framework).ToList();
-        var task = owners.LastOrDefault()?.Holders.GetValueOrDefault(id)?.Find(id) ?? owners
-            .SelectMany(one => one.Completed.Concat(one.Executors.Values))
+        var owners = view.CompletedFrameworks.Concat(view.Frameworks).Where(one => one.Info.Id == framework).ToList();
+        var task = owners.LastOrDefault()?.Executors.Select(executor => executor.Find(id)).LastOrDefault(one => one is not null) ?? owners
+            .SelectMany(one => one.Completed.Concat(one.Executors))
             .SelectMany(executor => executor.Completed)
             .LastOrDefault(one => one.Id == id);
         return task?.Info.Command ?? task?.Info.Executor?.Command;

@@ -129,7 +129,10 @@ internal sealed class MasterHttp : IDisposable
                     ? "does not know the principal of --credential, or not with this secret"
                     : "wants to know who this is: give --credential=PATH, or set it with 'mesos config credential PATH'"));
             case HttpStatusCode.Forbidden:
-                throw new CliException($"the master at {master.Authority} refuses this principal: its --acls do not let it read this");
+                using (var body = new StreamReader(answer.Content.ReadAsStream()))
+                {
+                    throw new CliException($"the master at {master.Authority} refuses this principal: {body.ReadToEnd().Trim()}");
+                }
         }
     }
 

@@ -28,8 +28,11 @@ public static class AgentPass
         ArgumentNullException.ThrowIfNull(agent);
         ArgumentNullException.ThrowIfNull(reader);
         var (all, sandboxes) = (SandboxRights.All.ToString(), reader.Sandboxes.ToString());
-        var said = string.Create(
-            CultureInfo.InvariantCulture, $"{(now + Lifetime).ToUnixTimeSeconds()}.{Encode(reader.Principal)}{(sandboxes == all ? "" : $".{Encode(sandboxes)}")}");
+        // An agent that cannot filter refuses a pass with the further part, so it shows nothing that is hidden.
+        var rights = reader.Views.HidesAny ? $".{Encode(sandboxes)}.{Encode(reader.Views.ToString())}"
+            : sandboxes == all ? "" : $".{Encode(sandboxes)}";
+        var said =
+            string.Create(CultureInfo.InvariantCulture, $"{(now + Lifetime).ToUnixTimeSeconds()}.{Encode(reader.Principal)}{rights}");
         return $"{said}.{Base64Url.EncodeToString(Sign(agent, slave, said))}";
     }
 
@@ -43,14 +46,15 @@ public static class AgentPass
         ArgumentNullException.ThrowIfNull(pass);
         ArgumentNullException.ThrowIfNull(agent);
         return pass.Length <= LengthMax
-            && pass.Split('.') is [var expiry, var reader, .. { Length: <= 1 } sandboxes, var signature]
+            && pass.Split('.') is [var expiry, var reader, .. { Length: <= 2 } rights, var signature]
             && long.TryParse(expiry, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             && seconds > now.ToUnixTimeSeconds()
             && Base64Url.IsValid(signature)
             && Base64Url.IsValid(reader)
-            && sandboxes.All(part => Base64Url.IsValid(part))
+            && rights.All(part => Base64Url.IsValid(part))
             && CryptographicOperations.FixedTimeEquals(Base64Url.DecodeFromChars(signature), Sign(agent, slave, pass[..pass.LastIndexOf('.')]))
-                ? new AgentReader(Decode(reader), sandboxes is [var rights] ? SandboxRights.Parse(Decode(rights)) : SandboxRights.All)
+            && (rights is [_, var hidden] ? ViewRights.Parse(Decode(hidden)) : ViewRights.All) is { } views
+                ? new(Decode(reader), rights is [var first, ..] ? SandboxRights.Parse(Decode(first)) : SandboxRights.All) { Views = views }
                 : null;
     }
 
@@ -66,4 +70,7 @@ public static class AgentPass
 /// <summary>Who reads an agent with a pass.</summary>
 /// <param name="Principal">As the silo knows him.</param>
 /// <param name="Sandboxes">Of which users.</param>
-public sealed record AgentReader(string Principal, SandboxRights Sandboxes);
+public sealed record AgentReader(string Principal, SandboxRights Sandboxes)
+{
+    internal ViewRights Views { get; init; } = ViewRights.All;
+}

@@ -41,7 +41,7 @@ internal sealed record ExecQuestion
     [Id(2)]
     public required string User { get; init; }
 
-    /// <summary>The roles of the task's framework.</summary>
+    /// <summary>The role of a service's or job's task, or else the roles of the task's framework.</summary>
     [Id(3)]
     public ImmutableArray<string> Roles { get; init; } = [];
 }

@@ -235,4 +235,8 @@ internal sealed record ServiceGroup
 
     [Id(2)]
     public DateTimeOffset Version { get; init; }
+
+    /// <summary>Who last changed the group. It counts towards that principal's share.</summary>
+    [Id(3)]
+    public string? Principal { get; init; }
 }

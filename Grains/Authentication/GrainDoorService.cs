@@ -72,7 +72,9 @@ public sealed partial class GrainDoorService(
     private static AclAction? ActionOf(Callers? callers, IIncomingGrainCallContext call) => (callers, call.InterfaceMethod.Name) switch
     {
         (Callers.Slaves, nameof(IRegistrarGrain.Admit) or nameof(ISlaveGrain.Register)) => AclAction.RegisterAgents,
-        (Callers.Operators, nameof(ITaskGrain.Status) or nameof(ITaskGrain.WaitForEnd)) => AclAction.ViewTasks,
+        // The task grain decides for a named principal. It cannot tell an anonymous client from a silo.
+        (Callers.Operators, nameof(ITaskGrain.Status) or nameof(ITaskGrain.WaitForEnd)) when Caller.Principal is null =>
+            AclAction.ViewTasks,
         _ => null,
     };
 

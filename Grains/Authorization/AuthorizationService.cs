@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,13 +12,14 @@ public sealed partial class AuthorizationService
     private readonly Func<Acls> _current;
     private readonly ILogger _log;
     private readonly bool _authenticatesHttp;
+    private readonly ConditionalWeakTable<Acls, ConcurrentDictionary<string, ViewFilter>> _views = [];
     private volatile Verdict? _last;
 
     /// <param name="acls">ACLs as JSON, or the path of a file that holds them and is read again when it changes; null: nothing is forbidden.</param>
     /// <param name="time">Times how often the file is looked at.</param>
     /// <param name="log">Told of refusals and of changes.</param>
     /// <param name="authenticatesHttp">Whether <c>--authenticate_http</c> is on.</param>
-    /// <exception cref="AclsException">They cannot be read, or have rules that would not be enforced.</exception>
+    /// <exception cref="AclsException">They cannot be read.</exception>
     public AuthorizationService(string? acls, TimeProvider time, ILogger<AuthorizationService> log, bool authenticatesHttp = true)
     {
         (_log, _authenticatesHttp) = (log, authenticatesHttp);
@@ -76,7 +79,24 @@ public sealed partial class AuthorizationService
     /// <summary>Whose sandboxes a principal (null: one that nobody knows) may read. The agents keep to it, and write down refusals.</summary>
     public SandboxRights SandboxesOf(string? principal) => Authorizer.SandboxesOf(_current(), principal);
 
-    public ViewFilter ViewOf(string? principal) => new(_current(), principal);
+    public ViewFilter ViewOf(string? principal)
+    {
+        var acls = _current();
+        return _views.GetOrCreateValue(acls).GetOrAdd(principal ?? "", _ => new(acls, principal));
+    }
+
+    internal WorkRights WorkOf(string? principal) => new(_current(), principal);
+
+    /// <summary>Logs a denial, and returns its text.</summary>
+    internal string? Refuse(AclDenial? denial)
+    {
+        if (denial is not null)
+        {
+            LogRefused(_log, denial.Principal ?? "(nobody)", denial.Action.Name, denial.Target ?? "(all)");
+        }
+
+        return denial?.ToString();
+    }
 
     /// <summary>Asks <c>get_endpoints</c> about a path under both of its spellings.</summary>
     public bool AllowsEndpoint(string? principal, string? path) =>
@@ -89,12 +109,12 @@ public sealed partial class AuthorizationService
         {
             if (!action.IsAsked)
             {
-                throw new FormatException($"rules for {action} are not enforced; use get_endpoints and change_endpoints instead");
+                LogDifference(_log, $"rules for {action} are not enforced; use get_endpoints and change_endpoints instead");
             }
 
             if (!_authenticatesHttp && (action == AclAction.GetEndpoints || action == AclAction.ChangeEndpoints))
             {
-                throw new FormatException($"rules for {action} are enforced only with --authenticate_http; give it, or remove the rules");
+                LogDifference(_log, $"rules for {action} apply only to requests that need a login; --authenticate_http makes all need one");
             }
         }
 

@@ -1,5 +1,7 @@
 using MesosOrleans.Authentication;
+using MesosOrleans.Authorization;
 using MesosOrleans.Protocol;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
 namespace MesosOrleans.Tasks;
@@ -15,7 +17,13 @@ public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain
     {
         // Asked each time: the framework grain may be a new activation that does not know the watcher.
         var (framework, task) = TaskKeys.Split(this.GetPrimaryKeyString());
-        return _task = await GrainFactory.Framework(framework).FindTask(task, this.AsReference<ITaskGrain>()) ?? _task;
+        var (grain, principal) = (GrainFactory.Framework(framework), Caller.Principal);
+        var found = _task = await grain.FindTask(task, this.AsReference<ITaskGrain>()) ?? _task;
+        return found is not null && principal is not null
+            && ServiceProvider.GetRequiredService<AuthorizationService>().ViewOf(principal).HidesAny
+            && await grain.AsReference<ITaskAccessGrain>().HiddenBy(found, principal) is { } action
+                ? throw new NotAuthorizedException($"--acls does not allow {action} for this task to principal {principal}")
+                : found;
     }
 
     public async Task<TaskSummary?> WaitForEnd(TimeSpan timeout)

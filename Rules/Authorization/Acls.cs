@@ -148,9 +148,9 @@ public sealed record Acls
             yield return $"rules for {string.Join(", ", Ignored)} have no effect, because a silo has no such action";
         }
 
-        if (AclAction.Views.Where(Rules.ContainsKey).ToList() is [_, ..] views)
+        if (Permissive && Rules.ContainsKey(AclAction.ChangeEndpoints) && !Rules.ContainsKey(AclAction.RegisterFrameworks))
         {
-            yield return $"a principal restricted by {string.Join(", ", views)} gets 403 from the web UI and for agent passes";
+            yield return "change_endpoints does not cover frameworks, services, jobs or exec; also deny register_frameworks to a reader";
         }
 
         if (!Permissive && AclAction.All.Where(AllowsByDefault).ToList() is [_, ..] open)

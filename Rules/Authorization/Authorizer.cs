@@ -38,23 +38,33 @@ public static class Authorizer
     /// <summary>What the rules come to for one reader of sandboxes, for an agent, which has no rules. Null as the reader: anybody.</summary>
     public static SandboxRights SandboxesOf(Acls acls, string? principal)
     {
-        var (others, exceptions) = RightsOf(acls, AclAction.AccessSandboxes, principal);
-        return new SandboxRights(others, [.. exceptions]);
+        var rules = RulesOf(acls, AclAction.AccessSandboxes, principal);
+        var named = rules.Rules.Select(rule => rule.Name).Distinct();
+        return new SandboxRights(rules.AllowsOthers, [.. named.Where(user => rules.Allows(user) != rules.AllowsOthers)]);
     }
 
     /// <summary>Whether no object is denied. A request for ANY does not tell, because it skips the rules that name objects.</summary>
     public static bool AllowsAll(Acls acls, AclAction action, string? principal) =>
-        acls.Rules.ContainsKey(action) ? RightsOf(acls, action, principal) is (true, []) : acls.AllowsByDefault(action);
+        acls.Rules.ContainsKey(action) ? RulesOf(acls, action, principal).AllowsAll : acls.AllowsByDefault(action);
 
-    private static (bool Others, string[] Exceptions) RightsOf(Acls acls, AclAction action, string? principal)
+    /// <summary>The rules of an action that concern one principal, up to the first that covers every object.</summary>
+    internal static NameRules RulesOf(Acls acls, AclAction action, string? principal)
     {
         ArgumentNullException.ThrowIfNull(acls);
-        string[] named = [.. acls.Rules.GetValueOrDefault(action, []).SelectMany(acl => acl.Object.Values).Distinct()];
-        bool Allow(string user) => Allows(acls, AuthorizationRequest.Of(action, principal, user));
+        var subject = principal is null ? Entity.Any : Entity.Some(principal);
+        List<(string, bool)> named = [];
+        foreach (var acl in acls.Rules.GetValueOrDefault(action, []).Where(acl => acl.Subjects[0].Matches(subject)))
+        {
+            var isAllowed = acl.Subjects[0].Allows(subject);
+            if (acl.Object.Type != EntityType.Some)
+            {
+                return new([.. named], isAllowed && acl.Object.Type == EntityType.Any);
+            }
 
-        // Longer than each name, and so none of them.
-        var others = Allow(":" + string.Concat(named));
-        return (others, [.. named.Where(user => Allow(user) != others)]);
+            named.AddRange(acl.Object.Values.Select(name => (name, isAllowed)));
+        }
+
+        return new([.. named], acls.AllowsByDefault(action));
     }
 
     private static bool Each(Acl acl, AuthorizationRequest request, Func<Entity, Entity, bool> holds)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -10,17 +11,21 @@ namespace MesosOrleans.Authorization;
 
 /// <summary>
 /// What the <c>view_*</c> rules let one principal see (Mesos 1.11 <c>src/master/readonly_handler.cpp</c>). A task or an executor is
-/// shown only if its framework is shown too.
+/// shown only if its framework is shown too. The tasks of services and jobs go by their own user and role instead.
 /// </summary>
 public sealed class ViewFilter(Acls acls, string? principal)
 {
     public static ViewFilter None { get; } = new(Acls.Empty, null);
 
-    public bool HidesAny { get; } = !AclAction.Views.All(action => Authorizer.AllowsAll(acls, action, principal));
+    public bool HidesAny => Rights.HidesAny;
 
-    public bool ShowsRole(string role) => Allows(AclAction.ViewRoles, role);
+    internal ViewRights Rights { get; } = new(
+        Authorizer.RulesOf(acls, AclAction.ViewFrameworks, principal), Authorizer.RulesOf(acls, AclAction.ViewTasks, principal),
+        Authorizer.RulesOf(acls, AclAction.ViewExecutors, principal), Authorizer.RulesOf(acls, AclAction.ViewRoles, principal));
 
-    public bool Shows(FrameworkInfo framework) => Allows(AclAction.ViewFrameworks, UserOf(null, framework));
+    public bool ShowsRole(string role) => Rights.Roles.Allows(role);
+
+    public bool Shows(FrameworkInfo framework) => Rights.Shows(framework);
 
     /// <summary>The IDs of live frameworks stay, because only their grains know their users.</summary>
     public RegistryView Apply(RegistryView registry) =>
@@ -30,10 +35,12 @@ public sealed class ViewFilter(Acls acls, string? principal)
     [
         .. frameworks.Where(framework => Shows(framework.Info)).Select(framework => framework with
         {
+            Info = Rights.Apply(framework.Info),
+            RefusedCalls = HidesAny && WorkOwner.IsShared(framework.Info) ? [] : framework.RefusedCalls,
             Tasks = Apply(framework.Tasks, framework.Info),
             CompletedTasks = Apply(framework.CompletedTasks, framework.Info),
             UnreachableTasks = Apply(framework.UnreachableTasks, framework.Info),
-            Offers = Apply(framework.Offers),
+            Offers = Apply(framework.Offers, framework.Info),
             Ended = framework.Ended is { } ended ? ended with { Tasks = Apply(ended.Tasks, framework.Info) } : null,
         }),
     ];
@@ -44,7 +51,8 @@ public sealed class ViewFilter(Acls acls, string? principal)
         Framework = page.Framework is { } head ? Apply([head])[0] : null,
         Tasks = Apply(page.Tasks, framework),
         CompletedTasks = Apply(page.CompletedTasks, framework),
-        Offers = Apply(page.Offers),
+        Held = WorkOwner.IsShared(framework) ? page.Held.RemoveAll(share => !Rights.ShowsWorkOf(share.Holder.Role)) : page.Held,
+        Offers = Apply(page.Offers, framework),
         Ended = Apply(page.Ended, framework),
     };
 
@@ -61,24 +69,24 @@ public sealed class ViewFilter(Acls acls, string? principal)
             OfferedShares = Apply(slave.OfferedShares),
             Reservations = [.. slave.Reservations.Where(use => Shows(use.Resource))],
             Operations = [.. slave.Operations.Where(one => one.Operation.Resources.List.Concat(one.Operation.Source.List).All(Shows))],
-            Tasks = [.. slave.Tasks.Where(task => IsShown(AclAction.ViewTasks, task.FrameworkId, task.User))],
-            Executors = [.. slave.Executors.Where(one => IsShown(AclAction.ViewExecutors, one.FrameworkId, one.Command.User))],
+            Tasks = [.. slave.Tasks.Where(task => Find(task.FrameworkId) is { } framework && Shows(task, framework))],
+            Executors = [.. slave.Executors.Where(one => Find(one.FrameworkId) is { } framework && Shows(one, framework))],
         };
 
-        bool IsShown(AclAction action, FrameworkId? id, string? user) =>
-            id is { } known && frameworks.TryGetValue(known, out var owner) && Shows(owner) && Allows(action, UserOf(user, owner));
+        FrameworkInfo? Find(FrameworkId? id) => id is { } known ? frameworks.GetValueOrDefault(known) : null;
     }
 
     private ImmutableArray<TaskSummary> Apply(ImmutableArray<TaskSummary> tasks, FrameworkInfo framework) =>
-        [.. tasks.Where(task => Allows(AclAction.ViewTasks, UserOf(task.User, framework)))];
+        [.. tasks.Where(task => Shows(task, framework))];
 
     private ImmutableArray<FrameworkShare> Apply(ImmutableArray<FrameworkShare> shares) =>
         [.. shares.Where(share => ShowsRole(share.Holder.Role)).Select(share => share with { Resources = Apply(share.Resources) })];
 
     // An offer names executors without their users, so it keeps them only for a principal that may view all.
-    private ImmutableArray<Offer> Apply(ImmutableArray<Offer> offers)
+    private ImmutableArray<Offer> Apply(ImmutableArray<Offer> offers, FrameworkInfo framework)
     {
-        var showsAll = Authorizer.AllowsAll(acls, AclAction.ViewExecutors, principal);
+        var showsAll = Rights.Executors.AllowsAll;
+        offers = WorkOwner.IsShared(framework) ? offers.RemoveAll(offer => !Rights.ShowsWorkOf(offer.Role)) : offers;
         return [.. offers.Select(one => one with { Resources = Apply(one.Resources), ExecutorIds = showsAll ? one.ExecutorIds : [] })];
     }
 
@@ -86,10 +94,10 @@ public sealed class ViewFilter(Acls acls, string? principal)
 
     private Resources Apply(Resources resources) => resources.Where(Shows);
 
-    private bool Shows(Resource resource) => resource.Reservations.All(reservation => ShowsRole(reservation.Role));
+    private bool Shows(Resource resource) => Rights.Shows(resource);
 
-    private bool Allows(AclAction action, string target) => Authorizer.Allows(acls, AuthorizationRequest.Of(action, principal, target));
+    private bool Shows(TaskSummary task, FrameworkInfo framework) => Rights.HiddenBy(framework, WorkOwner.Of(framework, task)) is null;
 
-    private static string UserOf(string? own, FrameworkInfo framework) =>
-        !string.IsNullOrEmpty(own) ? own : framework.User.Length > 0 ? framework.User : FrameworkValidation.Root;
+    private bool Shows(ExecutorInfo executor, FrameworkInfo framework) =>
+        Shows(framework) && Rights.Executors.Allows(WorkOwner.Of(framework, executor.Command.User, null).User);
 }

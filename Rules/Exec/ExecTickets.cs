@@ -14,7 +14,13 @@ internal sealed class ExecTickets
 
     public void Add(string ticket, string principal, DateTimeOffset now)
     {
-        if (_unused.Count == CountMax) _unused.RemoveAt(0);
+        if (_unused.Count == CountMax)
+        {
+            // A principal that hoards tickets loses only its own.
+            var largest = _unused.Values.CountBy(entry => entry.Principal).MaxBy(count => count.Value).Key;
+            _unused.Remove(_unused.First(pair => pair.Value.Principal == largest).Key);
+        }
+
         _unused.Add(ticket, (principal, now + Lifetime));
     }
 

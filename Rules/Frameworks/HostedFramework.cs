@@ -9,7 +9,7 @@ namespace MesosOrleans.Frameworks;
 /// </summary>
 internal static class HostedFramework
 {
-    public const string Principal = "mesos:services";
+    public const string Principal = Values.Resource.ServicesPrincipal;
 
     public const string Refusal = $"The principal '{Principal}' and its framework are reserved for the service scheduler";
 

@@ -33,6 +33,7 @@ public sealed class FrameworkOperations(FrameworkId id, Func<Guid> newUuid)
 
     public ResourceFeatures Features(FrameworkInfo info) => !IsUnderstood ? ResourceFeatures.None
         : ResourceFeatures.Reservations
+            | (info.Principal == HostedFramework.Principal ? ResourceFeatures.Services : ResourceFeatures.None)
             | (info.Has(FrameworkCapabilityType.ReservationRefinement) ? ResourceFeatures.Refinement : ResourceFeatures.None)
             | (info.Has(FrameworkCapabilityType.SharedResources) ? ResourceFeatures.Shared : ResourceFeatures.None);
 

@@ -27,6 +27,17 @@ internal static class ServiceIds
 
     public static string Parent(string id) => id[..Math.Max(1, id.LastIndexOf('/'))];
 
+    /// <summary>The ID itself, and then the groups above it.</summary>
+    public static IEnumerable<string> Lineage(string id)
+    {
+        for (; id.Length > 1; id = id[..Math.Max(0, id.LastIndexOf('/'))])
+        {
+            yield return id;
+        }
+
+        yield return "/";
+    }
+
     public static bool IsBelow(string id, string group) =>
         id != group && (group == Root || id.StartsWith(group + "/", StringComparison.Ordinal));
 

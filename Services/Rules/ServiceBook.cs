@@ -31,7 +31,7 @@ internal sealed class ServiceBook : IWorkload
         _releases = new(_table, stored);
         _copies = new(_table, _releases);
         _health = new(_table, _copies);
-        _orphans = new(_table, stored, _copies, _releases, principal);
+        _orphans = new(_table, stored, _copies, _releases, access, principal);
         _deployments = new(_table);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         Requests = new(_table, _deployments, _copies, _orphans, access);

@@ -39,7 +39,7 @@ internal static class ObserveEndpoint
             return TypedResults.Empty;
         }
 
-        if (!ActionAuthorization.MayObserve(http) || !callers.May(http, HttpAccess.Change))
+        if (!ActionAuthorization.MayObserve(http) || callers.Denial(http, HttpAccess.Change) is not null)
         {
             const string Needs = "--acls must allow the principal change_endpoints and drain_agents";
             return mayEcho ? Echo(Needs) : TypedResults.Text($"Not recorded: {Needs}.\n", statusCode: StatusCodes.Status403Forbidden);

@@ -2,6 +2,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
 
 namespace MesosOrleans.Silo.Services;
 
@@ -12,39 +13,52 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
     /// <summary>The scheduler's own user, as with Marathon and the SDK.</summary>
     public string DefaultUser { get; } = Environment.UserName is { Length: > 0 } user ? user : FrameworkValidation.Root;
 
-    /// <summary>Whether the caller is authenticated as a framework would have to be.</summary>
-    public bool MayChange(string? principal) => principal is not null || !(authentication.Frameworks || authentication.Http);
+    public WorkOwner OwnerOf(TaskTemplate task) => new(string.IsNullOrEmpty(task.User) ? DefaultUser : task.User, task.Role);
 
-    public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes)
-    {
-        if (!MayChange(principal)) return "This cluster requires authentication: give a credential";
-        return RoleRefusal(principal, task.Role) ?? Denial(AclAction.RunTasks, principal, "user", UserOf(task))
-            ?? (hasVolumes ? VolumeRefusal(principal, task.Role) : null);
-    }
+    public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
+        Refusal(principal, acls.WorkOf(principal).ToChange(OwnerOf(task), hasVolumes));
 
-    public string? LaunchError(TaskTemplate task) => !settings.RootSubmissions && UserOf(task) == FrameworkValidation.Root
+    /// <summary>Why the principal may change no service or job at all, or null.</summary>
+    public string? ReaderRefusal(string? principal) => Refusal(principal, acls.WorkOf(principal).ToChangeAny());
+
+    public bool Owns(string? principal, TaskTemplate? task) =>
+        (task is null ? acls.WorkOf(principal).ToChangeAll() : acls.WorkOf(principal).ToChange(OwnerOf(task))) is null;
+
+    public string? LaunchError(TaskTemplate task) => !settings.RootSubmissions && OwnerOf(task).User == FrameworkValidation.Root
         ? "Not authorized to launch as user 'root', because --root_submissions is off: set 'user'"
         : ValidateRole(task.Role);
 
     public string? ValidateRole(string role) => FrameworkValidation.JudgeRole(role, settings);
 
-    public string? RoleRefusal(string? principal, string role) => Denial(AclAction.RegisterFrameworks, principal, "role", role);
+    /// <summary>The <c>view_*</c> action that hides such work, or null.</summary>
+    public string? HiddenBy(string? principal, TaskTemplate task) => acls.ViewOf(principal).Rights.HiddenBy(OwnerOf(task));
 
-    /// <summary>Whether the <c>view_*</c> rules show such tasks.</summary>
-    public bool Shows(string? principal, TaskTemplate task) =>
-        acls.WouldAllow(AclAction.ViewFrameworks, principal, UserOf(task)) && acls.WouldAllow(AclAction.ViewTasks, principal, UserOf(task))
-        && (task.Role == "*" || acls.WouldAllow(AclAction.ViewRoles, principal, task.Role));
+    public bool Shows(string? principal, TaskTemplate task) => HiddenBy(principal, task) is null;
 
     public bool Shows(string? principal, ServiceDefinition service) => Shows(principal, service.Task);
 
     public bool HidesAny(string? principal) => acls.ViewOf(principal).HidesAny;
 
-    private string UserOf(TaskTemplate task) => string.IsNullOrEmpty(task.User) ? DefaultUser : task.User;
+    /// <summary>A principal also sees its own deployments of services that no longer exist.</summary>
+    public static bool Shows(string? principal, Deployment deployment, Func<string, bool> showsService) =>
+        (principal is not null && deployment.Principal == principal) || deployment.Actions.All(action => showsService(action.ServiceId));
 
-    private string? VolumeRefusal(string? principal, string role) =>
-        Denial(AclAction.ReserveResources, principal, "role", role) ?? Denial(AclAction.CreateVolumes, principal, "role", role);
+    public ServicesView Filter(string? principal, ServicesView view)
+    {
+        if (!HidesAny(principal)) return view;
+        var shown = view.Services.RemoveAll(app => !Shows(principal, app.Definition));
+        var ids = shown.Select(app => app.Definition.Id).ToHashSet();
+        var groups = ids.SelectMany(ServiceIds.Lineage).ToHashSet();
+        return view with
+        {
+            Services = shown,
+            Groups = [.. view.Groups.Where(group => groups.Contains(group.Id) || (principal is not null && group.Principal == principal))],
+            Deployments = [.. view.Deployments.Where(one => Shows(principal, one, ids.Contains))],
+        };
+    }
 
-    private string? Denial(AclAction action, string? principal, string kind, string target) => acls.Allows(action, principal, target)
-        ? null
-        : $"Not authorized: --acls denies {action} with {kind} '{target}' to principal {principal ?? "(nobody)"}";
+    private string? Refusal(string? principal, AclDenial? denial) =>
+        principal is null && (authentication.Frameworks || authentication.Http) ? "This cluster requires authentication: give a credential"
+        : acls.Refuse(denial) is { } rule ? $"Not authorized: {rule}"
+        : null;
 }

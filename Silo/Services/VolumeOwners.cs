@@ -14,11 +14,14 @@ internal sealed class VolumeOwners(ServicesView view)
     public static bool IsOfScheduler(Resource resource) => resource.Disk?.Persistence?.Principal == HostedFramework.Principal;
 
     /// <summary>Returns null if there are no such volumes, or if the scheduler does not answer and so the owners are unknown.</summary>
-    public static async Task<VolumeOwners?> Read(IGrainFactory grains, IEnumerable<SlaveView> agents)
+    public static async Task<VolumeOwners?> Read(IGrainFactory grains, IEnumerable<SlaveView> agents) =>
+        agents.Any(agent => agent.Total.Volumes.List.Any(IsOfScheduler)) ? await Read(grains) : null;
+
+    public static async Task<VolumeOwners?> Read(IGrainFactory grains)
     {
         try
         {
-            return agents.Any(agent => agent.Total.Volumes.List.Any(IsOfScheduler)) ? new(await grains.Services().ReadAll()) : null;
+            return new(await grains.Services().ReadAll());
         }
         catch (Exception e) when (e is ServicesUnavailableException or TimeoutException or OrleansException)
         {
@@ -27,4 +30,7 @@ internal sealed class VolumeOwners(ServicesView view)
     }
 
     public ServiceTask? Find(Resource volume) => _copies[VolumeMatcher.OwnerOf(volume)].FirstOrDefault();
+
+    public ServiceDefinition? ServiceOf(Resource entry) =>
+        Find(entry) is { } copy ? view.Services.First(service => service.Definition.Id == copy.ServiceId).Definition : null;
 }

@@ -18,9 +18,6 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
         return all.Agents.FirstOrDefault(agent => agent.Info.Id == id) is { } found ? WaitAnalysis.Explain(found, all, viewer) : null;
     }
 
-    public Task<WaitExplanation?> OfService(string id, ViewFilter viewer, CancellationToken cancel) =>
-        OfService(id, _ => true, viewer, cancel);
-
     public async Task<WaitExplanation?> OfService(string id, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
     {
         var view = await grains.Services().Read("/" + id.Trim('/')).WaitAsync(cancel);
@@ -28,8 +25,6 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
             ? ServiceWaits.WithoutAgents(service, time.GetUtcNow()) ?? await Of(ServiceWaits.DemandOf(service), view, viewer, cancel)
             : null;
     }
-
-    public Task<WaitExplanation?> OfJob(string name, ViewFilter viewer, CancellationToken cancel) => OfJob(name, _ => true, viewer, cancel);
 
     public async Task<WaitExplanation?> OfJob(string name, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
     {

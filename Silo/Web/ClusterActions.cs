@@ -13,6 +13,9 @@ internal sealed partial class ClusterActions(IGrainFactory grains, IDialogServic
     /// <summary>Whether anything may be done from here; a page shows no button otherwise.</summary>
     public bool AreOffered => viewer.MayAct;
 
+    /// <summary>Every team sees the framework of services, but only an operator may end it.</summary>
+    public bool OffersShutdown(FrameworkInfo framework) => AreOffered && (!WorkOwner.IsShared(framework) || viewer.MayEndAllServices);
+
     /// <summary>Ends a task, as <c>mesos kill</c> does.</summary>
     public Task Kill(TaskSummary task) => Do(
         "Kill this task?", $"Task {task.TaskId} is ended; its framework hears of it as of any other end, and may start another one.", "Kill the task",

@@ -1,6 +1,8 @@
 using System.Net;
+using MesosOrleans.Authentication;
 using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
+using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Web.Feeds;
 
 namespace MesosOrleans.Silo.Web;
@@ -25,6 +27,12 @@ internal static class DownloadEndpoint
         if (cluster.Current.Value is not { } model || model.Task(framework, task) is not { } row || SandboxPath.Clean(path) is not { } within)
         {
             return TypedResults.Text($"There is no task {framework}/{task} with a file '{path}'.\n", statusCode: StatusCodes.Status404NotFound);
+        }
+
+        var owner = model.Framework(framework)!.Info;
+        if (ActionAuthorization.ViewOf(http).Rights.HiddenBy(owner, WorkOwner.Of(owner, row.Task)) is { } action)
+        {
+            return TypedResults.Text($"--acls restricts {action} for this task.\n", statusCode: StatusCodes.Status403Forbidden);
         }
 
         if (model.Slave(row.Task.SlaveId.Value) is not { } slave)

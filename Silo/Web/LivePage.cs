@@ -17,6 +17,9 @@ public abstract class LivePage : ComponentBase, IDisposable
     internal ClusterFeed Feed { get; set; } = null!;
 
     [Inject]
+    internal VisibleModels Visible { get; set; } = null!;
+
+    [Inject]
     internal TimeProvider Time { get; set; } = null!;
 
     /// <summary>The newest reading; null: there was none yet.</summary>
@@ -56,7 +59,7 @@ public abstract class LivePage : ComponentBase, IDisposable
 
     private void Show()
     {
-        if (Feed.Current.Value is { } model && !ReferenceEquals(model, Model))
+        if (Visible.Cluster is { } model && !ReferenceEquals(model, Model))
         {
             Model = model;
             Took(model);

@@ -10,6 +10,9 @@ public abstract class SchedulerPage : ComponentBase, IDisposable
 
     private IDisposable? _watch;
 
+    [Inject]
+    internal VisibleModels Visible { get; set; } = null!;
+
     public void Dispose()
     {
         _watch?.Dispose();

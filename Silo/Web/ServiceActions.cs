@@ -9,7 +9,7 @@ using MudBlazor;
 namespace MesosOrleans.Silo.Web;
 
 /// <summary>The buttons of services and deployments. They use the API's rules for validation and for the choice of a version.</summary>
-internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialogs, SchedulerRequests requests)
+internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialogs, SchedulerRequests requests, Viewer viewer)
 {
     private IServicesGrain Scheduler => grains.Services();
 
@@ -47,6 +47,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
         try
         {
             var (versions, deployments) = (await Scheduler.Versions(id), await Scheduler.Deployments(id));
+            versions = versions.RemoveAll(version => !viewer.Sees(version.Task));
             if (deployments.FirstOrDefault(ServiceRollback.Undoes) is { } running)
             {
                 await Revert(running);
@@ -84,7 +85,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
     public Task Revert(Deployment deployment) => Command(
         "Undo", deployment,
         "The deployment stops, and its services go back to their earlier versions."
-        + (deployment.Actions.Any(action => action.From is null) ? " The services that it created are deleted, with their volumes." : ""),
+        + (deployment.Actions.Any(action => action.From is null) ? " The services that it created are deleted. Their volumes stay." : ""),
         principal => Scheduler.Cancel(deployment.Id, revert: true, principal));
 
     public Task Cancel(Deployment deployment) => Command(

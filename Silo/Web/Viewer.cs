@@ -1,13 +1,17 @@
 using System.Security.Claims;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Services;
 using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Services;
 using Microsoft.AspNetCore.Components.Authorization;
 
 namespace MesosOrleans.Silo.Web;
 
 /// <summary>Who looks at a page: whom the cookie showed when the page, and then its circuit, was asked for.</summary>
-internal sealed class Viewer(AuthenticationStateProvider states, AuthenticationSettings settings, AuthorizationService authorization, WebOptions web)
+internal sealed class Viewer(
+    AuthenticationStateProvider states, AuthenticationSettings settings, AuthorizationService authorization, ServiceAccess access,
+    WebOptions web)
 {
     private const string OriginClaim = "origin";
 
@@ -22,6 +26,12 @@ internal sealed class Viewer(AuthenticationStateProvider states, AuthenticationS
     /// <summary>Whether the circuit was opened by one of this silo's pages. Browsers let any page open a WebSocket.</summary>
     public bool HasOwnOrigin =>
         states.GetAuthenticationStateAsync() is { IsCompletedSuccessfully: true } state && state.Result.User.HasClaim(OriginClaim, "own");
+
+    public ViewFilter Filter => authorization.ViewOf(Principal);
+
+    public bool MayEndAllServices => Principal is null || authorization.WorkOf(Principal).ToShutDown() is null;
+
+    public bool Sees(TaskTemplate work) => access.Shows(Principal, work);
 
     /// <summary>A circuit keeps only the user of its request, so this middleware notes the origin there.</summary>
     public static Task NoteOrigin(HttpContext http, RequestDelegate next)

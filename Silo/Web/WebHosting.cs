@@ -41,6 +41,7 @@ internal static class WebHosting
         });
         PageProtection.Replace(services);
         services.AddScoped<Viewer>();
+        services.AddScoped<VisibleModels>();
         services.AddScoped<ClusterActions>();
         services.AddSingleton<ClusterFeed>();
         services.AddScoped<MachineButtons>();

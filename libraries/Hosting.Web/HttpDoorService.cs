@@ -15,8 +15,8 @@ internal interface IHttpCallers
     /// <summary>Whom the request shows; null: nobody, or not rightly. What is wrong may be slowed down here.</summary>
     Task<string?> Find(HttpContext http);
 
-    /// <summary>Whether the principal of the request may read or change what it asks for.</summary>
-    bool May(HttpContext http, HttpAccess access);
+    /// <summary>The rule that keeps the request's principal from reading or changing what it asks for, or null.</summary>
+    string? Denial(HttpContext http, HttpAccess access);
 
     /// <summary>Answers a request of nobody.</summary>
     Task Challenge(HttpContext http);
@@ -49,7 +49,8 @@ internal sealed partial class HttpDoorService(RouteRules rules, IHttpCallers cal
         }
 
         var path = http.Request.Path.Value ?? "/";
-        switch (HttpDoor.Judge(asks, rule, () => IsForeign(http, rule), principal, access => callers.May(http, access)))
+        string? denial = null;
+        switch (HttpDoor.Judge(asks, rule, () => IsForeign(http, rule), principal, wish => (denial = callers.Denial(http, wish)) is null))
         {
             case HttpVerdict.Open:
                 return true;
@@ -60,7 +61,7 @@ internal sealed partial class HttpDoorService(RouteRules rules, IHttpCallers cal
                 await callers.Challenge(http);
                 break;
             case HttpVerdict.NotAllowed:
-                await Refuse(http, $"Principal {principal} may not {(rule is HttpAccess.Read ? "read" : "change")} {path}.\n");
+                await Refuse(http, $"Principal {principal} may not {(rule is HttpAccess.Read ? "read" : "change")} {path}: {denial}.\n");
                 break;
             default:
                 LogClosed(log, path);

@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Authentication;
 using MesosOrleans.Http;
 using MesosOrleans.Web;
@@ -8,13 +9,23 @@ namespace MesosOrleans.AgentHost.Http.Access;
 /// <param name="IsOn"><c>--authenticate_http</c>.</param>
 /// <param name="People">Of <c>--http_credentials</c>, who may everything; null: nobody.</param>
 /// <param name="Own">The agent's credential, by which silos vouch for readers; null: none can.</param>
-internal sealed record AgentReaders(bool IsOn, CredentialsStore? People, Func<Credential>? Own);
+/// <param name="Scrapers">The logins of <c>--metrics_credentials</c>.</param>
+internal sealed record AgentReaders(bool IsOn, CredentialsStore? People, Func<Credential>? Own, CredentialsStore? Scrapers)
+{
+    /// <summary>A name that is in both files counts as a scraper.</summary>
+    public Credential? Find(string principal) =>
+        Scrapers?.Current.GetValueOrDefault(principal) ?? People?.Current.GetValueOrDefault(principal);
+
+    public bool IsAdministrator(string principal) =>
+        Scrapers?.Current.ContainsKey(principal) is not true && People?.Current.ContainsKey(principal) is true;
+}
 
 /// <summary>Who asks an agent: by a secret (Basic) somebody of its own list, or by a pass of a silo (Bearer) somebody who may read.</summary>
 internal sealed partial class AgentCallersService(
-    AgentReaders readers, AgentService agent, LimitInstruments instruments, TimeProvider time, ILogger<AgentCallersService> log) : IHttpCallers
+    AgentReaders readers, AgentService agent, ExecutorService executors, LimitInstruments instruments, TimeProvider time,
+    ILogger<AgentCallersService> log) : IHttpCallers
 {
-    private readonly ShownSecrets _shown = new(principal => readers.People?.Current.GetValueOrDefault(principal), time);
+    private readonly ShownSecrets _shown = new(readers.Find, time);
 
     public bool IsOn => readers.IsOn;
 
@@ -32,7 +43,7 @@ internal sealed partial class AgentCallersService(
 
             instruments.RefusedSecrets.Add(1);
             // A name that is not known may be a secret in the wrong place.
-            LogFailed(log, readers.People?.Current.ContainsKey(shown.Principal) is true ? shown.Principal : "(unknown)");
+            LogFailed(log, readers.Find(shown.Principal) is not null ? shown.Principal : "(unknown)");
             await Task.Delay(delay, time, http.RequestAborted);
             return null;
         }
@@ -42,20 +53,29 @@ internal sealed partial class AgentCallersService(
             return null;
         }
 
-        http.Features.Set(new SandboxReader(reader, log));
+        http.Features.Set(reader.Views);
+        http.Features.Set(new SandboxReader(
+            reader, (sandbox, user) => executors.Read(machine => new AgentView(machine, reader.Views).HiddenBy(sandbox, user)), log));
         return reader.Principal;
     }
 
     /// <summary>Who has shown a pass may read: whether it may change something the silo has not said.</summary>
-    public bool May(HttpContext http, HttpAccess access)
+    public string? Denial(HttpContext http, HttpAccess access)
     {
-        if (access is HttpAccess.Read || BasicHeader.Read(http.Request.Headers.Authorization) is not null)
+        if (BasicHeader.Read(http.Request.Headers.Authorization) is { } login)
         {
-            return true;
+            return readers.IsAdministrator(login.Principal) || AgentRoutes.IsMetrics(http.Request.Path.Value)
+                ? null
+                : "a login of --metrics_credentials reads only metrics";
+        }
+
+        if (access is HttpAccess.Read)
+        {
+            return null;
         }
 
         LogRefused(log, http.User.Identity!.Name!, http.Request.Path);
-        return false;
+        return "a pass only reads, and this needs a login of --http_credentials";
     }
 
     public Task Challenge(HttpContext http)

@@ -37,4 +37,7 @@ internal static class AgentRoutes
         ["/profiler/start"] = HttpAccess.Change,
         ["/profiler/stop"] = HttpAccess.Change,
     });
+
+    public static bool IsMetrics(string? path) =>
+        path is "/metrics" or "/metrics/snapshot" or "/slave(1)/stats.json" or "/system/stats.json";
 }

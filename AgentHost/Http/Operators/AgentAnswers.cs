@@ -9,11 +9,11 @@ namespace MesosOrleans.AgentHost.Http.Operators;
 /// <summary>What is on the agent, in the words of the operator API of Mesos 1.x. Nothing may change the machine meanwhile.</summary>
 internal static class AgentAnswers
 {
-    public static AgentStatePart State(AgentMachine machine) => new() { GetTasks = Tasks(machine), GetExecutors = Executors(machine), GetFrameworks = Frameworks(machine) };
+    public static AgentStatePart State(AgentView view) => new() { GetTasks = Tasks(view), GetExecutors = Executors(view), GetFrameworks = Frameworks(view) };
 
-    public static AgentTasksPart Tasks(AgentMachine machine)
+    public static AgentTasksPart Tasks(AgentView view)
     {
-        AgentExecutor[] live = [.. machine.Frameworks.SelectMany(framework => framework.Executors.Values)];
+        AgentExecutor[] live = [.. view.Frameworks.SelectMany(framework => framework.Executors)];
         return new AgentTasksPart
         {
             QueuedTasks = [.. live.SelectMany(executor => executor.Queued.Values).Select(task => task.Summary)],
@@ -21,23 +21,23 @@ internal static class AgentAnswers
             TerminatedTasks = [.. live.SelectMany(executor => Listed(executor, executor.Ended.Values))],
             CompletedTasks =
             [
-                .. live.Concat(Completed(machine)).SelectMany(executor => Listed(executor, executor.Completed)),
+                .. live.Concat(Completed(view)).SelectMany(executor => Listed(executor, executor.Completed)),
                 // A removed framework never acknowledges the ends of its tasks.
-                .. Completed(machine).SelectMany(executor => Listed(executor, executor.Ended.Values)),
+                .. Completed(view).SelectMany(executor => Listed(executor, executor.Ended.Values)),
             ],
         };
     }
 
-    public static AgentExecutorsPart Executors(AgentMachine machine) => new()
+    public static AgentExecutorsPart Executors(AgentView view) => new()
     {
-        Executors = [.. machine.Frameworks.SelectMany(framework => framework.Executors.Values).Select(Of)],
-        CompletedExecutors = [.. Completed(machine).Select(Of)],
+        Executors = [.. view.Frameworks.SelectMany(framework => framework.Executors).Select(Of)],
+        CompletedExecutors = [.. Completed(view).Select(Of)],
     };
 
-    public static AgentFrameworksPart Frameworks(AgentMachine machine) => new()
+    public static AgentFrameworksPart Frameworks(AgentView view) => new()
     {
-        Frameworks = [.. machine.Frameworks.Select(framework => new AgentFrameworkPart(framework.Info))],
-        CompletedFrameworks = [.. machine.CompletedFrameworks.Select(framework => new AgentFrameworkPart(framework.Info))],
+        Frameworks = [.. view.Frameworks.Select(framework => new AgentFrameworkPart(framework.Info))],
+        CompletedFrameworks = [.. view.CompletedFrameworks.Select(framework => new AgentFrameworkPart(framework.Info))],
     };
 
     /// <param name="machine">Has most of them; one that has just ended it may have forgotten.</param>
@@ -52,8 +52,8 @@ internal static class AgentAnswers
     };
 
     /// <summary>Those of frameworks that have ended too.</summary>
-    private static IEnumerable<AgentExecutor> Completed(AgentMachine machine) =>
-        machine.Frameworks.SelectMany(framework => framework.Completed).Concat(machine.CompletedFrameworks.SelectMany(framework => framework.Completed));
+    private static IEnumerable<AgentExecutor> Completed(AgentView view) =>
+        view.Frameworks.SelectMany(framework => framework.Completed).Concat(view.CompletedFrameworks.SelectMany(framework => framework.Completed));
 
     private static AgentExecutorPart Of(AgentExecutor executor) => new(executor.Info with { FrameworkId = executor.Framework.Id, Command = executor.Info.Command.Concealed() });
 

@@ -47,16 +47,17 @@ internal static class OperatorEndpoint
             }
         }).WithHelp(Path, "The operator API of Mesos 1.x, by POST: what is on this agent, and some changes. The body is a call, such as {\"type\": \"GET_CONTAINERS\"}.");
 
-    private static async Task Read(HttpContext http, OperatorReads reads, AgentCallType type, MessageFormat format) => await (await reads.Answer(type) is { } answer
+    private static async Task Read(HttpContext http, OperatorReads reads, AgentCallType type, MessageFormat format) =>
+        await (await reads.Answer(type, AgentView.RightsOf(http)) is { } answer
         ? ApiCall.Answer(http, AgentResponseCodec.Instance, answer, format)
         : ApiCall.Refuse(http, StatusCodes.Status501NotImplemented, $"This agent does not know the call {Encoding.UTF8.GetString(AgentCallTypeNames.Of(type, v1: true))}"));
 
     /// <summary>Ends a container from outside: what becomes of its tasks is as if it had ended by itself.</summary>
     private static Task End(HttpContext http, IHttpCallers callers, ContainerRunsService containers, ContainerCall call)
     {
-        if (!callers.May(http, HttpAccess.Change))
+        if (callers.Denial(http, HttpAccess.Change) is { } rule)
         {
-            return ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {http.User.Identity!.Name} may not end containers");
+            return ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {http.Principal()} may not end containers: {rule}");
         }
 
         if (call.Signal is not (null or Terminate or Kill))

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Authentication;
 using MesosOrleans.Operators;
 
 namespace MesosOrleans.AgentHost.Http.Operators;
@@ -9,21 +10,28 @@ namespace MesosOrleans.AgentHost.Http.Operators;
 internal sealed class OperatorReads(AgentService agent, ExecutorService executors, ContainerMonitorService monitor)
 {
     /// <summary>Null: it is no question, or one that is not understood.</summary>
-    public async Task<AgentResponse?> Answer(AgentCallType type) => type switch
+    public async Task<AgentResponse?> Answer(AgentCallType type, ViewRights rights) => type switch
     {
-        AgentCallType.GetState => new() { Type = AgentResponseType.GetState, GetState = executors.Read(AgentAnswers.State) },
-        AgentCallType.GetTasks => new() { Type = AgentResponseType.GetTasks, GetTasks = executors.Read(AgentAnswers.Tasks) },
-        AgentCallType.GetExecutors => new() { Type = AgentResponseType.GetExecutors, GetExecutors = executors.Read(AgentAnswers.Executors) },
-        AgentCallType.GetFrameworks => new() { Type = AgentResponseType.GetFrameworks, GetFrameworks = executors.Read(AgentAnswers.Frameworks) },
-        AgentCallType.GetAgent => new() { Type = AgentResponseType.GetAgent, GetAgent = new AgentInfoPart { AgentInfo = agent.Identity.Info } },
-        AgentCallType.GetContainers => Containers(await monitor.Sample()),
-        AgentCallType.GetOperations => new() { Type = AgentResponseType.GetOperations, GetOperations = Operations() },
+        AgentCallType.GetState => new() { Type = AgentResponseType.GetState, GetState = Read(rights, AgentAnswers.State) },
+        AgentCallType.GetTasks => new() { Type = AgentResponseType.GetTasks, GetTasks = Read(rights, AgentAnswers.Tasks) },
+        AgentCallType.GetExecutors => new() { Type = AgentResponseType.GetExecutors, GetExecutors = Read(rights, AgentAnswers.Executors) },
+        AgentCallType.GetFrameworks => new() { Type = AgentResponseType.GetFrameworks, GetFrameworks = Read(rights, AgentAnswers.Frameworks) },
+        AgentCallType.GetAgent =>
+            new() { Type = AgentResponseType.GetAgent, GetAgent = new() { AgentInfo = AgentView.Filter(agent.Identity, rights).Info } },
+        AgentCallType.GetContainers when await monitor.Sample() is var all =>
+            Containers(Read(rights, view => all.RemoveAll(usage => !view.Shows(usage.Spec.Id)))),
+        AgentCallType.GetOperations => new() { Type = AgentResponseType.GetOperations, GetOperations = Operations(rights) },
         AgentCallType.GetResourceProviders => new() { Type = AgentResponseType.GetResourceProviders, GetResourceProviders = BarePart.Instance },
         _ => null,
     };
 
-    private OperationsPart Operations() =>
-        new(agent.Identity.Info.Id is { } id ? [.. agent.Operations.Select(record => record.ToPart(id))] : []);
+    private T Read<T>(ViewRights rights, Func<AgentView, T> read) => executors.Read(machine => read(new(machine, rights)));
+
+    private OperationsPart Operations(ViewRights rights)
+    {
+        var shown = agent.Operations.Where(one => one.Operation.Resources.List.Concat(one.Operation.Source.List).All(rights.Shows));
+        return new(agent.Identity.Info.Id is { } id ? [.. shown.Select(record => record.ToPart(id))] : []);
+    }
 
     private AgentResponse Containers(ImmutableArray<ContainerUsage> usages) => new()
     {

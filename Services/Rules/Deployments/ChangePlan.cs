@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Services.Marathon;
 
 namespace MesosOrleans.Services;
 
@@ -25,7 +26,7 @@ internal sealed class ChangePlan
         Version = DateTimeOffset.FromUnixTimeMilliseconds(
             Math.Max(table.Now.ToUnixTimeMilliseconds(), table.Draft.Version.ToUnixTimeMilliseconds() + 1));
         _namedPorts = [.. change.Edits.SelectMany(edit => edit.Definition?.Task.Ports ?? []).Select(port => port.Port)];
-        DeletedGroups = [.. change.DeleteGroups.SelectMany(top => table.Draft.Groups.Keys.Where(id => Lineage(id).Contains(top)))];
+        DeletedGroups = [.. change.DeleteGroups.SelectMany(top => table.Draft.Groups.Keys.Where(id => ServiceIds.Lineage(id).Contains(top)))];
         Groups = table.Draft.Groups.RemoveRange(DeletedGroups)
             .SetItems(change.PutGroups.Select(group => KeyValuePair.Create(group.Id, group with { Version = Version })));
         Edits = [.. change.Edits.Select(edit => _edits[edit.Id] = Plan(edit))];
@@ -105,7 +106,7 @@ internal sealed class ChangePlan
         _ when !ReferenceEquals(_edits[edit.Id], edit) => Refusals.Invalid("/id", $"{edit.Id} is named twice."),
         { After: null } => null,
         { After.IsRecovered: true } when Reverts is null => Refusals.Invalid("/cmd", $"{edit.Id}: {RecoveredDefinitions.Advice}"),
-        { Before: null } when Lineage(edit.Id).Skip(1).Concat(Below(edit.Id)).FirstOrDefault(Remains) is { } other =>
+        { Before: null } when ServiceIds.Lineage(edit.Id).Skip(1).Concat(Below(edit.Id)).FirstOrDefault(Remains) is { } other =>
             Refusals.Invalid("/id", $"{edit.Id} conflicts with {other}, because a service cannot also be a group."),
         { After: { Update.Canaries: > 0 } and ({ EveryAgent: true } or { Volumes.IsEmpty: false }) } =>
             Refusals.Invalid("/rollout/canaries", $"{edit.Id} has no room for canaries, because it has volumes or runs on every agent."),
@@ -179,7 +180,8 @@ internal sealed class ChangePlan
     private IEnumerable<string> DependenciesOf(string id) =>
         (_edits.GetValueOrDefault(id)?.After ?? _table.Find(id)?.Definition) is not { } definition
             ? []
-            : Lineage(id).SelectMany(group => (Remains(id) ? Groups : _table.Draft.Groups).GetValueOrDefault(group)?.Dependencies ?? [])
+            : ServiceIds.Lineage(id)
+                .SelectMany(group => (Remains(id) ? Groups : _table.Draft.Groups).GetValueOrDefault(group)?.Dependencies ?? [])
                 .Where(target => target != id).Concat(definition.Dependencies)
                 .SelectMany(target => Below(target).Where(other => other != id).Append(target))
                 .Where(other => Remains(other) || !Remains(id));
@@ -187,15 +189,4 @@ internal sealed class ChangePlan
     /// <summary>The services in a group.</summary>
     private IEnumerable<string> Below(string group) =>
         new[] { _table.Ids, _ids }.SelectMany(ids => ids.GetViewBetween(group.TrimEnd('/') + "/", group.TrimEnd('/') + "/\uffff"));
-
-    /// <summary>The ID itself, and then the groups above it.</summary>
-    private static IEnumerable<string> Lineage(string id)
-    {
-        for (; id.Length > 1; id = id[..Math.Max(0, id.LastIndexOf('/'))])
-        {
-            yield return id;
-        }
-
-        yield return "/";
-    }
 }

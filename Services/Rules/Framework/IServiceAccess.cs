@@ -11,4 +11,7 @@ internal interface IServiceAccess
 
     /// <summary>Why the silos' flags let nobody launch such tasks, or null. They can still be stopped or replaced.</summary>
     string? LaunchError(TaskTemplate task);
+
+    /// <summary>Whether the principal may run such tasks. Null stands for an unknown owner, so it asks about all work.</summary>
+    bool Owns(string? principal, TaskTemplate? task) => Refusal(principal, task ?? new(), hasVolumes: false) is null;
 }

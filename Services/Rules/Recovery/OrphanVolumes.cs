@@ -8,7 +8,8 @@ namespace MesosOrleans.Services;
 /// Keeps each copy with its volumes. It follows them to a new agent ID, remembers those that belong to no service, and gives them to the
 /// next service of their name. It forgets a volume only when its agent shows that there is none (invariant 11).
 /// </summary>
-internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, CopyRules copies, VolumeReleases releases, string principal)
+internal sealed class OrphanVolumes(
+    ServiceTable table, IStoredRecords stored, CopyRules copies, VolumeReleases releases, IServiceAccess access, string principal)
 {
     private readonly Dictionary<string, CopyRecord> _orphans = new(stored.All(ServiceRecords.Orphan));
 
@@ -73,7 +74,8 @@ internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, C
     /// <summary>Gives a service the orphans of its name. Of two volumes with one number, the one in use or used last stays.</summary>
     public void Claim(ServiceState service)
     {
-        foreach (var orphan in _orphans.Values.Where(one => IsFor(one, service.Id) && Suits(one, service.Definition)).ToList())
+        var named = _orphans.Values.Where(one => IsFor(one, service.Id) && Suits(one, service.Definition));
+        foreach (var orphan in named.Where(one => WasMadeBy(one, service) || MayTake(one, service.Definition)).ToList())
         {
             Forget(orphan.Task.InstanceId);
             var task = orphan.Task with
@@ -98,11 +100,12 @@ internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, C
     /// <summary>Takes a copy from its service, and keeps its data.</summary>
     public void Abandon(CopyState copy, bool isSuperseded = false)
     {
+        var owner = new TaskTemplate { User = copy.Definition.Task.User ?? access.DefaultUser, Role = copy.Task.Role };
         table.Remove(copy);
         Put(copy.Record with
         {
             Task = copy.Task with { State = TaskState.Lost },
-            OwnDefinition = new() { Id = "", Task = new(), Volumes = copy.Definition.Volumes, IsRecovered = true },
+            OwnDefinition = new() { Id = "", Task = owner, Volumes = copy.Definition.Volumes, IsRecovered = true },
             IsSuperseded = isSuperseded,
             IsStopping = false,
             UnreachableSince = null,
@@ -118,6 +121,13 @@ internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, C
                 + "or remove it with 'mesos volumes destroy'.")
             : null;
 
+    /// <summary>Refuses a new service that would get another team's data by taking its name.</summary>
+    public ServiceResult? Denial(PlannedEdit edit) => edit is { Before: null, After: { Volumes.IsEmpty: false } after }
+        && _orphans.Values.Any(one => IsFor(one, edit.Id) && !MayTake(one, after))
+            ? Refusals.Of(ServiceRefusal.Forbidden, $"Not authorized: an earlier {edit.Id} has left a volume, and --acls does not allow "
+                + "run_tasks and register_frameworks for its owner. Choose another name, or ask an operator to apply this definition.")
+            : null;
+
     public void Forget(string instance)
     {
         if (_orphans.Remove(instance))
@@ -130,6 +140,14 @@ internal sealed class OrphanVolumes(ServiceTable table, IStoredRecords stored, C
             table.Remove(copy);
         }
     }
+
+    /// <summary>A restore can lose the record of a volume's user. Its role then decides, unless that is the role of all teams.</summary>
+    private bool MayTake(CopyRecord orphan, ServiceDefinition service) => orphan.OwnDefinition!.Task is { User: not null } owner
+        ? owner.User == (service.Task.User ?? access.DefaultUser) || access.Owns(service.Principal, owner)
+        : orphan.Task.Role != ChangePlan.VolumeRole || access.Owns(service.Principal, null);
+
+    private static bool WasMadeBy(CopyRecord orphan, ServiceState service) =>
+        service.Versions[^1] is var first && (first.IsRecovered || first.Version <= orphan.Task.StagedAt);
 
     private static bool IsFor(CopyRecord orphan, string service) =>
         !orphan.IsSuperseded && InstanceIds.IsOf(orphan.Task.InstanceId, service);

@@ -59,17 +59,14 @@ internal static class ActionAuthorization
     // The route's pattern decides, because many spellings of a path lead to one route.
     private static ImmutableArray<AclAction> ActionsOf(string? route) => route switch
     {
-        null or "/ui/login" or "/ui/logout" => [],
+        null => [],
         "/master/flags" => [AclAction.ViewFlags],
         "/master/machines/drain" => [AclAction.DrainAgents],
         "/master/machines/undrain" => [AclAction.ReactivateAgents],
         _ when IsBelow(route, "master/machines/") => [AclAction.DrainAgents, AclAction.RunMachineActions],
         "/logging/toggle" => [AclAction.SetLogLevel],
         "/registrar(1)/registry" => [AclAction.ViewFrameworks, AclAction.ViewRoles],
-        // A pass opens an agent's state.
-        "/master/passes" => AclAction.Views,
         _ when IsBelow(route, "files") => [AclAction.AccessMesosLogs],
-        _ when IsBelow(route, "ui") || IsBelow(route, "_blazor") => AclAction.Views,
         _ when IsBelow(route, "dashboard") => [.. AclAction.Views, AclAction.AccessMesosLogs],
         _ => [],
     };

@@ -57,6 +57,9 @@ internal sealed class AgentPasses(CredentialsSource credentials, AuthorizationSe
     /// <summary>For a slave and who reads it (null: nobody was asked); null if the slave's agent was admitted without authentication.</summary>
     public string? Of(SlaveInfo slave, string? reader) =>
         slave is { Id: { } id, Principal: { } owner } && credentials.Find(owner) is { } agent
-            ? AgentPass.Make(agent, id, new AgentReader(reader ?? Anybody, authorization.SandboxesOf(reader)), time.GetUtcNow())
+            ? AgentPass.Make(agent, id, RightsOf(reader), time.GetUtcNow())
             : null;
+
+    private AgentReader RightsOf(string? reader) =>
+        new(reader ?? Anybody, authorization.SandboxesOf(reader)) { Views = authorization.ViewOf(reader).Rights };
 }

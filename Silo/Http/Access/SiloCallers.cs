@@ -36,14 +36,16 @@ internal sealed class SiloCallers(
         return null;
     }
 
-    public bool May(HttpContext http, HttpAccess access)
+    public string? Denial(HttpContext http, HttpAccess access)
     {
         var (principal, path) = (http.User.Identity!.Name, http.Request.Path.Value);
         // Routing ignores letter case, so a rule about a path must hold for its other spellings too.
         var route = (http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText;
         path = string.Equals(route, path, StringComparison.OrdinalIgnoreCase) ? route : path;
-        return authorization.AllowsEndpoint(principal, path)
-            && (access is HttpAccess.Read || authorization.Allows(AclAction.ChangeEndpoints, principal, path));
+        var denied = !authorization.AllowsEndpoint(principal, path) ? AclAction.GetEndpoints
+            : access is HttpAccess.Read || authorization.Allows(AclAction.ChangeEndpoints, principal, path) ? null
+            : AclAction.ChangeEndpoints;
+        return denied is null ? null : $"--acls denies {denied} for {path}";
     }
 
     public Task Challenge(HttpContext http)

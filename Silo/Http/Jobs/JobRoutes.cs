@@ -78,7 +78,7 @@ internal sealed class JobRoutes(MarathonRequest request)
         if (_access.ValidateRole(definition.Task.Role) is { } error) throw MarathonException.Invalid(("/role", error));
 
         var old = (await Read(definition.Id)).FirstOrDefault();
-        if (old is not null && (request.Method == HttpMethods.Post || !IsVisible(old)))
+        if (old is not null && request.Method == HttpMethods.Post)
         {
             throw new MarathonException(409, $"Job '{definition.Id}' already exists");
         }
@@ -87,8 +87,13 @@ internal sealed class JobRoutes(MarathonRequest request)
         return Json(JobJson.Write(job), old is null ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
-    private Task<ImmutableArray<Job>> Read(string? id) =>
-        new SchedulerClient(request).Ask(_ => id is null ? _jobs.ReadAll() : _jobs.ReadJobs(id));
+    private async Task<ImmutableArray<Job>> Read(string? id)
+    {
+        var scheduler = new SchedulerClient(request);
+        var jobs = await scheduler.Ask(_ => id is null ? _jobs.ReadAll() : _jobs.ReadJobs(id));
+        if (jobs is [var only]) scheduler.RefuseIfHidden(only.Definition.Task);
+        return jobs;
+    }
 
     private bool IsVisible(Job job) => _access.Shows(request.Principal, job.Definition.Task);
 

@@ -70,13 +70,13 @@ internal static class MachinesEndpoints
         this WebApplication app, string name, string help, Func<HttpContext, IMachinesGrain, Task<IResult?>> change) =>
         app.Map($"{Path}/{name}", async (HttpContext http, IGrainFactory grains, IHttpCallers callers) =>
             !HttpMethods.IsPost(http.Request.Method) ? WrongMethod(http, HttpMethods.Post)
-            : !callers.May(http, HttpAccess.Change) ? Forbidden(http)
+            : callers.Denial(http, HttpAccess.Change) is { } rule ? Forbidden(http, rule)
             : await change(http, grains.Machines()) is { } refusal ? refusal
             : JsonResult.Of(await Read(http, grains, brief: true), MachinesJson.Wire.MachinesView, jsonp: null))
             .WithHelp($"{Path}/{name}", $"{help}, by POST. Needs a principal of --credentials.");
 
-    private static IResult Forbidden(HttpContext http) =>
-        Results.Text($"Principal {http.Principal()} may not change {http.Request.Path}.\n", statusCode: StatusCodes.Status403Forbidden);
+    private static IResult Forbidden(HttpContext http, string rule) =>
+        Results.Text($"Principal {http.Principal()} may not change machines: {rule}.\n", statusCode: StatusCodes.Status403Forbidden);
 
     private static IResult? RefuseIfAny(MachineRefusal? refusal) => refusal is null ? null : Refuse(refusal);
 

@@ -58,9 +58,9 @@ internal sealed partial class ScheduleCalls(
     /// <summary>Carries out a call whose principal has passed the call's own ACL. Answers once the registry has the change.</summary>
     public async Task Change(HttpContext http, MasterCall call)
     {
-        if (!callers.May(http, HttpAccess.Change))
+        if (callers.Denial(http, HttpAccess.Change) is { } rule)
         {
-            await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {http.Principal()} may not change maintenance");
+            await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {http.Principal()} may not change maintenance: {rule}");
             return;
         }
 

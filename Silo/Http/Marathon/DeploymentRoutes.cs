@@ -37,10 +37,13 @@ internal sealed class DeploymentRoutes(MarathonRequest request)
         }
     }
 
-    private async Task<Deployment> Find(string id) =>
-        await _scheduler.Ask(grain => grain.FindDeployment(id)) is { } deployment && await _scheduler.Shows(deployment)
+    private async Task<Deployment> Find(string id)
+    {
+        await _scheduler.RefuseIfHidden(app => app.DeploymentId == id);
+        return await _scheduler.Ask(grain => grain.FindDeployment(id)) is { } deployment && await _scheduler.Shows(deployment)
             ? deployment
             : throw MarathonException.NotFound("Deployment", id);
+    }
 
     private async Task<IResult> List()
     {

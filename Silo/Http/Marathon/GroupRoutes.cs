@@ -19,7 +19,7 @@ internal sealed class GroupRoutes(MarathonRequest request)
             ("POST" or "PUT", [.., "versions", var time]) when time.Contains(':') =>
                 throw new MarathonException(422, "Groups have no history: roll back each app"),
             ("POST" or "PUT", _) => await Put(id),
-            ("DELETE", _) => Deployed(await _scheduler.Change(async () => GroupUpdate.Delete(Require(await Tree(), id), id))),
+            ("DELETE", _) => await Delete(id),
             _ => throw request.NoRoute(),
         };
     }
@@ -45,6 +45,12 @@ internal sealed class GroupRoutes(MarathonRequest request)
 
         JsonNode Write(string group) =>
             Require(tree, group).Write(group, withApps ? app => StatusWriter.App(app, embed, now) : null, embeds.Contains("group.groups"));
+    }
+
+    private async Task<IResult> Delete(string id)
+    {
+        await _scheduler.RefuseIfHidden(app => ServiceIds.IsBelow(app.Definition.Id, id));
+        return Deployed(await _scheduler.Change(async () => GroupUpdate.Delete(Require(await Tree(), id), id)));
     }
 
     private async Task<IResult> Put(string url)

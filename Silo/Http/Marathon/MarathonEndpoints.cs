@@ -84,6 +84,9 @@ internal static class MarathonEndpoints
             http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, name)], "mesos"));
         }
 
-        return ChangeOrigin.IsForeign(http) ? throw new MarathonException(403, "The request was made by a page of another site") : true;
+        var refusal = ChangeOrigin.IsForeign(http) ? "The request was made by a page of another site"
+            : (request.Principal is null ? null : request.Service<IHttpCallers>().Denial(http, HttpAccess.Read))
+                ?? request.Service<ServiceAccess>().ReaderRefusal(request.Principal);
+        return refusal is null ? true : throw new MarathonException(403, refusal);
     }
 }

@@ -42,16 +42,26 @@ internal sealed class SchedulerClient(MarathonRequest request)
     public async Task<ServicesView> Read(string? id = null)
     {
         var view = await Ask(grain => id is null ? grain.ReadAll() : grain.Read(id));
-        if (!_access.HidesAny(request.Principal)) return view;
+        if (id is not null && view.Services is [var only]) RefuseIfHidden(only.Definition.Task);
+        return _access.Filter(request.Principal, view);
+    }
 
-        var shown = view.Services.Where(app => Shows(app.Definition)).ToList();
-        var ids = shown.Select(app => app.Definition.Id).ToHashSet();
-        return view with
+    /// <summary>A change of hidden work is refused with the rule. A read just does not find that work.</summary>
+    public void RefuseIfHidden(TaskTemplate task)
+    {
+        if (request.Method != HttpMethods.Get && _access.HiddenBy(request.Principal, task) is { } action)
         {
-            Services = [.. shown],
-            Groups = [.. view.Groups.Where(group => ids.Any(app => ServiceIds.IsBelow(app, group.Id)))],
-            Deployments = [.. view.Deployments.Where(one => IsOwn(one) || one.Actions.All(action => ids.Contains(action.ServiceId)))],
-        };
+            throw new MarathonException(403, $"Not authorized: --acls denies {action} for the owner of this name to {request.Principal}");
+        }
+    }
+
+    public async Task RefuseIfHidden(Func<ServiceStatus, bool> isMeant)
+    {
+        var mayBeHidden = request.Method != HttpMethods.Get && _access.HidesAny(request.Principal);
+        foreach (var app in mayBeHidden ? (await Ask(grain => grain.ReadAll())).Services.Where(isMeant) : [])
+        {
+            RefuseIfHidden(app.Definition.Task);
+        }
     }
 
     /// <summary>Reads at least these services.</summary>
@@ -70,11 +80,9 @@ internal sealed class SchedulerClient(MarathonRequest request)
 
     public bool Shows(ServiceDefinition app) => _access.Shows(request.Principal, app);
 
-    public async Task<bool> Shows(Deployment deployment)
-    {
-        var ids = deployment.Actions.Select(action => action.ServiceId).ToList();
-        return !_access.HidesAny(request.Principal) || IsOwn(deployment) || ids.TrueForAll((await ReadSome(ids)).ContainsKey);
-    }
+    public async Task<bool> Shows(Deployment deployment) =>
+        !_access.HidesAny(request.Principal) || ServiceAccess.Shows(request.Principal, deployment, _ => false)
+        || ServiceAccess.Shows(request.Principal, deployment, (await ReadSome(deployment.Actions.Select(a => a.ServiceId))).ContainsKey);
 
     /// <summary>Builds a change from the current state and submits it. The scheduler checks the ACLs of each service in it.</summary>
     public async Task<ServiceResult> Change(Func<Task<ServiceChange>> build, bool forceByDefault = false)
@@ -111,8 +119,6 @@ internal sealed class SchedulerClient(MarathonRequest request)
         return result;
     }
 
-    private bool IsOwn(Deployment deployment) => request.Principal is not null && deployment.Principal == request.Principal;
-
     private async Task Validate(ServiceChange change)
     {
         foreach (var app in change.Edits.Select(edit => edit.Definition).OfType<ServiceDefinition>())
@@ -120,15 +126,15 @@ internal sealed class SchedulerClient(MarathonRequest request)
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
         }
 
-        var groups = change.PutGroups.Select(group => group.Id).Concat(change.DeleteGroups).ToList();
+        var groups = change.PutGroups.Select(group => group.Id).Concat(change.DeleteGroups).ToHashSet();
         if (groups.Count == 0) return;
 
         // A group's dependencies steer all services below it, also those that the request omits or may not see.
         var members = (await Ask(grain => grain.ReadAll())).Services.Select(app => app.Definition)
-            .Where(app => groups.Exists(group => ServiceIds.IsBelow(app.Id, group))).ToList();
-        var refusal = members.Count == 0 && change.Edits.IsEmpty ? _access.RoleRefusal(request.Principal, "*")
-            : !members.TrueForAll(Shows) ? "Not authorized: the group has apps that --acls hides from this principal"
-            : members.Select(app => _access.Refusal(request.Principal, app.Task, !app.Volumes.IsEmpty)).FirstOrDefault(r => r is not null);
+            .Where(app => groups.Overlaps(ServiceIds.Lineage(app.Id).Skip(1))).ToList();
+        members.ForEach(app => RefuseIfHidden(app.Task));
+        var refusal =
+            members.Select(app => _access.Refusal(request.Principal, app.Task, !app.Volumes.IsEmpty)).FirstOrDefault(r => r is not null);
         if (refusal is not null) throw new MarathonException(403, refusal);
     }
 }

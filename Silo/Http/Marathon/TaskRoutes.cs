@@ -60,6 +60,8 @@ internal sealed class TaskRoutes(MarathonRequest request)
         var ids = body.Texts("ids");
         body.RefuseUnknown();
         errors.ThrowIfAny();
+        var named = ids.ToHashSet();
+        await _scheduler.RefuseIfHidden(app => Killable(app).Any(copy => named.Overlaps([copy.Task.Id, copy.Task.InstanceId])));
         return await Kill(Find((await _scheduler.Read()).Services, ids));
     }
 

@@ -139,12 +139,12 @@ internal sealed partial class OperatorWrites(IGrainFactory grains, IHttpCallers 
 
     private async Task<bool> May(HttpContext http, string what)
     {
-        if (callers.May(http, HttpAccess.Change))
+        if (callers.Denial(http, HttpAccess.Change) is not { } rule)
         {
             return true;
         }
 
-        await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {http.User.Identity!.Name} may not {what}");
+        await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {http.User.Identity!.Name} may not {what}: {rule}");
         return false;
     }
 

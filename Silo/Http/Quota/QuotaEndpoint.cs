@@ -76,9 +76,9 @@ internal sealed partial class QuotaEndpoint(
         }
 
         var principal = http.Principal();
-        if (!callers.May(http, HttpAccess.Change))
+        if (callers.Denial(http, HttpAccess.Change) is { } rule)
         {
-            await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {principal} may not change quota");
+            await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {principal} may not change quota: {rule}");
         }
         else if (update.Quotas.Keys.FirstOrDefault(role => !authorization.Allows(AclAction.UpdateQuotas, principal, role)) is { } denied)
         {

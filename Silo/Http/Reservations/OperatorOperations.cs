@@ -4,6 +4,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
+using MesosOrleans.Silo.Services;
 using MesosOrleans.Slaves;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
@@ -13,7 +14,7 @@ namespace MesosOrleans.Silo.Http.Reservations;
 /// <summary>Carries out an operator's call on reservations or volumes, and answers 202 once the agent has stored the change.</summary>
 internal sealed partial class OperatorOperations(
     IGrainFactory grains, IHttpCallers callers, AuthorizationService authorization, MasterSettings settings,
-    ILogger<OperatorOperations> log)
+    ServiceAccess services, ILogger<OperatorOperations> log)
 {
     public async Task Answer(HttpContext http, MasterCall call)
     {
@@ -46,9 +47,9 @@ internal sealed partial class OperatorOperations(
 
     private async Task<OperationRefusal?> Apply(HttpContext http, MasterCall call)
     {
-        if (!callers.May(http, HttpAccess.Change))
+        if (callers.Denial(http, HttpAccess.Change) is { } rule)
         {
-            return new(RefusalKind.Forbidden, $"Principal {http.Principal()} may not change reservations or volumes");
+            return new(RefusalKind.Forbidden, $"Principal {http.Principal()} may not change reservations or volumes: {rule}");
         }
 
         (SlaveId? Slave, OfferOperation Operation) request;
@@ -86,13 +87,14 @@ internal sealed partial class OperatorOperations(
             return new(RefusalKind.Invalid, error);
         }
 
-        if (operation.Type == OperationType.Destroy)
+        if (operation.Type is OperationType.Destroy or OperationType.GrowVolume or OperationType.ShrinkVolume)
         {
             operation = OperationAuthorization.WithStoredVolumes(operation, (await grains.Slave(slave).Summarize()).Total);
         }
 
-        bool Allows(AclAction action, string? target) => authorization.Allows(action, principal, target);
-        if (OperationAuthorization.Denial(operation, principal, Allows) is { } denial)
+        bool Allows(AclAction action, string? target) =>
+            (action.Object != "roles" && target == HostedFramework.Principal) || authorization.Allows(action, principal, target);
+        if ((await ServiceDenial(operation, principal) ?? OperationAuthorization.Denial(operation, principal, Allows)) is { } denial)
         {
             return new(RefusalKind.Forbidden, denial);
         }
@@ -107,6 +109,20 @@ internal sealed partial class OperatorOperations(
             // The usual 503 would invite a retry, and a repeated RESERVE reserves twice.
             return new(RefusalKind.Unconfirmed, "The silo that serves the agent did not answer");
         }
+    }
+
+    /// <summary>The volumes and reservations of a service belong to that service's owner, and not to the scheduler's principal.</summary>
+    private async Task<string?> ServiceDenial(OfferOperation operation, string? principal)
+    {
+        var entries = operation.Resources.List.Concat(operation.Source.List)
+            .Where(entry => entry.IsOfService || entry.Reservations.Any(made => made.Principal == HostedFramework.Principal)).ToList();
+        var owners = entries.Count > 0 ? await VolumeOwners.Read(grains) : null;
+        var denials = entries.Select(entry => authorization.WorkOf(principal).ToActOn(
+            owners?.ServiceOf(entry) is { } service ? services.OwnerOf(service.Task) : null,
+            entry.IsVolume ? AclAction.DestroyVolumes : AclAction.UnreserveResources));
+        return authorization.Refuse(denials.FirstOrDefault(one => one is not null)) is { } denial
+            ? $"Not authorized, because it belongs to a service and {denial}"
+            : null;
     }
 
     /// <summary>Only RESERVE is checked, so that a role can be cleaned up after it has left <c>--roles</c>.</summary>

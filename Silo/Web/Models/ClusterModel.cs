@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
+using MesosOrleans.Authorization;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
@@ -56,6 +57,9 @@ public sealed class ClusterModel
     /// <summary>By their names.</summary>
     public required ImmutableArray<RoleRow> Roles { get; init; }
 
+    /// <summary>Builds the model of the same reading for a restricted viewer.</summary>
+    internal Func<ViewFilter, ClusterModel> Filtered { get; private init; } = null!;
+
     /// <summary>The model of a reading.</summary>
     /// <param name="view">What was read.</param>
     /// <param name="roles">Weights by role.</param>
@@ -63,9 +67,10 @@ public sealed class ClusterModel
     /// <param name="usage">The roles' quota and use, if the allocator told.</param>
     /// <param name="history">Limits the rows. <see cref="View"/> stays whole, because event streams need every end.</param>
     /// <param name="health">Corrects the rows of services' tasks.</param>
+    /// <param name="viewer">Hides roles. The view must already be filtered by it.</param>
     internal static ClusterModel Of(
         ClusterView view, IReadOnlyDictionary<string, double> roles, DateTimeOffset now, UsageReport? usage = null,
-        HistoryLimits? history = null, ServiceHealth? health = null)
+        HistoryLimits? history = null, ServiceHealth? health = null, ViewFilter? viewer = null)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(roles);
@@ -109,7 +114,8 @@ public sealed class ClusterModel
             States = states,
             Unhealthy = tasks.Count(row => row.IsUnhealthy),
             Offers = [.. view.Frameworks.SelectMany(framework => framework.Offers.Select(offer => new OfferRow(offer, framework.Info.Name)))],
-            Roles = RolesOf(frameworks, roles, total, usage?.Roles ?? []),
+            Roles = RolesOf(frameworks, roles, total, usage?.Roles ?? []).RemoveAll(role => viewer?.ShowsRole(role.Name) == false),
+            Filtered = filter => Of(whole.Filtered(filter), roles, now, usage, history, health, filter),
         };
     }
 

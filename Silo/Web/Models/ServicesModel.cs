@@ -12,13 +12,15 @@ internal sealed class ServicesModel
 
     public ServicesModel(ServicesView view, ImmutableArray<Deployment> deployments)
     {
-        (FrameworkId, Deployments) = (view.FrameworkId, deployments);
+        (View, Deployments) = (view, deployments);
         var byName = Comparer<string>.Create(NaturalOrder.Compare);
         Services = [.. view.Services.Select(one => new ServiceRow(one)).OrderBy(row => row.Id, byName)];
         _byId = Services.ToDictionary(row => row.Id);
     }
 
-    public string? FrameworkId { get; }
+    public ServicesView View { get; }
+
+    public string? FrameworkId => View.FrameworkId;
 
     public ImmutableArray<ServiceRow> Services { get; }
 

@@ -26,7 +26,7 @@ internal static class BrowseEndpoint
 
         foreach (var route in FileRoutes.Of("debug"))
         {
-            app.Map(route, (string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Debug(files, jsonp))
+            app.Map(route, (HttpContext http, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Debug(http, files, jsonp))
                 .WithHelp(route, "The virtual paths, and where they really are.", Jsonp);
         }
     }
@@ -73,8 +73,13 @@ internal static class BrowseEndpoint
         return Answer(JsonAnswer.Of([.. found.Select(file => BrowsedFile.Of(parent, file, owners))], BrowseJson.Readable.ImmutableArrayBrowsedFile, jsonp));
     }
 
-    private static FileContentHttpResult Debug(AttachedFiles files, string? jsonp) =>
-        Answer(JsonAnswer.Of(files.Names(), BrowseJson.Readable.SortedDictionaryStringString, jsonp));
+    private static FileContentHttpResult Debug(HttpContext http, AttachedFiles files, string? jsonp)
+    {
+        var names = files.Names();
+        names.Keys.Where(name => files.Find(name) is { } file && !SandboxReader.Shows(http, file)).ToList()
+            .ForEach(hidden => names.Remove(hidden));
+        return Answer(JsonAnswer.Of(names, BrowseJson.Readable.SortedDictionaryStringString, jsonp));
+    }
 
     private static FileContentHttpResult Answer(JsonAnswer answer) => TypedResults.Bytes(answer.Body, answer.ContentType);
 

@@ -5,29 +5,44 @@ using Microsoft.AspNetCore.Http.HttpResults;
 namespace MesosOrleans.AgentHost.Http;
 
 /// <summary>Who reads by a pass, and whose sandboxes. It stands among the features of a request; who asks without one may read all that there is.</summary>
-internal sealed partial class SandboxReader(AgentReader reader, ILogger log)
+internal sealed partial class SandboxReader(AgentReader reader, Func<SandboxAddress, string, string?> hiddenBy, ILogger log)
 {
     /// <summary>Null: the file may be read. Otherwise the answer.</summary>
     public static IResult? Refuse(HttpContext http, SandboxAddress file) => http.Features.Get<SandboxReader>()?.Refuse(file);
 
-    private ContentHttpResult? Refuse(SandboxAddress file)
+    public static bool Shows(HttpContext http, SandboxAddress file) => http.Features.Get<SandboxReader>()?.Denial(file) is null;
+
+    private (string Action, string Subject)? Denial(SandboxAddress file)
     {
+        if (file.Sandbox is null)
+        {
+            return reader.Views.HidesAny ? ("view_tasks or another view_* action", "the agent's log, which names all tasks") : null;
+        }
+
         // It belongs to the user that the task runs as; what is in it may be anybody's.
-        if (file.Sandbox is null || FileStatusStore.Behind(file.Sandbox) is not { } sandbox)
+        if (FileStatusStore.Behind(file.Sandbox) is not { } sandbox)
         {
             return null;
         }
 
         var user = new FileOwnerClient().User(sandbox.UserId);
-        if (reader.Sandboxes.Allow(user))
+        var action = !reader.Sandboxes.Allow(user) ? "access_sandboxes" : reader.Views.HidesAny ? hiddenBy(file, user) : null;
+        return action is null ? null : (action, $"the sandboxes of user {user}");
+    }
+
+    private ContentHttpResult? Refuse(SandboxAddress file)
+    {
+        if (Denial(file) is not var (action, subject))
         {
             return null;
         }
 
-        LogRefused(log, reader.Principal, user);
-        return TypedResults.Text($"Principal {reader.Principal} may not read the sandboxes of user {user}.\n", statusCode: StatusCodes.Status403Forbidden);
+        LogRefused(log, reader.Principal, action, subject);
+        return TypedResults.Text(
+            $"Principal {reader.Principal} may not read {subject}: --acls restricts {action}.\n",
+            statusCode: StatusCodes.Status403Forbidden);
     }
 
-    [LoggerMessage(622, LogLevel.Warning, "Refused by --acls of the masters: principal {Principal}, action access_sandboxes, object {User}")]
-    private static partial void LogRefused(ILogger log, string principal, string user);
+    [LoggerMessage(622, LogLevel.Warning, "Refused by --acls of the masters: principal {Principal}, action {Action}, object {Subject}")]
+    private static partial void LogRefused(ILogger log, string principal, string action, string subject);
 }

@@ -52,7 +52,11 @@ public static class SecurityFlags
 
     /// <summary>Who may ask an agent over HTTP without a pass of a silo.</summary>
     public static readonly Flag<string?> HttpCredentials = Flag.Optional("http_credentials", FlagKinds.Path,
-        "File of principals that may use this agent's HTTP endpoints directly, in the format of --credentials.").AsPath();
+        "File of logins that may read all sandboxes and kill all containers of this agent, in the format of --credentials.").AsPath();
+
+    /// <summary>Who may read only an agent's metrics.</summary>
+    public static readonly Flag<string?> MetricsCredentials = Flag.Optional("metrics_credentials", FlagKinds.Path,
+        "File of logins that may read only this agent's metrics, in the format of --credentials. Needs --authenticate_http.").AsPath();
 
     /// <summary>Whether executors have to show the secret that their agent gave them (a flag of Mesos 1.3, where it is off unless told).</summary>
     public static readonly Flag<bool> AuthenticateHttpExecutors = Flag.Bool("authenticate_http_executors", false,
@@ -143,6 +147,11 @@ public static class SecurityFlags
     public static string? ReadersAreKnown(FlagValues values)
     {
         ArgumentNullException.ThrowIfNull(values);
+        if (values.IsGiven(MetricsCredentials))
+        {
+            return values.Get(AuthenticateHttp) ? null : "--metrics_credentials restricts nobody without --authenticate_http: give both";
+        }
+
         return values.Get(AuthenticateHttp) && values.Get(Credential) is null && values.Get(HttpCredentials) is null
             ? "--authenticate_http needs to know somebody: give --credential=PATH, so that silos can vouch for people, or --http_credentials=PATH"
                 + ImpliedBy(values)

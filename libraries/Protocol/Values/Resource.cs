@@ -13,6 +13,8 @@ public sealed record Resource
     /// <summary>The role of what is reserved for nobody.</summary>
     public const string AnyRole = "*";
 
+    internal const string ServicesPrincipal = "mesos:services";
+
     private Resource(string name, ValueType type, string role, long milli, Ranges ranges, SetValue set, ResourceDetails? details)
     {
         Name = name;
@@ -74,7 +76,12 @@ public sealed record Resource
     internal ResourceFeatures Features => Details is null ? ResourceFeatures.None
         : ResourceFeatures.Reservations
             | (Details.Stack.Length > 1 ? ResourceFeatures.Refinement : ResourceFeatures.None)
-            | (IsShared ? ResourceFeatures.Shared : ResourceFeatures.None);
+            | (IsShared ? ResourceFeatures.Shared : ResourceFeatures.None)
+            | (IsOfService ? ResourceFeatures.Services : ResourceFeatures.None);
+
+    /// <summary>The service scheduler has made this volume or reservation for one copy of a service.</summary>
+    internal bool IsOfService =>
+        Disk?.Persistence?.Principal == ServicesPrincipal || Details?.Stack is [.., { Principal: ServicesPrincipal }];
 
     /// <summary>
     /// True if a task can be given this: it has a name, and a scalar above 0, at least one range, or at least one item.

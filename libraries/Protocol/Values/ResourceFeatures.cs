@@ -16,6 +16,9 @@ public enum ResourceFeatures
     /// <summary>Shared volumes.</summary>
     Shared = 4,
 
-    /// <summary>Every resource.</summary>
+    /// <summary>Every resource that an ordinary framework may be offered.</summary>
     All = Reservations | Refinement | Shared,
+
+    /// <summary>The volumes and reservations of services. Only the service scheduler is offered them.</summary>
+    Services = 8,
 }

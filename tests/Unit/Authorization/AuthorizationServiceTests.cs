@@ -38,17 +38,16 @@ public sealed class AuthorizationServiceTests
     }
 
     [Theory]
-    [InlineData("http_get", "ips", "urls", "http_get are not enforced")]
-    [InlineData("get_endpoints", "principals", "paths", "only with --authenticate_http")]
-    [InlineData("change_endpoints", "principals", "paths", "only with --authenticate_http")]
-    public void Rules_that_would_not_be_enforced_are_refused(string action, string subject, string target, string message)
+    [InlineData("http_get", "ips", "urls", true)]
+    [InlineData("get_endpoints", "principals", "paths", true)]
+    [InlineData("change_endpoints", "principals", "paths", false)]
+    public void Rules_about_HTTP_load_without_HTTP_authentication(string action, string subject, string target, bool mayChange)
     {
         var acls = $$$"""{"{{{action}}}": [{"{{{subject}}}": {"type": "NONE"}, "{{{target}}}": {"type": "ANY"}}]}""";
 
-        var refusal = Assert.Throws<AclsException>(
-            () => new AuthorizationService(acls, _time, NullLogger<AuthorizationService>.Instance, authenticatesHttp: false));
+        var service = new AuthorizationService(acls, _time, NullLogger<AuthorizationService>.Instance, authenticatesHttp: false);
 
-        Assert.Contains(message, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(mayChange, service.Allows(AclAction.ChangeEndpoints, "ann", "/master/api/v1"));
     }
 
     private static string OnlyAsGuest(string principal) =>
