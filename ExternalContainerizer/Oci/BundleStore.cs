@@ -40,6 +40,7 @@ internal static partial class BundleStore
                 Init = plan.Init == true ? FindInit() : null,
                 CountsSwap = countsSwap,
                 HidesCgroups = File.Exists("/proc/self/ns/cgroup"),
+                ThermalCounters = [.. ThermalCounters()],
             });
             if ((plan.StopSignal ?? image.StopSignal) is { Length: > 0 } signal)
                 File.WriteAllText(bundle.StopSignal, $"{StopSignal.Parse(signal)}");
@@ -151,4 +152,7 @@ internal static partial class BundleStore
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int umount2(string target, int flags);
+
+    private static IEnumerable<string> ThermalCounters() =>
+        Directory.EnumerateDirectories("/sys/devices/system/cpu", "cpu*").Select(cpu => cpu + "/thermal_throttle").Where(Directory.Exists);
 }

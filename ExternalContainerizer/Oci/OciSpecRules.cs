@@ -29,6 +29,9 @@ internal sealed record OciSurroundings
 
     /// <summary>Whether the kernel has namespaces of cgroups (since Linux 4.6).</summary>
     public required bool HidesCgroups { get; init; }
+
+    /// <summary>The processors' <c>thermal_throttle</c> directories, which reveal the load of other containers.</summary>
+    public ImmutableArray<string> ThermalCounters { get; init; } = [];
 }
 
 /// <summary>
@@ -47,7 +50,10 @@ internal static class OciSpecRules
     ];
 
     private static readonly ImmutableArray<string> MaskedPaths =
-        ["/proc/acpi", "/proc/asound", "/proc/kcore", "/proc/keys", "/proc/latency_stats", "/proc/timer_list", "/proc/timer_stats", "/proc/sched_debug", "/proc/scsi", "/sys/firmware"];
+    [
+        "/proc/acpi", "/proc/asound", "/proc/interrupts", "/proc/kcore", "/proc/keys", "/proc/latency_stats", "/proc/timer_list",
+        "/proc/timer_stats", "/proc/sched_debug", "/proc/scsi", "/sys/firmware", "/sys/devices/virtual/powercap",
+    ];
 
     private static readonly ImmutableArray<string> ReadonlyPaths = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"];
 
@@ -110,7 +116,7 @@ internal static class OciSpecRules
                     .. around.HidesCgroups ? [new OciNamespace("cgroup")] : Array.Empty<OciNamespace>(),
                     .. plan.Network == "none" ? [new OciNamespace("network")] : Array.Empty<OciNamespace>(),
                 ],
-                MaskedPaths = MaskedPaths,
+                MaskedPaths = [.. MaskedPaths, .. around.ThermalCounters],
                 ReadonlyPaths = ReadonlyPaths,
             },
         };

@@ -44,6 +44,27 @@ public sealed class DockerRunParityTests(DockerEngine engine, TestRegistry regis
     }
 
     [Fact]
+    public async Task The_OCI_backend_denies_the_calls_and_masks_the_paths_that_Docker_does()
+    {
+        var task = _scene.TaskOf(await Push(Shell), ["$MESOS_SANDBOX/calls; busybox wc -c < /proc/interrupts"], "");
+        await File.WriteAllTextAsync($"{task.Directory}/calls.c", """
+            #include <errno.h>
+            #include <stdio.h>
+            #include <sys/syscall.h>
+            #include <unistd.h>
+            static void try(long call, long first) { printf("%d ", syscall(call, first, 1, 0, 0, 0) < 0 ? errno : 0); }
+            int main(void) {
+                try(SYS_socket, 2); try(SYS_socket, 38); try(SYS_socket, 40); try(SYS_socket, 38 + (1L << 32));
+                try(SYS_personality, 0); try(SYS_personality, 0x40000); try(SYS_set_mempolicy, 0); try(SYS_clone3, 0);
+            }
+            """);
+        await ImageScene.Tool("cc", ["-static", "-o", $"{task.Directory}/calls", $"{task.Directory}/calls.c"]);
+
+        // 1 is EPERM, and 38 is ENOSYS.
+        Assert.Equal("0 1 1 38 0 38 1 38 0\n", await _scene.Run(_scene.Oci(), task));
+    }
+
+    [Fact]
     public async Task A_container_bursts_until_it_is_resized_and_is_stopped_by_its_images_signal()
     {
         const string Script = """
