@@ -1,17 +1,48 @@
+using System.Text.RegularExpressions;
+
 namespace MesosOrleans.Cli.Cluster;
 
-/// <summary>What a part of an ID means, since nobody types a whole one. Pure.</summary>
-internal static class PartialId
+/// <summary>Finds what a part of an ID means. A short word never matches by chance, inside a random part or inside another word.</summary>
+internal static partial class PartialId
 {
-    /// <summary>The items whose ID is the text; if there are none, those whose ID begins with it; if there are none, those that have it in their ID.</summary>
+    /// <summary>The length of the short IDs that the tables print.</summary>
+    public const int ShortLength = 8;
+
+    /// <summary>The items whose ID is the text, or else begins with it, or else contains it.</summary>
     public static IReadOnlyList<T> Matches<T>(IReadOnlyCollection<T> items, Func<T, string> idOf, string text)
     {
-        Func<string, bool>[] meanings =
-        [
-            id => id == text,
-            id => id.StartsWith(text, StringComparison.Ordinal),
-            id => id.Contains(text, StringComparison.Ordinal),
-        ];
+        Func<string, bool>[] meanings = text.Length == 0 ? [] : [id => id == text, id => IsPrefix(id, text), id => IsInside(id, text)];
         return meanings.Select(meaning => items.Where(item => meaning(idOf(item))).ToList()).FirstOrDefault(found => found.Count > 0) ?? [];
     }
+
+    /// <summary>Whether the text is a short ID, which no person would choose as a name.</summary>
+    public static bool IsShortId(string text) => text.Length >= ShortLength && text.All(char.IsAsciiHexDigit);
+
+    // "db2" and "cafe" are words, and "db3f" is not.
+    private static bool IsPrefix(string id, string text) => id.StartsWith(text, StringComparison.Ordinal)
+        && (!IsGenerated(id, 0, text.Length) || IsShortId(text) || char.IsDigit(text[0]) || (text.Length > 3 && text.Any(char.IsDigit)));
+
+    private static bool IsInside(string id, string text)
+    {
+        for (var at = -1; (at = id.IndexOf(text, at + 1, StringComparison.Ordinal)) >= 0;)
+        {
+            var splitsWord = (char.IsLetter(text[0]) && char.IsLetterOrDigit(id.ElementAtOrDefault(at - 1)))
+                || (char.IsLetter(text[^1]) && char.IsLetter(id.ElementAtOrDefault(at + text.Length)));
+            if (IsShortId(text) || (text.Length >= ShortLength && text.Any(char.IsDigit))
+                || (!splitsWord && !IsGenerated(id, at, text.Length)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsGenerated(string id, int at, int length) =>
+        Generated().Matches(id).Any(part => part.Index <= at && at + length <= part.Index + part.Length);
+
+    // What follows the name of a copy or the number of a run, a UUID, a master's ID, and any long hexadecimal number.
+    [GeneratedRegex(@"\.instance-.*|-\d+\._job\.\d+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{8}-\d{6}(-\d+){3}|[0-9a-f]{8,}",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex Generated();
 }

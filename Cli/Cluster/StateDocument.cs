@@ -55,6 +55,10 @@ internal sealed record StateDocument
 
     [JsonPropertyName("completed_frameworks")]
     public FrameworkEntry[] CompletedFrameworks { get; set; } = [];
+
+    /// <summary>The services and jobs, if <see cref="Cluster.WorkNames.ReadState"/> has needed them.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> WorkNames { get; set; } = [];
 }
 
 internal sealed record SlaveEntry

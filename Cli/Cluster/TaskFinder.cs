@@ -31,14 +31,16 @@ internal static class TaskFinder
     /// <summary>The same, but null if no task matches.</summary>
     public static FoundTask? OneOrNone(StateDocument state, string text, string? framework)
     {
-        (framework, text) = Split(text, framework);
-        var found = PartialId.Matches(All(state, framework), one => one.Task.Id, text);
+        var (owner, id) = Split(text, framework);
+        var tasks = All(state, owner);
+        var found = Some(tasks.Where(one => one.Task.Id == id)) ?? ByName(state, text, framework)
+            ?? (owner == framework ? null : ByName(state, id, owner)) ?? PartialId.Matches(tasks, one => one.Task.Id, id);
         var live = found.Where(one => one.IsLive).ToList();
-        return (found, live) switch
+        found = live.Count > 0 ? live : found;
+        return found switch
         {
-            (_, [var one]) => one,
-            ([var one], _) => one,
-            ([], _) => null,
+            [var one] => one,
+            [] => null,
             _ => throw new CliException(
                 $"'{text}' may be {string.Join(", ", found.Take(Named).Select(one => $"{one.Framework.Id}/{one.Task.Id}"))}"
                 + $"{(found.Count > Named ? $" or one of {found.Count - Named} more" : "")}; write more of the ID, or FRAMEWORK/TASK"),
@@ -57,6 +59,25 @@ internal static class TaskFinder
                select new FoundTask(one, task.Entry, task.IsLive),
         ];
     }
+
+    /// <summary>The tasks that a name means. The last part of a service's name counts if it is unique.</summary>
+    private static List<FoundTask>? ByName(StateDocument state, string text, string? framework)
+    {
+        var (all, name) = (All(state, framework), text.TrimStart('/'));
+        var works = all.ToLookup(WorkNames.Of);
+        var known = works.Select(work => work.Key).OfType<string>().ToList();
+        known = framework is null || known.Count > 0 ? [.. known.Union(state.WorkNames)] : known;
+        var others = works[null].Where(one => one.Task.Name == text);
+        return (known.Contains(name) ? [name] : known.FindAll(one => one.EndsWith("/" + text, StringComparison.Ordinal))) switch
+        {
+            [] => Some(all.Where(one => one.Task.Name == text)),
+            [var work] when !works[work].Any() => throw new CliException($"'{work}' has no task; 'mesos describe {work}' says why"),
+            [var work] => [.. works[work], .. works[work].Any(one => one.IsLive) ? others : []],
+            var several => throw new CliException($"'{text}' may be {string.Join(", ", several.Take(Named))}; write the whole name"),
+        };
+    }
+
+    private static List<FoundTask>? Some(IEnumerable<FoundTask> tasks) => tasks.ToList() is [_, ..] some ? some : null;
 
     private static (string? Framework, string Task) Split(string text, string? framework) =>
         text.Split('/', 2) is [var owner, var task] ? (owner, task) : (framework, text);

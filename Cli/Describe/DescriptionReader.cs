@@ -101,7 +101,7 @@ internal sealed class DescriptionReader(OperatorClient client, string name, Canc
     };
 
     private static IEnumerable<TaskEntry> Entries(JsonElement framework, string list) =>
-        Cells.Items(framework, list).Select(task => new TaskEntry { Id = IdOf(task) });
+        Cells.Items(framework, list).Select(task => new TaskEntry { Id = IdOf(task), Name = Cells.Of(task, "name") });
 
     private static string IdOf(JsonElement row) => Cells.Of(row, "id");
 

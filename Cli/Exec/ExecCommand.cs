@@ -22,7 +22,7 @@ internal static class ExecCommand
     private static readonly Flag<bool> Tty = Flag.Bool("tty", false, "Gives the command a terminal.").FromCommandLineOnly().WithLetter('t');
 
     public static readonly FlagSet Set = new(
-        "mesos exec", "Runs a command inside a running task, and exits with its code. TASK is a full or partial ID, or FRAMEWORK/TASK.",
+        "mesos exec", "Runs a command inside a running task, and exits with its code. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
         [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Interactive, Tty], Positional);
 
     public static async Task<int> Run(string[] args)
@@ -40,7 +40,7 @@ internal static class ExecCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var http = master.AgentClient(Timeout.InfiniteTimeSpan);
-        var target = SandboxTarget.Of(await master.State(interrupt.Token), task, values.Get(SandboxTarget.Framework), "");
+        var target = await SandboxTarget.Find(master, task, values.Get(SandboxTarget.Framework), "", interrupt.Token);
         var client = await Connect(master, http, target, interrupt.Token);
         List<EnvironmentVariable> variables = [new("MESOS_TASK_ID", target.Found.Task.Id)];
         if (hasTerminal) variables.Add(new("TERM", Environment.GetEnvironmentVariable("TERM") ?? "xterm"));

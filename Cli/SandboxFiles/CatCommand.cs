@@ -9,7 +9,7 @@ namespace MesosOrleans.Cli.SandboxFiles;
 internal static class CatCommand
 {
     public static readonly FlagSet Set = new(
-        "mesos cat", "Prints a sandbox file, by default stdout. TASK is a full or partial ID, or FRAMEWORK/TASK.",
+        "mesos cat", "Prints a sandbox file, by default stdout. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
         SandboxTarget.Flags, SandboxTarget.Positional);
 
     public static async Task<int> Run(string[] args)
@@ -22,7 +22,7 @@ internal static class CatCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var sandboxes = new Sandboxes(master);
-        var target = SandboxTarget.Of(values, "stdout", await master.State(interrupt.Token));
+        var target = await SandboxTarget.Find(values, "stdout", master, interrupt.Token);
         await using var output = Console.OpenStandardOutput();
         await sandboxes.Copy(new SlaveId(target.Found.Task.SlaveId), target.Path, output, interrupt.Token);
         await output.FlushAsync(interrupt.Token);

@@ -15,7 +15,7 @@ internal static class LogsCommand
     private static readonly Flag<bool> Stderr = Flag.Bool("stderr", false, "Prints standard error instead.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos logs", "Prints a task's standard output, including rotated files. TASK is a full or partial ID, or FRAMEWORK/TASK.",
+        "mesos logs", "Prints a task's standard output, including rotated files. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
         [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Follow, Stderr], "TASK");
 
     public static async Task<int> Run(string[] args)
@@ -26,7 +26,7 @@ internal static class LogsCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(30));
-        var sandbox = SandboxTarget.Of(await master.State(interrupt.Token), task, values.Get(SandboxTarget.Framework), "");
+        var sandbox = await SandboxTarget.Find(master, task, values.Get(SandboxTarget.Framework), "", interrupt.Token);
         var directory = await FindDirectory(slaves, sandbox, interrupt.Token);
         var log = sandbox with { Path = $"{directory}/{(values.Get(Stderr) ? "stderr" : "stdout")}" };
         await using var output = Console.OpenStandardOutput();

@@ -14,7 +14,7 @@ internal static class LsCommand
         Flag.Bool("long", false, "Also shows mode, owner, size and time.").FromCommandLineOnly().WithLetter('l');
 
     public static readonly FlagSet Set = new(
-        "mesos ls", "Lists a sandbox directory. TASK is a full or partial ID, or FRAMEWORK/TASK.",
+        "mesos ls", "Lists a sandbox directory. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
         [.. SandboxTarget.Flags, Long, ClusterFlags.Json], "TASK [DIRECTORY]");
 
     public static async Task<int> Run(string[] args)
@@ -27,7 +27,7 @@ internal static class LsCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(10));
-        var target = SandboxTarget.Of(values, "", await master.State(interrupt.Token));
+        var target = await SandboxTarget.Find(values, "", master, interrupt.Token);
         var files = (await slaves.Browse(target.Slave, target.Address, target.Path, interrupt.Token)).EnumerateArray().ToList();
         await Console.Out.WriteAsync(
             values.Get(ClusterFlags.Json) ? ListingText.Json(files)

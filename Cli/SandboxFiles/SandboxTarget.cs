@@ -25,9 +25,10 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
     /// <summary>Finds it.</summary>
     /// <param name="values">Of a set with <see cref="Flags"/>.</param>
     /// <param name="usual">The file that is meant if none is named.</param>
-    /// <param name="state">The cluster.</param>
+    /// <param name="master">The cluster.</param>
+    /// <param name="cancel">Ends the waiting.</param>
     /// <exception cref="CliException">There is no such task, or its slave is gone.</exception>
-    public static SandboxTarget Of(FlagValues values, string usual, StateDocument state)
+    public static Task<SandboxTarget> Find(FlagValues values, string usual, MasterHttp master, CancellationToken cancel)
     {
         var words = values.Positional;
         var (task, rest) = values.Get(Task) is { } named ? (named, words) : words.Length > 0 ? (words[0], words[1..])
@@ -38,12 +39,13 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
             throw new FlagException($"unexpected argument '{rest[^1]}': expected {Positional}");
         }
 
-        return Of(state, task, values.Get(Framework), file);
+        return Find(master, task, values.Get(Framework), file, cancel);
     }
 
     /// <exception cref="CliException">There is no such task, or its slave is gone.</exception>
-    public static SandboxTarget Of(StateDocument state, string task, string? framework, string file)
+    public static async Task<SandboxTarget> Find(MasterHttp master, string task, string? framework, string file, CancellationToken cancel)
     {
+        var state = await WorkNames.ReadState(master, [task], cancel);
         var found = TaskFinder.One(state, task, framework);
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
             $"slave {found.Task.SlaveId} is gone from the cluster, and what its tasks wrote with it");

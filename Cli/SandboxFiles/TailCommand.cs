@@ -13,7 +13,7 @@ internal static class TailCommand
     private static readonly Flag<int> Lines = Flag.Integer("lines", 10, "Number of lines to print.").FromCommandLineOnly().WithLetter('n');
 
     public static readonly FlagSet Set = new(
-        "mesos tail", "Prints the last lines of a sandbox file, by default stdout. TASK is a full or partial ID, or FRAMEWORK/TASK.",
+        "mesos tail", "Prints the last lines of a sandbox file, by default stdout. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
         [.. SandboxTarget.Flags, Follow, Lines], SandboxTarget.Positional);
 
     public static async Task<int> Run(string[] args)
@@ -26,7 +26,7 @@ internal static class TailCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(10));
-        var target = SandboxTarget.Of(values, "stdout", await master.State(interrupt.Token));
+        var target = await SandboxTarget.Find(values, "stdout", master, interrupt.Token);
         await using var output = Console.OpenStandardOutput();
         var tail = new FollowedFile(slaves, target, output);
         await tail.Last(values.Get(Lines), interrupt.Token);

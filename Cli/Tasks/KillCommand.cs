@@ -18,7 +18,7 @@ internal static class KillCommand
         "wait", "30secs", "Time to wait for the tasks to end; 0secs does not wait.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos kill", "Kills tasks and waits for them to end. TASK is a full or partial ID, or FRAMEWORK/TASK.",
+        "mesos kill", "Kills tasks and waits for them to end. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Framework, Wait], "TASK...");
 
     public static async Task<int> Run(string[] args)
@@ -35,7 +35,7 @@ internal static class KillCommand
 
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
-        var state = await master.State(interrupt.Token);
+        var state = await WorkNames.ReadState(master, values.Positional, interrupt.Token);
         // All are found before one is killed: a mistyped one leaves the others alone.
         var found = values.Positional.Select(text => TaskFinder.One(state, text, values.Get(Framework))).Distinct().ToList();
         await using var connection = await MasterConnection.Connect(
