@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using MesosOrleans.Flags;
+using MesosOrleans.Services;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Services;
@@ -14,6 +15,9 @@ internal sealed class DefinitionFile
     /// <summary>Deeper than any definition, and within what a JSON parser accepts by default.</summary>
     public const int MaxDepth = 48;
 
+    /// <summary>These hold for the file, and again after its aliases are expanded. A silo stores no more in one change.</summary>
+    public const int MaxBytes = 16 << 20, MaxValues = 500_000;
+
     private readonly string _name;
     private readonly Dictionary<JsonNode, int> _lines = new(ReferenceEqualityComparer.Instance);
 
@@ -21,11 +25,16 @@ internal sealed class DefinitionFile
     public DefinitionFile(string name, ReadOnlySpan<byte> content)
     {
         _name = name;
+        if (content.Length > MaxBytes) throw TooLarge(1);
         var text = Decode(content).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         var isJson = Path.GetExtension(name) is not (".yaml" or ".yml") && text.AsSpan().TrimStart() is ['{' or '[' or '/', ..];
         var root = isJson ? ReadJson(Encoding.UTF8.GetBytes(text)) : new YamlToJson(text, this).Read();
         Root = root is JsonObject or JsonArray { Count: > 0 } ? root
             : throw new CliException($"{name} holds no definition: expected fields such as 'id: web' and 'cmd: ...'", ExitCodes.BadUsage);
+        if (DefinitionLimits.Check(Root) is var (path, error))
+        {
+            throw new CliException($"{Locate(path)}: {path}: {error}", ExitCodes.BadUsage);
+        }
     }
 
     /// <summary>An object, or an array for a list or several YAML documents.</summary>
@@ -38,7 +47,11 @@ internal sealed class DefinitionFile
         {
             using var input = path == "-" ? Console.OpenStandardInput() : File.OpenRead(path);
             using var content = new MemoryStream();
-            input.CopyTo(content);
+            for (var chunk = new byte[1 << 16]; content.Length <= MaxBytes && input.Read(chunk) is > 0 and var count;)
+            {
+                content.Write(chunk, 0, count);
+            }
+
             return new DefinitionFile(path == "-" ? "standard input" : path, content.ToArray());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
@@ -71,7 +84,7 @@ internal sealed class DefinitionFile
     {
         if (node is not null)
         {
-            _lines[node] = (int)line;
+            _lines[node] = _lines.Count < MaxValues ? (int)line : throw TooLarge(line);
         }
 
         return node;
@@ -86,6 +99,9 @@ internal sealed class DefinitionFile
     }
 
     public CliException Error(long line, string message) => new($"{_name}:{line}: {message}", ExitCodes.BadUsage);
+
+    public CliException TooLarge(long line) => Error(line, "the definition is too deep or too large: with its aliases expanded, "
+        + $"it may have {MaxDepth} levels, {MaxValues} values and {MaxBytes >> 20} MiB");
 
     private string Decode(ReadOnlySpan<byte> content)
     {

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
+using MesosOrleans.Services;
 using MesosOrleans.Terminal;
 using MesosOrleans.Values;
 
@@ -104,9 +105,11 @@ internal sealed class DefinitionFlags
             }
         }
 
-        return (definition, path => Array.FindLast(_fields, one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
+        return DefinitionLimits.Check(definition) is var (field, error) ? throw Bad($"{Locate(field)}: {error}") : (definition, Locate);
+
+        string Locate(string path) => Array.FindLast(_fields, one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
             ? $"--{at.Flag.Name}"
-            : path);
+            : path;
     }
 
     private static CliException Bad(string message) => new(message, ExitCodes.BadUsage);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -11,9 +12,6 @@ namespace MesosOrleans.Cli.Services;
 /// </summary>
 internal sealed class YamlToJson(string text, DefinitionFile file)
 {
-    /// <summary>Aliases of aliases grow exponentially.</summary>
-    private const int MaxValues = 1_000_000;
-
     private static readonly HashSet<string> TextFields =
     [
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
@@ -25,7 +23,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     /// <summary>From the index of each alias in <see cref="_events"/> to the index of the value that it repeats.</summary>
     private readonly Dictionary<int, int> _aliases = [];
 
-    private int _values;
+    private int _values, _bytes;
 
     /// <summary>The only document, or an array of the documents that are not empty.</summary>
     public JsonNode? Read()
@@ -61,8 +59,15 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         Dictionary<AnchorName, int> anchors = [];
         try
         {
-            while (parser.MoveNext())
+            for (var depth = 0; parser.MoveNext();)
             {
+                // The stream and its document are two levels.
+                if ((depth += parser.Current!.NestingIncrease) > DefinitionFile.MaxDepth + 2
+                    || _events.Count > 2 * DefinitionFile.MaxValues)
+                {
+                    throw file.TooLarge(parser.Current.Start.Line);
+                }
+
                 switch (parser.Current)
                 {
                     case NodeEvent { Tag.IsEmpty: false } node when node.Tag != "tag:yaml.org,2002:str":
@@ -79,7 +84,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                 _events.Add(parser.Current!);
             }
         }
-        catch (Exception e) when (e is YamlException or InvalidOperationException)
+        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException)
         {
             var line = (int)Math.Max((e as YamlException)?.End.Line ?? 1, parser.Current?.End.Line ?? 1);
             if (e.Message.Contains(" tab ", StringComparison.Ordinal))
@@ -96,9 +101,9 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     private JsonNode? Value(ref int at, bool isText, int depth)
     {
         var first = _events[at++];
-        if (depth > DefinitionFile.MaxDepth || ++_values > MaxValues)
+        if (depth > DefinitionFile.MaxDepth || ++_values > DefinitionFile.MaxValues)
         {
-            throw file.Error(first.Start.Line, "the definition is too deep or too large: check its aliases");
+            throw file.TooLarge(first.Start.Line);
         }
 
         switch (first)
@@ -107,7 +112,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                 var target = _aliases[at - 1];
                 return Value(ref target, isText, depth + 1);
             case Scalar scalar:
-                return file.Mark(Convert(scalar, isText), first.Start.Line);
+                return file.Mark(Convert(Counted(scalar), isText), first.Start.Line);
             case SequenceStart:
                 JsonArray items = [];
                 while (_events[at] is not SequenceEnd)
@@ -122,6 +127,9 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         }
     }
 
+    private Scalar Counted(Scalar scalar) =>
+        (_bytes += Encoding.UTF8.GetByteCount(scalar.Value)) > DefinitionFile.MaxBytes ? throw file.TooLarge(scalar.Start.Line) : scalar;
+
     private JsonObject Mapping(ref int at, bool isText, int depth)
     {
         JsonObject fields = [];
@@ -129,7 +137,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         while (_events[at++] is not MappingEnd and var next)
         {
             var key = next as Scalar ?? throw file.Error(next.Start.Line, "expected a field name: quote a value that starts with '{'");
-            var value = Value(ref at, isText || TextFields.Contains(key.Value), depth + 1);
+            var value = Value(ref at, TextFields.Contains(Counted(key).Value) || isText, depth + 1);
             if (key is not { Value: "<<", Style: ScalarStyle.Plain })
             {
                 file.AddField(fields, key.Value, value, key.Start.Line);

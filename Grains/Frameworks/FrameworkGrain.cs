@@ -96,7 +96,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks };
+        _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks, IsShared = () => IsHosted };
         _machine.Operations.Allows = Allows;
         _lifecycle = new FrameworkLifecycle(Id, _machine) { InverseOffers = _inverseOffers };
         _failover = new FailoverClient(Id, _machine, new(_machine, _inverseOffers), GrainFactory, _time)

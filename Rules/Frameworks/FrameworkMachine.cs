@@ -194,6 +194,9 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
     public TaskSummary? Find(TaskId task) =>
         _tasks.TryGetValue(task, out var entry) ? entry.Task : _completed.GetValueOrDefault(task);
 
+    /// <summary>Whether the framework runs the tasks of many teams.</summary>
+    internal Func<bool> IsShared { get; init; } = () => false;
+
     public FrameworkView Describe(FrameworkInfo info) => new()
     {
         Info = info,
@@ -313,7 +316,7 @@ public sealed partial class FrameworkMachine(FrameworkId id, Func<Guid> newUuid,
 
         while (_endOrder.Count > Math.Max(CompletedMax, HistoryLimit))
         {
-            var oldest = _endOrder.Dequeue();
+            var oldest = IsShared() ? SharedHistory.Evict(_endOrder, one => _completed.GetValueOrDefault(one.Task)) : _endOrder.Dequeue();
             _knownEnds.Remove(oldest);
             if (IsNewestEnd(oldest))
             {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
@@ -7,14 +8,17 @@ namespace MesosOrleans.Services;
 /// <summary>A check over the network. Without statuses, an HTTP check passes with 200 to 399.</summary>
 internal sealed record Probe(
     string TaskId, int Check, ProbeProtocol Protocol, string Host, int Port, string Path, double TimeoutSeconds,
-    ImmutableArray<int> Statuses);
+    ImmutableArray<int> Statuses, string Principal);
 
-internal static class Prober
+internal sealed class Prober(TimeProvider time)
 {
     private const double TimeoutMaxSeconds = 3600;
 
-    /// <summary>Checks that hang must not use up the silo's sockets.</summary>
-    private static readonly SemaphoreSlim Slots = new(256);
+    /// <summary>Checks that hang must use up neither the silo's sockets nor another team's turn.</summary>
+    private const int SlotsPerPrincipal = 256;
+
+    /// <summary>A check that finds no slot goes back to the scheduler, which drops it if its copy has ended.</summary>
+    private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
 
     // Following a redirect would let a task send the silo to any address.
     [SuppressMessage("Security", "CA5359", Justification = "A check sends no secret, and certificates do not name a task's address.")]
@@ -27,10 +31,26 @@ internal static class Prober
         SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
     });
 
-    /// <summary>Returns what is wrong, or null.</summary>
-    public static async Task<string?> Run(Probe probe, TimeProvider time)
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _slots = new();
+    private int _open;
+
+    /// <summary>The checks that run or wait for a slot.</summary>
+    public int Open => _open;
+
+    /// <summary>The problem is null if the check has passed.</summary>
+    public async Task<(bool HasRun, string? Problem)> TryRun(Probe probe)
     {
-        await Slots.WaitAsync();
+        var slots = _slots.GetOrAdd(probe.Principal, _ => new(SlotsPerPrincipal));
+        Interlocked.Increment(ref _open);
+        var hasSlot = await slots.WaitAsync(SlotTimeout);
+        var problem = hasSlot ? await Run(probe) : null;
+        if (hasSlot) slots.Release();
+        Interlocked.Decrement(ref _open);
+        return (hasSlot, problem);
+    }
+
+    private async Task<string?> Run(Probe probe)
+    {
         using var limit = new CancellationTokenSource(Seconds.Of(Math.Min(probe.TimeoutSeconds, TimeoutMaxSeconds)), time);
         try
         {
@@ -52,10 +72,6 @@ internal static class Prober
             // The message of a malformed answer quotes it, and the port need not be the task's.
             return limit.IsCancellationRequested ? "no answer in time"
                 : (e as SocketException ?? e.InnerException as SocketException)?.Message ?? "no valid answer";
-        }
-        finally
-        {
-            Slots.Release();
         }
     }
 }

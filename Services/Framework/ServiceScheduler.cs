@@ -20,8 +20,10 @@ internal sealed partial class ServiceScheduler(
     private static readonly TimeSpan EventsWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromSeconds(3), SleepMax = TimeSpan.FromMinutes(1);
 
-    private readonly Channel<Action<Turn>> _inputs = Channel.CreateUnbounded<Action<Turn>>(new() { SingleReader = true });
+    private readonly Channel<Action<Turn>> _inputs = Channel.CreateUnbounded<Action<Turn>>();
     private readonly List<Action> _answers = [];
+    private readonly FairQueue<Action<Turn>> _requests = new();
+    private readonly Prober _prober = new(time);
     private readonly TaskCompletionSource _started = NewSignal(), _ended = NewSignal();
     private volatile TaskCompletionSource _published = NewSignal();
     private volatile ServiceSnapshot? _snapshot;
@@ -30,6 +32,12 @@ internal sealed partial class ServiceScheduler(
 
     /// <summary>Null unless the scheduler runs.</summary>
     public ServiceSnapshot? Snapshot => _snapshot;
+
+    public SchedulerLoad Load { get; private set; } = new();
+
+    public int WaitingInputs => _inputs.Reader.Count;
+
+    public int OpenChecks => _prober.Open;
 
     public async Task Run(CancellationToken cancel)
     {
@@ -48,10 +56,7 @@ internal sealed partial class ServiceScheduler(
                 timer.Change(TimeSpan.FromMilliseconds(milliseconds), Timeout.InfiniteTimeSpan);
                 await _inputs.Reader.WaitToReadAsync(cancel);
                 _machine.Begin(turn = NewTurn());
-                for (var count = 0; count < InputsPerTurn && _inputs.Reader.TryRead(out var input); count++)
-                {
-                    input(turn);
-                }
+                TakeInputs(turn);
             }
         }
         catch (Exception e)
@@ -66,12 +71,12 @@ internal sealed partial class ServiceScheduler(
         }
     }
 
-    /// <summary>Runs a request in the next turn, and answers when that turn is stored.</summary>
-    public async Task<T> Ask<T>(Func<SchedulerMachine, Turn, T> request)
+    /// <summary>Runs a request when it is its principal's turn, and answers when that turn is stored.</summary>
+    public async Task<T> Ask<T>(Func<SchedulerMachine, Turn, T> request, string? principal = null)
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var begin = time.GetTimestamp();
-        Post(turn =>
+        Post(_ => _requests.Enqueue(principal ?? "", turn =>
         {
             // A request must not begin after its caller was told that it failed.
             if (time.GetElapsedTime(begin) < RequestTimeout)
@@ -79,7 +84,7 @@ internal sealed partial class ServiceScheduler(
                 var result = request(_machine, turn);
                 _answers.Add(() => answer.SetResult(result));
             }
-        });
+        }));
         await Await(answer.Task, RequestTimeout);
         return await answer.Task;
     }
@@ -117,7 +122,29 @@ internal sealed partial class ServiceScheduler(
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private Turn NewTurn() => new(time.GetUtcNow(), Random.Shared);
+    private Turn NewTurn()
+    {
+        var begin = time.GetTimestamp();
+        return new(time.GetUtcNow(), Random.Shared) { Elapsed = () => time.GetElapsedTime(begin) };
+    }
+
+    /// <summary>Events and users' requests each have a budget, so neither can crowd the other out.</summary>
+    private void TakeInputs(Turn turn)
+    {
+        for (var count = 0; count < InputsPerTurn && turn.Bytes < TurnBudget.MaxBytes && _inputs.Reader.TryRead(out var input); count++)
+        {
+            input(turn);
+        }
+
+        for (var budget = new TurnBudget(turn); _requests.Count > 0;)
+        {
+            if (!budget.TryRun(null, () => _requests.Dequeue()(turn)))
+            {
+                Post(_ => { });
+                return;
+            }
+        }
+    }
 
     private void Post(Action<Turn> input) => _inputs.Writer.TryWrite(input);
 
@@ -136,6 +163,7 @@ internal sealed partial class ServiceScheduler(
     private async Task Finish(Turn turn, CancellationToken cancel)
     {
         _machine.Decide(turn);
+        Load = new(_requests.Count, turn.Elapsed(), turn.DeferredSteps, _machine.Services.Capacity.Used);
         if (_machine.Session.MustSubscribe(turn.Now))
         {
             await PrepareSubscription(turn);
@@ -230,8 +258,8 @@ internal sealed partial class ServiceScheduler(
 
     private async Task Check(Probe probe)
     {
-        var problem = await Prober.Run(probe, time);
-        Post(_ => _machine.Services.Probed(probe, problem));
+        var (hasRun, problem) = await _prober.TryRun(probe);
+        Post(hasRun ? _ => _machine.Services.Probed(probe, problem) : _ => _machine.Services.Skipped(probe));
     }
 
     private async Task ReadAgents(AgentQuery query)

@@ -11,6 +11,7 @@ internal sealed class GroupUpdate
     private readonly Dictionary<string, ServiceGroup> _groups = [];
     private readonly List<ServiceStatus> _replacedApps = [];
     private readonly List<string> _replacedGroups = [];
+    private readonly ChangeSize _size = new();
 
     private GroupUpdate(GroupTree tree) =>
         (_tree, _stored) = (tree, tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition));
@@ -47,6 +48,7 @@ internal sealed class GroupUpdate
         foreach (var name in group.Names.Except(["id", "scaleBy"])) group.Error(name, "must not be given together with scaleBy");
         foreach (var app in _tree.AppsBelow(id).Select(status => status.Definition))
         {
+            _size.Add(app);
             // In binary, 10 times 1.1 is just over 11.
             var count = Math.Ceiling(app.Instances * (decimal)factor);
             var scaled = AppUpdate.Merge(app, new JsonObject { ["instances"] = app.EveryAgent ? Math.Min(count, 1) : count });
@@ -57,6 +59,7 @@ internal sealed class GroupUpdate
     private void Read(JsonFields group, string id)
     {
         if (id != ServiceIds.Root && ServiceIds.Validate(id) is { } error) group.Error("id", error);
+        _size.Add(id.Length * (1L + group.Items("dependencies").Length));
         group.Unsupported("pods", "define an app for each container");
         group.Unsupported("enforceRole", "give each app a role, and restrict roles with --acls");
         group.AllowReadOnly("version");
@@ -72,6 +75,7 @@ internal sealed class GroupUpdate
         foreach (var fields in group.Objects("apps"))
         {
             var app = AppReader.Read(fields, id);
+            _size.Add(app);
             fields.Check(_edits.TryAdd(app.Id, AppUpdate.Edit(_stored.GetValueOrDefault(app.Id), app)), "id", "is given twice");
         }
 
@@ -88,7 +92,7 @@ internal sealed class GroupUpdate
         var change = new ServiceChange { Edits = [.. _edits.Values], PutGroups = [.. _groups.Values] };
         if (!prunes) return change;
 
-        var omitted = _replacedGroups.Where(old => !_groups.Keys.Any(id => id == old || ServiceIds.IsBelow(id, old))).ToList();
+        var omitted = _replacedGroups.Except(_groups.Keys.SelectMany(ServiceIds.Lineage)).ToList();
         var deleted = _replacedApps.Concat(omitted.SelectMany(_tree.AppsBelow)).Where(app => !_edits.ContainsKey(app.Definition.Id));
         return change with { Edits = [.. change.Edits, .. deleted.Select(Delete)], DeleteGroups = [.. omitted] };
     }

@@ -38,6 +38,9 @@ internal static class MarathonJson
         }
     }
 
+    public static JsonNode? WithinLimits(JsonNode? document) =>
+        DefinitionLimits.Check(document) is { } error ? throw MarathonException.Invalid(error) : document;
+
     public static string? Time(DateTimeOffset? time) =>
         time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 

@@ -26,7 +26,8 @@ internal sealed class SchedulerMachine
     public SchedulerMachine(IStoredRecords stored, IServiceAccess access, SchedulerSettings settings, Turn turn)
     {
         (_settings, _recovery) = (settings, new(stored, turn));
-        _workloads = [Services = new(stored, access, settings.Principal, _recovery, turn), Jobs = new(stored, access, _recovery)];
+        Services = new(stored, access, settings.Principal, _recovery, turn);
+        _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity)];
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
         if (_recovery.IsNew)
         {

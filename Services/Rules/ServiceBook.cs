@@ -11,6 +11,9 @@ internal sealed class ServiceBook : IWorkload
     /// <summary>A service is planned a few times in a turn. Far more would mean that a rule never comes to rest.</summary>
     private const int PlansMax = 1000;
 
+    /// <summary>A service that stops more copies goes on in its next plan, so that the turn's budget can apply.</summary>
+    private const int StopsMax = 4000;
+
     private readonly ServiceTable _table;
     private readonly AgentDirectory _agents = new();
     private readonly VolumeReleases _releases;
@@ -35,13 +38,15 @@ internal sealed class ServiceBook : IWorkload
         _deployments = new(_table);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         Requests = new(_table, _deployments, _copies, _orphans, access);
-        Adoption = new(_table, _deployments, _orphans, _releases);
+        Adoption = new(_table, _deployments, _orphans, _releases, access);
         _copies.HoldKills();
     }
 
     public ServiceRequests Requests { get; }
 
     public CopyAdoption Adoption { get; }
+
+    public SharedCapacity Capacity => _table.Capacity;
 
     public bool IsEmpty => _table.Services.Count == 0;
 
@@ -57,7 +62,7 @@ internal sealed class ServiceBook : IWorkload
 
     public IEnumerable<string> UnreachableAgents => _table.InDoubt.Where(copy => !copy.HasEnded).Select(copy => copy.Task.AgentId);
 
-    public IEnumerable<string> Roles => _table.Roles.Concat(_releases.Roles);
+    public IEnumerable<string> Roles => Capacity.Roles.Concat(_releases.Roles);
 
     /// <summary>An offer is how the volume of an unreachable copy shows up under another agent ID.</summary>
     public IEnumerable<string> WantedRoles =>
@@ -116,6 +121,8 @@ internal sealed class ServiceBook : IWorkload
 
     public void Probed(Probe probe, string? problem) => _health.Probed(probe, problem);
 
+    public void Skipped(Probe probe) => _health.Skipped(probe);
+
     /// <summary>A silo was lost or the masters did not answer. That must neither fail a deployment nor surprise a load balancer.</summary>
     public void ExcuseOutage()
     {
@@ -170,10 +177,13 @@ internal sealed class ServiceBook : IWorkload
             foreach (var service in _table.Unplanned.ToList())
             {
                 _table.Unplanned.Remove(service);
-                if (service.Failure is not { RetryAt: var at } || _table.IsDue(service, at))
+                if ((service.Failure is not { RetryAt: var at } || _table.IsDue(service, at))
+                    && !_table.Turn.Planning.TryRun(service.Principal, () => Guard(service, Step)))
                 {
-                    Guard(service, () => Plan(round < PlansMax ? service : throw new InvalidOperationException("Its plan never settles.")));
+                    _table.Deferred.Add(service);
                 }
+
+                void Step() => Plan(round < PlansMax ? service : throw new InvalidOperationException("Its plan never settles."));
             }
 
             _deployments.Advance();
@@ -236,7 +246,7 @@ internal sealed class ServiceBook : IWorkload
             _table.Put(service, numbers.StoreIn(service.Record));
         }
 
-        result.Stops.ForEach(copy => _copies.Stop(copy));
+        result.Stops.Where(copy => !copy.Record.IsStopping).Take(StopsMax).ToList().ForEach(copy => _copies.Stop(copy));
         result.Forgotten.ForEach(_table.Remove);
         _table.Wake(service, result.WakeAt);
         _table.Turn.Revive |= result.Launches.Any(demand => !service.Demands.Any(old => old.Definition.Version == demand.Definition.Version

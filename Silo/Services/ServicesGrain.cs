@@ -56,22 +56,23 @@ internal sealed class ServicesGrain(
 
     public async Task<ImmutableArray<Deployment>> Deployments(string? serviceId) => (await _scheduler.Read()).History(serviceId);
 
-    public async Task<Deployment?> FindDeployment(string id) => (await _scheduler.Read()).Deployments.GetValueOrDefault(id);
+    public async Task<Deployment?> FindDeployment(string id) =>
+        EmptyDeployment.Find(id) ?? (await _scheduler.Read()).Deployments.GetValueOrDefault(id);
 
     public async Task<ServiceEvents> Events(long? after) => _pages.Cut(await _scheduler.Events(after));
 
-    public Task<ServiceResult> Change(ServiceChange change) => Ask(requests => requests.Change(change, TooLarge));
+    public Task<ServiceResult> Change(ServiceChange change) => Ask(change.Principal, requests => requests.Change(change, TooLarge));
 
-    public Task<ServiceResult> Kill(ServiceKill kill) => Ask(requests => requests.Kill(kill));
+    public Task<ServiceResult> Kill(ServiceKill kill) => Ask(kill.Principal, requests => requests.Kill(kill));
 
     public Task<ServiceResult> Promote(string deploymentId, string? principal) =>
-        Ask(requests => requests.Promote(deploymentId, principal));
+        Ask(principal, requests => requests.Promote(deploymentId, principal));
 
     public Task<ServiceResult> Cancel(string deploymentId, bool revert, string? principal) =>
-        Ask(requests => requests.Cancel(deploymentId, revert, principal));
+        Ask(principal, requests => requests.Cancel(deploymentId, revert, principal));
 
     public Task<ServiceResult> ResetDelay(string serviceId, string? principal) =>
-        Ask(requests => requests.ResetDelay(serviceId, principal));
+        Ask(principal, requests => requests.ResetDelay(serviceId, principal));
 
     public async Task<ImmutableArray<Job>> ReadJobs(string? id)
     {
@@ -81,7 +82,8 @@ internal sealed class ServicesGrain(
 
     public async Task<ImmutableArray<Job>> ReadJobsPage(string after) => _pages.After(after, await FindJobs(null));
 
-    public Task<JobResult> ChangeJob(JobChange change) => _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn));
+    public Task<JobResult> ChangeJob(JobChange change) =>
+        _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn), change.Principal);
 
     private async Task<ImmutableArray<Job>> FindJobs(string? id)
     {
@@ -95,8 +97,8 @@ internal sealed class ServicesGrain(
             ? $"The changed definitions have {bytes >> 20} MiB, and the limit is {MaxChangeBytes >> 20} MiB. Change fewer at a time."
             : null;
 
-    private Task<ServiceResult> Ask(Func<ServiceRequests, ServiceResult> request) =>
-        _scheduler.Ask((machine, _) => request(machine.Services.Requests));
+    private Task<ServiceResult> Ask(string? principal, Func<ServiceRequests, ServiceResult> request) =>
+        _scheduler.Ask((machine, _) => request(machine.Services.Requests), principal);
 
     private ServiceScheduler NewScheduler()
     {

@@ -6,6 +6,9 @@ namespace MesosOrleans.Web;
 /// <summary>What holds for every path: requests of any method reach the endpoints, paths are those of Mesos, and answers may be compressed.</summary>
 internal static class MesosPipeline
 {
+    /// <summary>Marks a request in <see cref="HttpContext.Items"/>, because decompression removes the header.</summary>
+    public const string CompressedBody = "compressed";
+
     public static IServiceCollection AddMesosPipeline(this IServiceCollection services) =>
         services.AddResponseCompression().AddRequestDecompression().AddSingleton<Profiler>().AddSingleton<LimitInstruments>();
 
@@ -16,13 +19,14 @@ internal static class MesosPipeline
     {
         // The executor API streams its events; nothing may keep them back.
         app.UseWhen(http => !Asked(http).Contains("/api/", StringComparison.Ordinal), documents => documents.UseResponseCompression());
-        app.UseRequestDecompression();
         app.Use((HttpContext http, RequestDelegate next) =>
         {
             // A document must not be taken for a page because of what a task's name looks like.
             http.Response.Headers.XContentTypeOptions = "nosniff";
+            if (http.Request.Headers.ContentEncoding.Count > 0) http.Items[CompressedBody] = true;
             return next(http);
         });
+        app.UseRequestDecompression();
         app.Use((HttpContext http, RequestDelegate next) => FindRoute(http, paths, next));
     }
 

@@ -32,7 +32,7 @@ public sealed class LayerTests
         ["Scaffold"] = [],
         ["Support"] = ["Scaffold", "Grains.Interfaces", "Libprocess"],
         ["LogContract"] = ["Grains"],
-        ["Simulator"] = ["Silo", "AgentHost"],
+        ["Simulator"] = ["Silo", "AgentHost", "Cli"],
         ["CrashSafe"] = ["Grains.Interfaces"],
     };
 

@@ -30,9 +30,14 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
         {
             AgentFacts = facts => facts with { Inspected = [.. facts.Inspected.Select(agent => agent with { Tasks = [] })] },
         }),
-        ["a failover forgets how many copies served before an update"] = ("rule 5", new()
+        ["a failover forgets how many copies an update must keep"] = ("rule 5", new()
         {
-            ServiceRecord = record => record is ServiceRecord service ? service with { ServingBefore = 0 } : record,
+            ServiceRecord = record => record switch
+            {
+                ServiceRecord service => service with { ServingBefore = 0 },
+                ServiceDefinition version => version with { Update = version.Update with { MinimumHealthCapacity = 0 } },
+                _ => record,
+            },
         }),
         ["offers of less than two CPUs are dropped"] = ("rule 6", new()
         {

@@ -9,7 +9,7 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
     private const int Readiness = -1;
     private const double FirstCheckSeconds = 5, MinIntervalSeconds = 0.1;
 
-    /// <summary>The checks that are due. Each must be answered by <see cref="Probed"/>.</summary>
+    /// <summary>The checks that are due. Each must be answered by <see cref="Probed"/> or <see cref="Skipped"/>.</summary>
     public List<Probe> Probes { get; } = [];
 
     public static HealthCheck? AgentCheck(ServiceDefinition service, ServiceTask task)
@@ -65,12 +65,13 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
             return;
         }
 
+        var owner = service.Principal ?? "";
         foreach (var (index, check) in service.HealthChecks.Index().Where(one => one.Index != AgentCheckIndex(service)))
         {
             if (Begins(copy, index, started + Seconds.Of(FirstDelay(check))))
             {
                 var (host, port) = Address(copy, check.PortIndex ?? 0, check.Port);
-                Probes.Add(new(copy.Task.Id, index, check.Protocol, host, port, Rooted(check.Path), check.TimeoutSeconds, []));
+                Probes.Add(new(copy.Task.Id, index, check.Protocol, host, port, Rooted(check.Path), check.TimeoutSeconds, [], owner));
             }
         }
 
@@ -78,7 +79,7 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         {
             var (host, port) = Address(copy, service.Task.Ports.Select(one => one.Name).ToList().IndexOf(ready.PortName), null);
             var protocol = ready.Https ? ProbeProtocol.Https : ProbeProtocol.Http;
-            Probes.Add(new(copy.Task.Id, Readiness, protocol, host, port, Rooted(ready.Path), ready.TimeoutSeconds, ready.Statuses));
+            Probes.Add(new(copy.Task.Id, Readiness, protocol, host, port, Rooted(ready.Path), ready.TimeoutSeconds, ready.Statuses, owner));
         }
     }
 
@@ -101,6 +102,16 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         {
             table.Put(copy, copy.Record with { Task = copy.Task with { Ready = true } });
             table.Raise(ServiceEventType.StatusUpdate, copy);
+        }
+    }
+
+    /// <summary>A check that could not start says nothing about its copy, and is due again.</summary>
+    public void Skipped(Probe probe)
+    {
+        if (table.FindTask(probe.TaskId) is { IsLive: true } copy)
+        {
+            copy.ProbeAt[probe.Check] = table.Now;
+            table.Touch(copy.Service);
         }
     }
 

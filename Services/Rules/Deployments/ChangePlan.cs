@@ -12,7 +12,7 @@ internal sealed class ChangePlan
     /// <summary>Nothing can be reserved for the role "*", so services with volumes get this one instead.</summary>
     public const string VolumeRole = "services";
 
-    private const int FirstPort = 10_000, LastPort = 20_000;
+    public const int FirstPort = 10_000, LastPort = 30_001;
 
     private readonly ServiceTable _table;
     private readonly Dictionary<string, PlannedEdit> _edits = [];
@@ -26,9 +26,15 @@ internal sealed class ChangePlan
         Version = DateTimeOffset.FromUnixTimeMilliseconds(
             Math.Max(table.Now.ToUnixTimeMilliseconds(), table.Draft.Version.ToUnixTimeMilliseconds() + 1));
         _namedPorts = [.. change.Edits.SelectMany(edit => edit.Definition?.Task.Ports ?? []).Select(port => port.Port)];
-        DeletedGroups = [.. change.DeleteGroups.SelectMany(top => table.Draft.Groups.Keys.Where(id => ServiceIds.Lineage(id).Contains(top)))];
-        Groups = table.Draft.Groups.RemoveRange(DeletedGroups)
-            .SetItems(change.PutGroups.Select(group => KeyValuePair.Create(group.Id, group with { Version = Version })));
+        var tops = change.DeleteGroups.ToHashSet();
+        DeletedGroups = tops.Count == 0 ? [] : [.. table.Draft.Groups.Keys.Where(id => tops.Overlaps(ServiceIds.Lineage(id)))];
+        var kept = table.Draft.Groups.RemoveRange(DeletedGroups);
+        ChangedGroups =
+        [
+            .. change.PutGroups.Where(group => kept.GetValueOrDefault(group.Id)?.Dependencies.SequenceEqual(group.Dependencies) is not true)
+                .Select(group => group with { Version = Version, Principal = change.Principal }),
+        ];
+        Groups = kept.SetItems(ChangedGroups.Select(group => KeyValuePair.Create(group.Id, group)));
         Edits = [.. change.Edits.Select(edit => _edits[edit.Id] = Plan(edit))];
         _ids.UnionWith(_edits.Keys);
         Locks =
@@ -50,7 +56,11 @@ internal sealed class ChangePlan
 
     public ImmutableSortedDictionary<string, ServiceGroup> Groups { get; }
 
+    public ImmutableArray<ServiceGroup> ChangedGroups { get; }
+
     public ImmutableArray<RunningDeployment> Locks { get; }
+
+    public bool ChangesNothing => DeletedGroups.IsEmpty && ChangedGroups.IsEmpty && Edits.All(edit => edit.Action is null);
 
     /// <summary>The refusal, or the deployment that would carry the change out.</summary>
     public ServiceResult Result()
@@ -67,7 +77,7 @@ internal sealed class ChangePlan
         return Refusal(order.Error) ?? new()
         {
             Definitions = [.. Edits.Select(edit => edit.After).OfType<ServiceDefinition>()],
-            Deployment = new()
+            Deployment = ChangesNothing && Reverts is null ? EmptyDeployment.At(Version) : new()
             {
                 Id = _table.Turn.NewId().ToString(),
                 Version = Version,
@@ -158,10 +168,11 @@ internal sealed class ChangePlan
     private ImmutableArray<ServicePort> AssignPorts(ImmutableArray<ServicePort> ports, ImmutableArray<ServicePort> before)
     {
         var spare = before.ExceptBy(ports.Select(port => port.Port).Append(0), port => port.Port).ToList();
+        var names = ports.Select(port => port.Name).ToHashSet();
         return [.. ports.Select(port => port.Port == 0 ? port with { Port = Reuse(port) ?? FreePort() } : port)];
 
         int? Reuse(ServicePort port) =>
-            (spare.Find(old => old.Name == port.Name) ?? spare.Find(old => ports.All(other => other.Name != old.Name))) is { } found
+            (spare.Find(old => old.Name == port.Name) ?? spare.Find(old => !names.Contains(old.Name))) is { } found
             && spare.Remove(found) ? found.Port : null;
     }
 

@@ -5,17 +5,15 @@ namespace MesosOrleans.Services;
 /// <summary>Starts deployments, takes them through their steps, and ends them.</summary>
 internal sealed class DeploymentRules
 {
-    private const int EndedKept = 1000;
-
     private readonly ServiceTable _table;
-    private readonly Queue<string> _ended;
+    private readonly DeploymentHistory _ended = new();
     private readonly HashSet<RunningDeployment> _touched = [];
 
     public DeploymentRules(ServiceTable table)
     {
         _table = table;
         var stored = table.Draft.Deployments.Values.OrderBy(one => (one.EndedAt, one.Version)).ToLookup(one => one.EndedAt is null);
-        _ended = new(stored[false].Select(one => one.Id));
+        stored[false].ToList().ForEach(_ended.Add);
         foreach (var record in stored[true])
         {
             Run(record);
@@ -29,6 +27,12 @@ internal sealed class DeploymentRules
         var result = plan.Result();
         if (result.Deployment is not { } record || plan.Change.DryRun)
         {
+            return result;
+        }
+
+        if (record.EndedAt is not null)
+        {
+            _table.Raise(new() { Type = ServiceEventType.DeploymentSucceeded, Deployment = record });
             return result;
         }
 
@@ -166,8 +170,8 @@ internal sealed class DeploymentRules
         var type = succeeded ? ServiceEventType.DeploymentSucceeded : ServiceEventType.DeploymentFailed;
         _table.Raise(new() { Type = type, Deployment = deployment.Record });
         Running.Remove(deployment.Record.Id);
-        _ended.Enqueue(deployment.Record.Id);
-        while (_ended.Count > EndedKept && _ended.TryDequeue(out var id))
+        _ended.Add(deployment.Record);
+        while (_ended.Evict() is { } id)
         {
             _table.Turn.Delete(ServiceRecords.Deployment, id);
             _table.Draft = _table.Draft with { Deployments = _table.Draft.Deployments.Remove(id) };
@@ -219,11 +223,14 @@ internal sealed class DeploymentRules
         foreach (var id in plan.DeletedGroups)
         {
             _table.Turn.Delete(ServiceRecords.Group, id);
+            _table.Capacity.Set(Holding.KeyOfGroup(id), []);
         }
 
-        foreach (var group in plan.Change.PutGroups)
+        foreach (var group in plan.ChangedGroups)
         {
-            _table.Turn.Put(ServiceRecords.Group, group.Id, plan.Groups[group.Id]);
+            _table.Turn.Put(ServiceRecords.Group, group.Id, group);
+            _table.Capacity.Set(Holding.KeyOfGroup(group.Id), Holding.Of(group));
+            _table.Turn.Bytes += Holding.Of(group).Sum(holding => holding.Amount);
         }
     }
 

@@ -103,7 +103,23 @@ internal sealed class ServiceRequests(
         var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
         return Forbidden(plan.Change.Principal, plan.Edits.Select(edit => edit.After).Concat(touched.SelectMany(InUse)))
-            ?? Unlaunchable(plan) ?? plan.Edits.Select(orphans.Conflict).FirstOrDefault(no => no is not null) ?? deployments.Start(plan);
+            ?? Unlaunchable(plan) ?? (plan.Reverts is null ? OverLimit(plan) : null)
+            ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)
+            ?? deployments.Start(plan);
+    }
+
+    private ServiceResult? OverLimit(ChangePlan plan)
+    {
+        var configured = plan.Edits.Where(edit => edit.Action is DeploymentActionType.Start or DeploymentActionType.Restart);
+        List<(string, IEnumerable<Holding>)> holdings =
+        [
+            .. configured.Select(edit => (edit.Id, Holding.Of(Stored(edit.Id).Prepend(edit.After!).Take(VersionStore.VersionsKept)))),
+            .. plan.ChangedGroups.Select(group => (Holding.KeyOfGroup(group.Id), Holding.Of(group))),
+        ];
+        return plan.Edits.Select(DefinitionSizes.Validate).FirstOrDefault(no => no is not null)
+            ?? (table.Capacity.Refusal(plan.Change.Principal, holdings) is { } full ? Refusals.Invalid("/", full) : null);
+
+        IEnumerable<ServiceDefinition> Stored(string id) => table.Services.GetValueOrDefault(id)?.Versions ?? [];
     }
 
     private ServiceResult? Unlaunchable(ChangePlan plan) =>

@@ -15,6 +15,9 @@ internal sealed class FrameworkSession(
     /// <summary>A revive has every agent offered, so a steady stream of changes must revive less often in a larger cluster.</summary>
     private static readonly TimeSpan RevivePausePerOffer = TimeSpan.FromMilliseconds(1), RevivePauseMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>A change of roles needs a new subscription, which voids every team's offers.</summary>
+    private static readonly TimeSpan AddRolePause = TimeSpan.FromSeconds(3), DropRolePause = TimeSpan.FromSeconds(10);
+
     /// <summary>Declined resources need not come back soon, because new work revives them.</summary>
     private static readonly Filters Declined = new() { RefuseSeconds = 60 };
 
@@ -23,8 +26,8 @@ internal sealed class FrameworkSession(
     private readonly List<TaskId> _kills = [];
     private readonly List<(InverseOffer Offer, bool CanLeave)> _inverseOffers = [];
     private HashSet<string> _roles = [], _offeredRoles = [];
-    private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt;
-    private DateTimeOffset _revivedAt;
+    private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt, _rolesDueAt, _rotateAt;
+    private DateTimeOffset _revivedAt, _subscribedAt;
     private long _offersSinceRevive;
 
     /// <summary>It is short at first, because the masters know an unstored task only once its agent is back.</summary>
@@ -32,13 +35,22 @@ internal sealed class FrameworkSession(
 
     public string? FrameworkId { get; private set; } = frameworkId;
 
-    public DateTimeOffset? NextWake => _retryAt ?? new[] { _reviveAt, _reconcileAt, _offers.Values.Min(pool => pool.KeptUntil) }.Min();
+    public DateTimeOffset? NextWake =>
+        _retryAt ?? new[] { _reviveAt, _reconcileAt, _rolesDueAt, _rotateAt, _offers.Values.Min(pool => pool.KeptUntil) }.Min();
 
-    private IEnumerable<string> NeededRoles => workloads.SelectMany(workload => workload.Roles).Distinct().Where(settings.HasRole);
+    private HashSet<string> NeededRoles =>
+        RoleSharing.Fitting(workloads.SelectMany(workload => workload.Roles).Distinct().Where(settings.HasRole));
 
     /// <summary>Even without services, a registered framework must kill the tasks that return from a partition.</summary>
-    public bool MustSubscribe(DateTimeOffset now) => recovery.Hold is null
-        && (_retryAt is { } retry ? retry <= now : (FrameworkId is not null && _roles.Count == 0) || !NeededRoles.All(_roles.Contains));
+    public bool MustSubscribe(DateTimeOffset now)
+    {
+        var needed = NeededRoles;
+        _rolesDueAt = recovery.Hold is not null ? null
+            : !needed.IsSubsetOf(_roles) || (FrameworkId is not null && _roles.Count == 0) ? _subscribedAt + AddRolePause
+            : _roles.Any(role => role != "*" && !needed.Contains(role)) ? _subscribedAt + DropRolePause
+            : null;
+        return recovery.Hold is null && (_retryAt ?? _rolesDueAt) <= now;
+    }
 
     /// <summary>The new offers, and the kept ones that are due.</summary>
     public List<OfferPool> OffersToMatch(Turn turn)
@@ -72,7 +84,7 @@ internal sealed class FrameworkSession(
 
         _updates.Clear();
         _inverseOffers.Clear();
-        return turn.Writes.ContainsKey((ServiceRecords.Framework.Name, "")) ? Subscribe() : null;
+        return turn.Writes.ContainsKey((ServiceRecords.Framework.Name, "")) ? Subscribe(turn.Now) : null;
     }
 
     public void Handle(SchedulerEvent happening, Turn turn)
@@ -122,8 +134,9 @@ internal sealed class FrameworkSession(
     private void Add(Offer offer, Turn turn) =>
         _offers[offer.Id] = new(offer, turn.Random) { IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now) };
 
-    private FrameworkInfo Subscribe()
+    private FrameworkInfo Subscribe(DateTimeOffset now)
     {
+        (_subscribedAt, _rolesDueAt, _rotateAt) = (now, null, null);
         _offers.Clear();
         (_roles, _offeredRoles, _retryAt, _reconcileAt) = ([.. NeededRoles.DefaultIfEmpty("*")], [], null, null);
         return new()
@@ -145,7 +158,9 @@ internal sealed class FrameworkSession(
 
     private void Answer(ISchedulerDriver scheduler, Turn turn)
     {
-        var wanted = workloads.SelectMany(workload => workload.WantedRoles).Where(_roles.Contains).ToHashSet();
+        var waiting = workloads.SelectMany(workload => workload.WantedRoles).Where(_roles.Contains).ToHashSet();
+        var wanted = RoleSharing.Active(waiting, services.Capacity.PrincipalOf, turn.Now);
+        _rotateAt = wanted.Count < waiting.Count ? turn.Now + RoleSharing.RotationPeriod : null;
         if (_offeredRoles.Except(wanted).ToList() is [_, ..] idle)
         {
             scheduler.Suppress(idle);

@@ -11,6 +11,20 @@ internal sealed class Turn(DateTimeOffset now, Random random)
 
     public Random Random => random;
 
+    /// <summary>How long the turn has taken. It only decides how much work waits for the next turn.</summary>
+    public Func<TimeSpan> Elapsed { get; init; } = () => TimeSpan.Zero;
+
+    /// <summary>An estimate of what the turn writes and sends.</summary>
+    public long Bytes { get; set; }
+
+    public int DeferredSteps { get; set; }
+
+    public TurnBudget Planning => field ??= new(this);
+
+    public TurnBudget JobTimers => field ??= new(this);
+
+    public TurnBudget JobLaunches => field ??= new(this);
+
     /// <summary>A null value deletes the record.</summary>
     public Dictionary<(string Kind, string Key), object?> Writes { get; } = [];
 

@@ -20,6 +20,7 @@ internal sealed class JobBook : IWorkload
 
     private readonly IServiceAccess _access;
     private readonly Recovery _recovery;
+    private readonly SharedCapacity _capacity;
     private readonly Dictionary<string, (TaskStatus Status, DateTimeOffset Since)> _missing = [];
     private readonly HashSet<string> _unreachable = [];
     private readonly SortedDictionary<string, Job> _jobs = new(StringComparer.Ordinal);
@@ -32,9 +33,9 @@ internal sealed class JobBook : IWorkload
 
     private DateTimeOffset? _confirmBy;
 
-    public JobBook(IStoredRecords records, IServiceAccess access, Recovery recovery)
+    public JobBook(IStoredRecords records, IServiceAccess access, Recovery recovery, SharedCapacity capacity)
     {
-        (_access, _recovery) = (access, recovery);
+        (_access, _recovery, _capacity) = (access, recovery, capacity);
         foreach (var job in records.All(Kind).Values)
         {
             Index(job);
@@ -93,7 +94,7 @@ internal sealed class JobBook : IWorkload
             return JobResult.Refused(ServiceRefusal.Invalid, reason);
         }
 
-        if (result.Job is { } job)
+        if (result.Job is { } job && !ReferenceEquals(job, _jobs.GetValueOrDefault(change.Id)))
         {
             Store(job, turn);
         }
@@ -140,9 +141,24 @@ internal sealed class JobBook : IWorkload
 
     public void Offer(OfferPool offer, Turn turn)
     {
-        foreach (var id in _launchable.OrderBy(id => JobRules.NextToLaunch(_jobs[id])!.PlannedAt).ToList())
+        FairQueue<string> waiting = new();
+        foreach (var job in _launchable.Select(id => _jobs[id]).OrderBy(job => JobRules.NextToLaunch(job)!.PlannedAt))
         {
-            if (_recovery.ExclusiveHold is null && RuleFailure.Catch(() => Launch(id, offer, turn)) is { } reason)
+            waiting.Enqueue(job.Definition.Principal ?? "", job.Definition.Id);
+        }
+
+        while (_recovery.ExclusiveHold is null && waiting.Count > 0)
+        {
+            var id = waiting.Dequeue();
+            if (!turn.JobLaunches.TryRun(_jobs[id].Definition.Principal, () => TryLaunch(id)))
+            {
+                turn.Revive = true;
+            }
+        }
+
+        void TryLaunch(string id)
+        {
+            if (RuleFailure.Catch(() => Launch(id, offer, turn)) is { } reason)
             {
                 Store(_jobs[id] with { Failure = reason }, turn);
             }
@@ -157,7 +173,7 @@ internal sealed class JobBook : IWorkload
         }
 
         _confirmBy ??= turn.Now + ReconcileTimeout;
-        foreach (var (id, _) in _wakes.Where(wake => wake.Value <= turn.Now).ToList())
+        foreach (var (id, _) in _wakes.Where(wake => wake.Value <= turn.Now).OrderBy(wake => wake.Value).ToList())
         {
             if (turn.Now < _confirmBy && Launched(_jobs[id]).Any(run => _unconfirmed.Contains(run.TaskId!)))
             {
@@ -165,7 +181,9 @@ internal sealed class JobBook : IWorkload
             }
             else
             {
-                Apply(_jobs[id], () => JobRules.Advance(_jobs[id] with { Failure = null }, turn.Now), turn);
+                var job = _jobs[id];
+                turn.JobTimers.TryRun(
+                    job.Definition.Principal, () => Apply(job, () => JobRules.Advance(job with { Failure = null }, turn.Now), turn));
             }
         }
     }
@@ -189,7 +207,8 @@ internal sealed class JobBook : IWorkload
 
     private void Launch(string id, OfferPool offer, Turn turn)
     {
-        while (_jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
+        var end = turn.Bytes + TurnBudget.MaxBytes;
+        while (turn.Bytes < end && _jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
             && OfferMatcher.Match(job.Definition.Task, offer, Peers(job), out _) is { } placement)
         {
             var launched = RunRules.Launch(job.Definition, run, offer.Offer, turn.Now);
@@ -221,21 +240,32 @@ internal sealed class JobBook : IWorkload
         {
             _ when change.ExpectedVersion != job?.Definition.Version =>
                 JobResult.Refused(ServiceRefusal.Stale, $"Job '{change.Id}' has just been changed: check it and try again"),
-            JobAction.Delete => new(JobRules.Delete(job!, now)),
+            JobAction.Delete => new(job!.Deleting ? job : JobRules.Delete(job, now)),
             _ when job is { Deleting: true } =>
                 JobResult.Refused(ServiceRefusal.Locked, $"Job '{change.Id}' is being removed: wait until its runs have ended"),
             JobAction.StartRun when job!.Definition.IsRecovered => JobResult.Refused(ServiceRefusal.Locked, RecoveredDefinitions.Advice),
-            JobAction.Put => new(JobRules.Put(job, change.Definition! with { Principal = change.Principal }, now)),
+            JobAction.Put => Put(job, change.Definition! with { Principal = change.Principal }, now),
             JobAction.StartRun => JobRules.BlockingRun(job!) is { } active
                 ? JobResult.Refused(ServiceRefusal.Locked, $"Run {active.Id} of job '{change.Id}' is still active: wait for it or stop it")
                 : new(JobRules.Start(job!, now, manual: true, now)),
             _ => job!.Active.FirstOrDefault(run => run.Id == change.RunId) is { } found
-                ? new(JobRules.WithRun(job, RunRules.Stop(found, $"Stopped by {change.Principal ?? "request"}", now)))
+                ? new(found.State == JobRunState.Stopping ? job
+                    : JobRules.WithRun(job, RunRules.Stop(found, $"Stopped by {change.Principal ?? "request"}", now)))
                 : JobResult.Refused(ServiceRefusal.NotFound, $"Job '{change.Id}' has no active run {change.RunId}"),
         };
 
         string? Denial(JobDefinition? definition) =>
             definition is null ? null : _access.Refusal(change.Principal, definition.Task, hasVolumes: false);
+    }
+
+    /// <summary>A principal that has used its share can still pause a job.</summary>
+    private JobResult Put(Job? job, JobDefinition next, DateTimeOffset now)
+    {
+        var isSame = job is not null && DefinitionComparer.HasSameConfig(job.Definition with { Enabled = next.Enabled }, next);
+        return isSame && job!.Failure is null && job.Definition.Enabled == next.Enabled ? new(job)
+            : !isSame && _capacity.Refusal(next.Principal, [(Holding.KeyOfJob(next.Id), Holding.Of(next))]) is { } full
+                ? JobResult.Refused(ServiceRefusal.Invalid, full)
+                : new(JobRules.Put(job, next, now));
     }
 
     private void Store(Job job, Turn turn)
@@ -250,11 +280,13 @@ internal sealed class JobBook : IWorkload
         {
             _jobs.Remove(id);
             _wakes.Remove(id);
+            _capacity.Set(Holding.KeyOfJob(id), []);
             turn.Delete(Kind, id);
         }
         else
         {
             turn.Put(Kind, id, job);
+            turn.Bytes += DefinitionSizes.Of(job.Definition) + ((job.Active.Length + job.History.Length) * DefinitionSizes.PerTask);
         }
 
         static IEnumerable<TaskId> Stopping(Job? job) =>
@@ -272,6 +304,11 @@ internal sealed class JobBook : IWorkload
         foreach (var run in Launched(job))
         {
             _jobOfTask[run.TaskId!] = id;
+        }
+
+        if (!ReferenceEquals(job.Definition, _jobs.GetValueOrDefault(id)?.Definition))
+        {
+            _capacity.Set(Holding.KeyOfJob(id), Holding.Of(job.Definition));
         }
 
         DateTimeOffset? wake = null;

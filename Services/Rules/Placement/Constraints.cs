@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
-using System.Text.RegularExpressions;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
@@ -21,9 +19,6 @@ internal sealed record AgentPlace(string Host, Attributes Attributes)
 /// <summary>Marathon's placement constraints.</summary>
 internal static class Constraints
 {
-    private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
-    private static readonly ConditionalWeakTable<string, StrongBox<Regex?>> Patterns = [];
-
     /// <summary>The peers are the agents of the copies that are already placed, one entry for each copy.</summary>
     public static bool Fits(PlacementConstraint constraint, AgentPlace agent, IEnumerable<AgentPlace> peers)
     {
@@ -39,8 +34,8 @@ internal static class Constraints
             ConstraintOperator.Cluster when string.IsNullOrEmpty(constraint.Value) => taken.FirstOrDefault(value) == value,
             ConstraintOperator.Cluster or ConstraintOperator.Is =>
                 value == constraint.Value || (ScalarText.TryParse(constraint.Value, out var milli) && value == ScalarText.Format(milli)),
-            ConstraintOperator.Like => Matches(constraint.Value ?? "", value) == true,
-            ConstraintOperator.Unlike => Matches(constraint.Value ?? "", value) == false,
+            ConstraintOperator.Like => ConstraintPattern.Of(constraint.Value ?? "").Matches(value) == true,
+            ConstraintOperator.Unlike => ConstraintPattern.Of(constraint.Value ?? "").Matches(value) == false,
             ConstraintOperator.MaxPer => taken.Count(other => other == value) < Number(constraint),
             _ => IsSmallestGroup(value, taken.CountBy(other => other).ToDictionary(), Number(constraint)),
         };
@@ -51,30 +46,4 @@ internal static class Constraints
 
     private static int Number(PlacementConstraint constraint) =>
         int.TryParse(constraint.Value, CultureInfo.InvariantCulture, out var number) ? number : 0;
-
-    /// <summary>Null if the pattern is invalid or too slow. Such a pattern fits no agent, and must not hold up other services.</summary>
-    private static bool? Matches(string pattern, string value)
-    {
-        try
-        {
-            return Patterns.GetValue(pattern, text => new(Compile(text, RegexOptions.NonBacktracking) ?? Compile(text, RegexOptions.None)))
-                .Value?.IsMatch(value);
-        }
-        catch (RegexMatchTimeoutException)
-        {
-            return null;
-        }
-    }
-
-    private static Regex? Compile(string pattern, RegexOptions options)
-    {
-        try
-        {
-            return new($@"\A(?:{pattern})\z", options, options == RegexOptions.None ? MatchTimeout : Regex.InfiniteMatchTimeout);
-        }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
-        {
-            return null;
-        }
-    }
 }

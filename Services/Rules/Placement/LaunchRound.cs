@@ -3,31 +3,38 @@ namespace MesosOrleans.Services;
 /// <summary>Matches one turn's offers with the waiting copies. Each copy takes the offer that spreads its service best.</summary>
 internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Recovery recovery, string defaultUser, string principal)
 {
-    /// <summary>Bounds the size of a turn's write.</summary>
+    /// <summary>The most copies that one service starts in a turn.</summary>
     public const int LaunchesMax = 2000;
 
-    private int _launches;
+    private readonly TurnBudget _budget = new(table.Turn);
 
     public void Run(IReadOnlyCollection<OfferPool> pools, Action<ServiceState, Action> guard)
     {
+        // The demands of a service that is not planned yet may be out of date.
+        table.Turn.Revive |= table.Deferred.Overlaps(table.Waiting);
+        var teams = table.Waiting.Except(table.Deferred).OrderBy(one => (one.SkippedSince ?? table.Now, one.Queue?.Since ?? table.Now))
+            .GroupBy(service => service.Principal).OrderBy(team => team.Sum(service => service.Copies.Count));
+
         // One comparison rules an offer out for all demands with the same role and amounts.
-        var shapes = table.Waiting.OrderBy(service => service.Queue?.Since ?? table.Now).SelectMany(service => service.Demands)
-            .ToLookup(demand => demand.Definition.Task is var task ? (task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus) : default);
+        var shapes = teams.SelectMany(team => team.SelectMany(service => service.Demands).GroupBy(demand =>
+            demand.Definition.Task is var task ? (task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus) : default)).ToList();
         foreach (var shape in shapes)
         {
             var (fitting, lacks) = (pools.ToList(), new Dictionary<OfferMismatch, int>());
             foreach (var demand in shape.Where(demand => demand.Count > 0))
             {
-                guard(demand.Service, () => Place(demand, fitting, lacks));
+                var service = demand.Service;
+                var hasRun = _budget.TryRun(service.Principal, () => guard(service, () => Place(demand, fitting, lacks)));
+                service.SkippedSince = hasRun ? null : service.SkippedSince ?? table.Now;
+                table.Turn.Revive |= !hasRun;
             }
         }
 
+        var searches = new TurnBudget(table.Turn);
         foreach (var demand in shapes.SelectMany(shape => shape).Where(demand => demand.NeedRoom.Count > 0))
         {
-            guard(demand.Service, () => FindRoom(demand, pools));
+            table.Turn.Revive |= !searches.TryRun(demand.Service.Principal, () => guard(demand.Service, () => FindRoom(demand, pools)));
         }
-
-        table.Turn.Revive |= _launches == LaunchesMax;
     }
 
     private void Place(LaunchDemand demand, List<OfferPool> fitting, Dictionary<OfferMismatch, int> lacks)
@@ -35,13 +42,16 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         var (task, refused) = (demand.Definition.Task, new Dictionary<OfferPool, OfferMismatch>());
         fitting.RemoveAll(pool => Lack(pool) is { } lack && (lacks[lack] = lacks.GetValueOrDefault(lack) + 1) > 0);
         var choice = new OfferChoice(table, agents, demand, fitting);
-        while (demand.Count > 0 && _launches < LaunchesMax && choice.Best() is { } best)
+        var size = DefinitionSizes.Of(demand.Definition);
+        var left = Math.Clamp(TurnBudget.MaxBytes / (size + DefinitionSizes.PerTask), 1, LaunchesMax);
+        while (demand.Count > 0 && left > 0 && choice.Best() is { } best)
         {
             if (TryLaunch(demand, best, choice, out var why) is { } copy)
             {
                 table.Raise(ServiceEventType.StatusUpdate, copy);
                 choice.Took(best);
-                _launches++;
+                table.Turn.Bytes += size;
+                table.Turn.Revive |= --left == 0;
             }
             else if (choice.Refuse(best, why))
             {

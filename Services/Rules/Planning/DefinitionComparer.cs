@@ -14,6 +14,9 @@ internal static class DefinitionComparer
         ? left.Volumes.Select(volume => volume.ContainerPath).SequenceEqual(right.Volumes.Select(volume => volume.ContainerPath))
         : left.Volumes.SequenceEqual(right.Volumes);
 
+    public static bool HasSameConfig(Jobs.JobDefinition left, Jobs.JobDefinition right) =>
+        AreEqual(left, right with { Version = left.Version, Principal = left.Principal });
+
     private static ServiceDefinition Config(ServiceDefinition service) => service with
     {
         Task = service.Task with

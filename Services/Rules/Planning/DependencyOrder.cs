@@ -5,13 +5,20 @@ internal sealed class DependencyOrder(Func<string, IEnumerable<string>> dependen
 {
     private const int DepthMax = 100;
 
+    /// <summary>A dependency on a group stands for one on each of its services, so two large groups make millions.</summary>
+    private const int EdgesMax = 250_000;
+
     private readonly Dictionary<string, int> _levels = [];
     private readonly List<string> _path = [];
+    private int _edges;
 
     public string? Error { get; private set; }
 
     public int LevelOf(string id)
     {
+        Error ??= _path.Count > 0 && ++_edges > EdgesMax
+            ? $"The change has more than {EdgesMax} dependencies between services. Depend on single services instead of groups."
+            : null;
         if (_levels.TryGetValue(id, out var level) || Error is not null)
         {
             return level;
@@ -21,7 +28,8 @@ internal sealed class DependencyOrder(Func<string, IEnumerable<string>> dependen
             : _path.Count > DepthMax ? $"The dependencies of {_path[0]} are more than {DepthMax} deep."
             : null;
         _path.Add(id);
-        level = dependenciesOf(id).Select(other => LevelOf(other) + (isChanged(other) ? 1 : 0)).DefaultIfEmpty().Max();
+        level = dependenciesOf(id).TakeWhile(_ => Error is null)
+            .Select(other => LevelOf(other) + (isChanged(other) ? 1 : 0)).DefaultIfEmpty().Max();
         _path.RemoveAt(_path.Count - 1);
         return _levels[id] = level;
     }

@@ -5,7 +5,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Services;
 
 /// <summary>Makes the restored services agree with what the agents run.</summary>
-internal sealed class CopyAdoption(ServiceTable table, DeploymentRules deployments, OrphanVolumes orphans, VolumeReleases releases)
+internal sealed class CopyAdoption(
+    ServiceTable table, DeploymentRules deployments, OrphanVolumes orphans, VolumeReleases releases, IServiceAccess access)
 {
     private readonly HashSet<ServiceState> _changedAfterBackup = [];
 
@@ -120,11 +121,12 @@ internal sealed class CopyAdoption(ServiceTable table, DeploymentRules deploymen
     private bool WasDeleted(ServiceDefinition version) => table.Draft.Deployments.Values.Any(one => one.Version > version.Version
         && one.Actions.Any(action => action.ServiceId == version.Id && action.Type == DeploymentActionType.Stop));
 
-    /// <summary>A service that was made anew with other volumes cannot go back to the saved definition, so that one gives way.</summary>
+    /// <summary>The saved definition gives way to a service that was made anew with other volumes, or by another team.</summary>
     private ServiceState ServiceOf(ServiceDefinition rebuilt)
     {
         if (table.Services.GetValueOrDefault(rebuilt.Id) is { Definition: var saved } service && (rebuilt.Version <= saved.Version
-            || (DefinitionComparer.HasSameVolumes(saved, rebuilt) && (saved.Volumes.IsEmpty || saved.Task.Role == rebuilt.Task.Role))))
+            || (DefinitionComparer.HasSameVolumes(saved, rebuilt) && (saved.Volumes.IsEmpty || saved.Task.Role == rebuilt.Task.Role)
+                && (OwnerOf(saved) == OwnerOf(rebuilt) || access.Owns(saved.Principal, rebuilt.Task)))))
         {
             return service;
         }
@@ -132,5 +134,7 @@ internal sealed class CopyAdoption(ServiceTable table, DeploymentRules deploymen
         var recovered = table.Add(rebuilt);
         table.Put(recovered, new() { NumberEnd = 0 });
         return recovered;
+
+        (string, string) OwnerOf(ServiceDefinition one) => (one.Task.User ?? access.DefaultUser, one.Task.Role);
     }
 }

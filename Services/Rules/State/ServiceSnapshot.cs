@@ -7,6 +7,9 @@ internal sealed record ServiceSnapshot
 {
     private const int EventsKept = 16_384, EventsPerRead = 1024;
 
+    /// <summary>Events keep the definitions of deleted services in memory.</summary>
+    private const long MaxEventBytes = 32 << 20;
+
     public string? FrameworkId { get; init; }
 
     public ImmutableSortedDictionary<string, (ServiceStatus Status, ImmutableArray<ServiceDefinition> Versions)> Services { get; init; } =
@@ -22,12 +25,23 @@ internal sealed record ServiceSnapshot
     /// <summary>It starts at a random number, so that a cursor of an earlier scheduler is not taken for one of this.</summary>
     public long Cursor { get; init; }
 
+    public int EventCount => Events.Count;
+
+    private long EventBytes { get; init; }
+
     private ImmutableList<ServiceEvent> Events { get; init; } = [];
 
     public ServiceSnapshot With(IReadOnlyCollection<ServiceEvent> events)
     {
-        var all = Events.AddRange(events);
-        return this with { Events = all.RemoveRange(0, Math.Max(0, all.Count - EventsKept)), Cursor = Cursor + events.Count };
+        var (all, bytes, dropped) = (Events.AddRange(events), EventBytes + events.Sum(BytesOf), 0);
+        while (all.Count - dropped > EventsKept || bytes > MaxEventBytes)
+        {
+            bytes -= BytesOf(all[dropped++]);
+        }
+
+        return this with { Events = all.RemoveRange(0, dropped), EventBytes = bytes, Cursor = Cursor + events.Count };
+
+        static long BytesOf(ServiceEvent one) => one is { Task: null, Service: { } service } ? DefinitionSizes.Of(service) : 0;
     }
 
     public ServiceEvents EventsAfter(long cursor)

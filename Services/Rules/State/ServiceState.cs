@@ -16,6 +16,9 @@ internal sealed class ServiceState(string id)
 
     public ServiceDefinition Definition => Versions[0];
 
+    /// <summary>Whose share of a turn the service uses.</summary>
+    public string Principal => Versions.FirstOrDefault()?.Principal ?? "";
+
     public HashSet<CopyState> Copies { get; } = [];
 
     public (RunningDeployment Deployment, DeploymentAction Action)? Lock { get; set; }
@@ -43,6 +46,9 @@ internal sealed class ServiceState(string id)
     public int Wanted { get; set; }
 
     public DateTimeOffset? WakeAt { get; set; }
+
+    /// <summary>Since when the service has missed offers, because its principal had used its share of the turn.</summary>
+    public DateTimeOffset? SkippedSince { get; set; }
 
     /// <summary>Why a rule has thrown, and when the scheduler tries the service again.</summary>
     public (string Reason, DateTimeOffset RetryAt)? Failure { get; set; }

@@ -21,7 +21,7 @@ internal sealed class ServiceTable
             Touch(Services[id] = new(id) { Record = record, Versions = [.. versions[id]] });
             Ids.Add(id);
             CountPorts(Services[id].Definition, 1);
-            Roles.UnionWith(versions[id].Select(version => version.Task.Role));
+            Capacity.Set(id, Holding.Of(versions[id]));
         }
 
         foreach (var record in stored.All(ServiceRecords.Copy).Values)
@@ -39,6 +39,11 @@ internal sealed class ServiceTable
             Version = deployments.Values.Select(one => one.Version).Concat(Services.Values.Select(one => one.Definition.Version))
                 .Append(Draft.Version).Max(),
         };
+        foreach (var group in Draft.Groups.Values)
+        {
+            Capacity.Set(Holding.KeyOfGroup(group.Id), Holding.Of(group));
+        }
+
         foreach (var service in Services.Values)
         {
             FormatMigration.Apply(this, service);
@@ -59,12 +64,15 @@ internal sealed class ServiceTable
     /// <summary>The copies about which the scheduler needs evidence from the agents.</summary>
     public HashSet<CopyState> InDoubt { get; } = [];
 
-    public HashSet<string> Roles { get; } = [];
+    public SharedCapacity Capacity { get; } = new();
 
     /// <summary>How many services have each service port.</summary>
     public Dictionary<int, int> Ports { get; } = [];
 
     public HashSet<ServiceState> Unplanned { get; } = [];
+
+    /// <summary>The services whose principal has used its share of the turn. The next turn plans them.</summary>
+    public HashSet<ServiceState> Deferred { get; } = [];
 
     /// <summary>The services with something to launch now.</summary>
     public HashSet<ServiceState> Waiting { get; } = [];
@@ -72,7 +80,7 @@ internal sealed class ServiceTable
     /// <summary>The next snapshot, whose services and events are filled in by <see cref="Publish"/>.</summary>
     public ServiceSnapshot Draft { get; set; } = new();
 
-    public DateTimeOffset? NextWake => _timers.TryPeek(out _, out var at) ? at : null;
+    public DateTimeOffset? NextWake => Deferred.Count > 0 ? Now : _timers.TryPeek(out _, out var at) ? at : null;
 
     public ServiceState? Find(string id) => Services.GetValueOrDefault(id) is { Record.IsDeleted: false } service ? service : null;
 
@@ -105,6 +113,8 @@ internal sealed class ServiceTable
 
     public void FireTimers()
     {
+        Deferred.ToList().ForEach(Touch);
+        Deferred.Clear();
         while (NextWake <= Now && _timers.TryDequeue(out var service, out var at))
         {
             if (service.WakeAt == at)
@@ -125,7 +135,8 @@ internal sealed class ServiceTable
         service ??= Services[version.Id] = new(version.Id);
         _versions.Add(service, version, Turn);
         Ids.Add(version.Id);
-        Roles.Add(version.Task.Role);
+        Capacity.Set(version.Id, Holding.Of(service.Versions));
+        Turn.Bytes += DefinitionSizes.Of(version);
         CountPorts(version, 1);
         return service;
     }
@@ -143,6 +154,7 @@ internal sealed class ServiceTable
         Turn.Delete(ServiceRecords.Service, service.Id);
         Services.Remove(service.Id);
         Ids.Remove(service.Id);
+        Capacity.Set(service.Id, []);
         Unplanned.Remove(service);
         Waiting.Remove(service);
         service.WakeAt = null;
@@ -199,7 +211,6 @@ internal sealed class ServiceTable
     {
         var copy = Copies[record.Task.InstanceId] = new(Services[record.Task.ServiceId], record);
         copy.Service.Copies.Add(copy);
-        Roles.Add(record.Task.Role);
         return copy;
     }
 
@@ -208,6 +219,7 @@ internal sealed class ServiceTable
         var whole = VersionStore.BaseOf(copy.Service, copy.Service.Find(copy.Task.Version)!).Version;
         var record = copy.Record with { Task = copy.Task with { Version = whole }, ScaledVersion = copy.Task.Version };
         Turn.Put(ServiceRecords.Copy, copy.Task.InstanceId, record);
+        Turn.Bytes += DefinitionSizes.PerTask;
         Touch(copy.Service);
     }
 

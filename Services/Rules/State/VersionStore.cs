@@ -6,7 +6,7 @@ namespace MesosOrleans.Services;
 /// </summary>
 internal sealed class VersionStore
 {
-    private const int VersionsKept = 50;
+    public const int VersionsKept = 50;
 
     private readonly HashSet<string> _scaled = [];
 

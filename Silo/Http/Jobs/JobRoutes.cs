@@ -74,9 +74,10 @@ internal sealed class JobRoutes(MarathonRequest request)
 
     private async Task<IResult> Put(string? routeId)
     {
-        var definition = JobJson.Read(await request.Body(), routeId, request.Now);
+        var definition = JobJson.Read(await request.Definitions(), routeId, request.Now);
         if (_access.ValidateRole(definition.Task.Role) is { } error) throw MarathonException.Invalid(("/role", error));
 
+        await request.Service<PatternTrial>().Run([(definition.Id, definition.Task)]);
         var old = (await Read(definition.Id)).FirstOrDefault();
         if (old is not null && request.Method == HttpMethods.Post)
         {

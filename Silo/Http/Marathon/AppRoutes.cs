@@ -39,13 +39,15 @@ internal sealed class AppRoutes(MarathonRequest request)
     {
         List<(JsonNode? Node, string Path)> items =
             url is null && body is JsonArray list ? [.. list.Select((node, index) => (node, $"/({index})"))] : [(body, "")];
-        var (errors, edits) = (new FieldErrors(), new Dictionary<string, ServiceEdit>());
+        var (errors, edits, size) = (new FieldErrors(), new Dictionary<string, ServiceEdit>(), new ChangeSize());
         var apps = await _scheduler.ReadSome(items.Select(item => IdOf(item.Node)));
         foreach (var (node, path) in items)
         {
             var (id, given) = (IdOf(node), new JsonFields(node, path, errors));
             if (node is not JsonObject update) continue;
 
+            given.Check(!edits.ContainsKey(id), "id", "is given twice");
+            if (edits.ContainsKey(id)) continue;
             var stored = apps.GetValueOrDefault(id)?.Definition;
             if (stored is null && request.Method == HttpMethods.Patch) throw MarathonException.NotFound("App", id);
             var named = url is null ? given.RequiredText("id") : given.NonEmptyText("id") ?? id;
@@ -58,7 +60,8 @@ internal sealed class AppRoutes(MarathonRequest request)
                 ? AppWriter.WriteSettings(await _scheduler.Version(id, version))
                 : partial && stored is not null ? AppUpdate.Merge(stored, update) : update.DeepClone().AsObject();
             var fields = new JsonFields(whole.With(("id", id)), path, errors);
-            given.Check(edits.TryAdd(id, AppUpdate.Edit(stored, AppReader.Read(fields))), "id", "is given twice");
+            edits[id] = AppUpdate.Edit(stored, AppReader.Read(fields));
+            size.Add(edits[id].Definition!);
             fields.RefuseUnknown();
         }
 
@@ -85,7 +88,8 @@ internal sealed class AppRoutes(MarathonRequest request)
 
     private async Task<IResult> Create()
     {
-        var body = await request.Body() as JsonObject ?? throw MarathonException.Invalid(("/", "must be an object; PUT takes an array"));
+        var body = await request.Definitions() as JsonObject
+            ?? throw MarathonException.Invalid(("/", "must be an object; PUT takes an array"));
         if (GroupUpdate.IsGroup(body)) throw MarathonException.Invalid(("/", "is a group: send it to /v2/groups"));
         var result = await _scheduler.Change(async () => await ReadChange(body, null, partial: false) switch
         {
@@ -100,7 +104,8 @@ internal sealed class AppRoutes(MarathonRequest request)
 
     private async Task<IResult> Update(string? id)
     {
-        var (body, partial) = (await request.Body(), request.Method == HttpMethods.Patch || request.Flag("partialUpdate", otherwise: true));
+        var body = await request.Definitions();
+        var partial = request.Method == HttpMethods.Patch || request.Flag("partialUpdate", otherwise: true);
         var result = await _scheduler.Change(() => ReadChange(body, id, partial));
         var isNew = id is not null && result.Deployment?.Actions is [{ Type: DeploymentActionType.Start }];
         return Deployed(result, isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);

@@ -55,7 +55,7 @@ internal sealed class GroupRoutes(MarathonRequest request)
 
     private async Task<IResult> Put(string url)
     {
-        var (body, dryRun, creates) = (await request.Body(), request.Flag("dryRun"), request.Method == HttpMethods.Post);
+        var (body, dryRun, creates) = (await request.Definitions(), request.Flag("dryRun"), request.Method == HttpMethods.Post);
         var id = GroupUpdate.IdOf(body, url);
         var result = await _scheduler.Change(async () =>
         {

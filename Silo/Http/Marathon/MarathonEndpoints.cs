@@ -12,7 +12,8 @@ namespace MesosOrleans.Silo.Http.Marathon;
 internal static class MarathonEndpoints
 {
     public static IServiceCollection AddServiceAccess(this IServiceCollection services) =>
-        services.AddSingleton<ServiceAccess>().AddSingleton<IServiceAccess>(provider => provider.GetRequiredService<ServiceAccess>());
+        services.AddSingleton<ServiceAccess>().AddSingleton<IServiceAccess>(provider => provider.GetRequiredService<ServiceAccess>())
+            .AddSingleton<ChangeThrottle>().AddSingleton<PatternTrial>();
 
     public static void MapMarathon(this WebApplication app)
     {
@@ -62,7 +63,9 @@ internal static class MarathonEndpoints
         var changes = request.Method != HttpMethods.Get;
         try
         {
-            if (!changes || await AdmitsChange(request)) await (await handler(request)).ExecuteAsync(http);
+            if (changes && !await AdmitsChange(request)) return;
+            using var permit = changes ? await request.Service<ChangeThrottle>().Enter(http) : null;
+            await (await handler(request)).ExecuteAsync(http);
         }
         catch (Exception e) when (!http.Response.HasStarted && (e is MarathonException || IsOutage(e)))
         {

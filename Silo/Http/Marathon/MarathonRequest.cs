@@ -45,6 +45,9 @@ internal sealed class MarathonRequest(HttpContext http)
         return MarathonJson.Parse(body.ToArray());
     }
 
+    /// <summary>The body of a request that defines apps, groups or a job.</summary>
+    public async Task<JsonNode?> Definitions() => MarathonJson.WithinLimits(await Body());
+
     public string[] Values(string name)
     {
         _parameters.Add(name);

@@ -126,11 +126,17 @@ internal sealed class SchedulerClient(MarathonRequest request)
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
         }
 
+        await request.Service<PatternTrial>().Run(
+            change.Edits.Where(edit => edit.Definition?.Instances > 0).Select(edit => (edit.Id, edit.Definition!.Task)));
         var groups = change.PutGroups.Select(group => group.Id).Concat(change.DeleteGroups).ToHashSet();
         if (groups.Count == 0) return;
 
         // A group's dependencies steer all services below it, also those that the request omits or may not see.
-        var members = (await Ask(grain => grain.ReadAll())).Services.Select(app => app.Definition)
+        var all = await Ask(grain => grain.ReadAll());
+        var stored = all.Groups.ToDictionary(group => group.Id, group => group.Dependencies);
+        var mereFolders = change.PutGroups.Where(one => stored.GetValueOrDefault(one.Id, []).SequenceEqual(one.Dependencies));
+        groups.ExceptWith(change.Edits.IsEmpty ? [] : mereFolders.Select(one => one.Id));
+        var members = all.Services.Select(app => app.Definition)
             .Where(app => groups.Overlaps(ServiceIds.Lineage(app.Id).Skip(1))).ToList();
         members.ForEach(app => RefuseIfHidden(app.Task));
         var refusal =

@@ -30,7 +30,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
 
     private async Task<IResult> Apply()
     {
-        var (body, dryRun) = (await request.Body(), request.Flag("dryRun"));
+        var (body, dryRun) = (await request.Definitions(), request.Flag("dryRun"));
         var before = new Dictionary<string, ServiceStatus>();
         var result = await _scheduler.Change(async () =>
         {

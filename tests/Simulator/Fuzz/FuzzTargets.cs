@@ -22,6 +22,7 @@ internal static class FuzzTargets
         .. LibprocessTargets.All,
         .. MigrationTargets.All,
         .. AuthenticationTargets.All,
+        .. DefinitionTargets.All,
         FuzzTarget.Format("resources", text => Resources.Parse(text), resources => resources.ToString(),
             "cpus:4;mem:1024;disk:1.5;ports:[31000-32000, 33000-33001]", "cpus(ads):2.5;mem(*):64;disks(ads):{sda1, sdb1}", ""),
         FuzzTarget.Format("attributes", Attributes.Parse, attributes => attributes.ToString(), "rack:r1;cores:[1-2, 5-9];speed:2.5", "os:linux"),

@@ -43,7 +43,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
 
     public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) => new[] { Stored }.OfType<T>().ToDictionary(_ => Hourly.Id);
 
-    public void FailOver() => Book = new JobBook(this, this, new(this, new(_now, Random.Shared)));
+    public void FailOver() => Book = new JobBook(this, this, new(this, new(_now, Random.Shared)), new());
 
     public ServiceRefusal? Change(JobAction action, JobDefinition? definition = null, string? principal = null)
     {

@@ -48,6 +48,9 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     /// <summary>How long the write of a turn with kills takes.</summary>
     public TimeSpan StallBeforeKills { get; set; }
 
+    /// <summary>How long each step of a turn seems to take.</summary>
+    public TimeSpan StepTime { get; set; }
+
     public string? RemovedRole { get; set; }
 
     public string DefaultUser => "www";
@@ -94,7 +97,8 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     public Deployment Settle(ServiceResult result)
     {
         Pass(60);
-        return Snapshot.Deployments[result.Deployment?.Id ?? throw new InvalidOperationException(result.Message)];
+        var id = result.Deployment?.Id ?? throw new InvalidOperationException(result.Message);
+        return EmptyDeployment.Find(id) ?? Snapshot.Deployments[id];
     }
 
     public void FailOver(int seconds = 0)
@@ -154,7 +158,8 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
 
     public void Turn(Action<Turn> input)
     {
-        var turn = new Turn(Now, Random.Shared);
+        var elapsed = TimeSpan.Zero;
+        var turn = new Turn(Now, Random.Shared) { Elapsed = () => elapsed += StepTime };
         Book?.Begin(turn);
         input(turn);
         Book!.Advance(turn);

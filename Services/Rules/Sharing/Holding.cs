@@ -1,0 +1,46 @@
+using MesosOrleans.Services.Jobs;
+
+namespace MesosOrleans.Services;
+
+/// <summary>An amount of a pool that counts towards one principal's share.</summary>
+internal sealed record Holding(string? Principal, SharedPool Pool, long Amount, string? Role = null)
+{
+    /// <summary>Also bounds the number of roles with short names.</summary>
+    private const int RoleOverhead = 16;
+
+    /// <summary>A longer role is from an earlier release, and must not use up the pool.</summary>
+    private const int MaxCountedRole = 255;
+
+    public static string KeyOfJob(string id) => "job " + id;
+
+    public static string KeyOfGroup(string id) => "group " + id;
+
+    /// <summary>Each configuration counts for its author, whoever has scaled it since. The versions come newest first.</summary>
+    public static IEnumerable<Holding> Of(IEnumerable<ServiceDefinition> versions)
+    {
+        var configs = versions.GroupBy(version => version.ConfigVersion, (_, same) => same.Last()).ToList();
+        var (principal, ports) = (configs[0].Principal, configs[0].Task.Ports);
+        return
+        [
+            new(principal, SharedPool.Definitions, 1),
+            new(principal, SharedPool.Ports, ports.Count(port => port.Port is 0 or (>= ChangePlan.FirstPort and <= ChangePlan.LastPort))),
+            .. configs.Select(config => new Holding(config.Principal, SharedPool.ServiceBytes, DefinitionSizes.Of(config))),
+            .. configs.DistinctBy(config => config.Task.Role).Select(config => OfRole(config.Principal, config.Task.Role)),
+        ];
+    }
+
+    public static IEnumerable<Holding> Of(JobDefinition job) =>
+    [
+        new(job.Principal, SharedPool.Definitions, 1), new(job.Principal, SharedPool.JobBytes, DefinitionSizes.Of(job)),
+        OfRole(job.Principal, job.Task.Role),
+    ];
+
+    public static IEnumerable<Holding> Of(ServiceGroup group) =>
+    [
+        new(group.Principal, SharedPool.Definitions, 1),
+        new(group.Principal, SharedPool.ServiceBytes, group.Id.Length + group.Dependencies.Sum(id => id.Length)),
+    ];
+
+    private static Holding OfRole(string? principal, string role) =>
+        new(principal, SharedPool.Roles, Math.Min(role.Length, MaxCountedRole) + RoleOverhead, role);
+}

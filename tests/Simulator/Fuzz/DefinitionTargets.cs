@@ -1,0 +1,102 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Cli;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Services.Marathon;
+
+namespace MesosOrleans.Bench.Fuzz;
+
+/// <summary>The readers of apps, groups, jobs and their YAML. What they accept must mean the same when it is sent back.</summary>
+internal static class DefinitionTargets
+{
+    private const string App = """
+        {"id": "shop/web", "cmd": "serve", "instances": 2, "cpus": 0.5, "user": "www", "role": "shop", "env": {"A": "b"},
+         "labels": {"tier": "web"}, "constraints": [["rack", "LIKE", "r[0-9]+"], ["hostname", "MAX_PER", 2]], "dependencies": ["db"],
+         "portDefinitions": [{"port": 0, "name": "http"}], "healthChecks": [{"path": "/up"}], "readinessChecks": [{"portName": "http"}],
+         "fetch": [{"uri": "/a.tgz"}], "rollout": {"canaries": 1}, "unreachableStrategy": {"inactiveAfterSeconds": 5}}
+        """;
+
+    private const string Container = """
+        {"id": "db", "args": ["-v"], "networks": [{"mode": "container/bridge"}], "resourceLimits": {"cpus": "unlimited"},
+         "container": {"docker": {"image": "db:1", "parameters": [{"key": "k", "value": "v"}]}, "portMappings": [{"containerPort": 80}],
+         "volumes": [{"containerPath": "data", "persistent": {"size": 8}}, {"containerPath": "/d", "hostPath": "data"}]}}
+        """;
+
+    private const string Group = """
+        {"id": "/shop", "apps": [{"id": "a", "cmd": "x"}], "groups": [{"id": "g", "dependencies": ["a"], "apps": []}]}
+        """;
+
+    private const string Job = """
+        {"id": "report", "cmd": "date", "cron": "30 2 1-5 * MON", "timeZone": "Europe/Dublin", "retries": 2, "overlap": "allow"}
+        """;
+
+    private const string Yaml = """
+        apps:
+          - &web
+            id: web
+            args: [a, "b", 'c']
+            env: &env {A: 1.10}
+          - <<: *web
+            cmd: |
+              serve
+            labels: *env
+        ---
+        id: !!str db
+        """;
+
+    public static IReadOnlyList<FuzzTarget> All { get; } =
+    [
+        Json("app", body => Stable(body, ReadApp), App, Container),
+        Json("job", body => Stable(body, ReadJob), Job),
+        Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, prunes: true), Group, """{"scaleBy": 1.5}"""),
+        new("definition-file", FuzzTarget.Bytes([Yaml, Group]), ReadFile),
+    ];
+
+    private static FuzzTarget Json(string id, Action<JsonNode?> read, params string[] seeds) => new(id, FuzzTarget.Bytes(seeds), input =>
+    {
+        try
+        {
+            read(MarathonJson.WithinLimits(MarathonJson.Parse(input.ToArray())));
+            return true;
+        }
+        catch (MarathonException)
+        {
+            return false;
+        }
+    });
+
+    private static JsonObject ReadApp(JsonNode? body)
+    {
+        var errors = new FieldErrors();
+        var fields = new JsonFields(body, "", errors);
+        var app = AppReader.Read(fields);
+        fields.RefuseUnknown();
+        errors.ThrowIfAny();
+        return AppWriter.WriteSettings(app);
+    }
+
+    private static JsonObject ReadJob(JsonNode? body) =>
+        JobJson.Write(new() { Definition = JobJson.Read(body, null, DateTimeOffset.UnixEpoch) });
+
+    private static void Stable(JsonNode? body, Func<JsonNode?, JsonNode> rewrite)
+    {
+        var (first, second) = (rewrite(body).ToJsonString(), "");
+        if ((RuleFailure.Catch(() => second = rewrite(JsonNode.Parse(first)).ToJsonString()) ?? second) is var again && again != first)
+        {
+            throw new InvalidOperationException($"the reader wrote {first}, and then made this of it: {again}");
+        }
+    }
+
+    private static bool ReadFile(ReadOnlySpan<byte> input)
+    {
+        try
+        {
+            return new DefinitionFile("file", input).Root.ToJsonString().Length > 0;
+        }
+        catch (CliException)
+        {
+            return false;
+        }
+    }
+}
