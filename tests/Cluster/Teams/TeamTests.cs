@@ -1,0 +1,158 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Scheduling;
+using MesosOrleans.Tests.Support;
+using Xunit;
+
+namespace MesosOrleans.Tests.Cluster.Teams;
+
+public sealed class TeamFixture : IAsyncLifetime
+{
+    public TeamCluster Teams { get; } = new();
+
+    public async ValueTask InitializeAsync() => await Teams.Start();
+
+    public ValueTask DisposeAsync() => Teams.DisposeAsync();
+}
+
+/// <summary>Two teams work side by side under the ACLs of <c>docs/security.md</c> (invariant 12).</summary>
+public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>, IAsyncLifetime
+{
+    private const string Volume = "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}";
+
+    private readonly TeamCluster _teams = fixture.Teams;
+
+    public async ValueTask InitializeAsync()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "tasks of other users need root");
+        await _teams.Use(TeamCluster.DocumentedAcls);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    [Fact]
+    public async Task A_team_lists_reads_enters_and_kills_its_own_work_and_not_the_others()
+    {
+        await _teams.Api("ads").Deploy("PUT apps/banner", TeamCluster.Work("ads"), 201);
+        await Says("shop", 0, "", "service run", "--name=shop/web", $"--user={TeamCluster.ShopUser}", "--role=shop",
+            "--command=echo hello; exec sleep 1000");
+        await _teams.RestartAgent();
+
+        Assert.DoesNotContain("banner", await Says("shop", 0, "shop_web", "tasks"), StringComparison.Ordinal);
+        await Says("shop", 0, "shop/web", "describe", "shop/web");
+        await Says("shop", 0, "hello", "logs", "shop/web");
+        await Eventually.Holds("the masters authorize an exec", async () =>
+            await _teams.Mesos("shop", "exec", "web", "--", "sh", "-c", $"[ $(id -un) = {TeamCluster.ShopUser} ]") is (0, _));
+        await Says("ads", 1, "there is no task", "logs", "shop/web");
+        await Says("viewer", 1, "register_frameworks", "kill", "shop/web");
+        await Says("shop", 0, "TASK_KILLED", "kill", "shop/web");
+
+        await _teams.Api("shop").Deploy("POST services", $"{{'apps':[{TeamCluster.Work("shop", "'id':'ban','instances':0")}]}}");
+        await Says("ops", 1, "'ban' has no task", "kill", "ban");
+    }
+
+    [Fact]
+    public async Task Teams_in_one_role_get_neither_each_others_tasks_nor_volumes()
+    {
+        await _teams.Use(JsonNode.Parse($$"""
+            {"run_tasks": [{"principals": {"values": ["shop"]}, "users": {"values": ["{{TeamCluster.ShopUser}}"]} },
+              {"principals": {"values": ["ads"]}, "users": {"values": ["{{TeamCluster.AdsUser}}"]} },
+              {"principals": {"values": ["shop", "ads"]}, "users": {"type": "NONE"} }]}
+            """)!.AsObject());
+        var (shop, fields) = (_teams.Api("shop"), $"'role':'services',{Volume},'rollout':{{'minHealthySeconds':900}}");
+        var creation = await shop.Begin("PUT apps/store", TeamCluster.Work("shop", fields), 201);
+        var task = (await shop.Until("apps/store", app => (int)app["app"]!["tasksRunning"]! == 1))["app"]!["tasks"]![0]!;
+        var volume = (string)task["localVolumes"]![0]!["persistenceId"]!;
+        await Says("ads", 1, "run_tasks", "kill", "store");
+        await AnAgentsOwnLoginGetsNoShell();
+
+        // Undoing a creation leaves the volume without a service.
+        await shop.Deploy($"DELETE deployments/{creation}");
+        await _teams.Api("ads").Expect(403, "PUT apps/store", TeamCluster.Work("ads", fields));
+        await using (var framework = await TestFramework.Subscribe(
+            _teams.Cluster.Master, new FrameworkInfo { Name = "look", Role = "services", User = TeamCluster.AdsUser },
+            new SchedulerOptions { Credential = TeamCluster.Login("ads"), TeardownOnDispose = true }))
+        {
+            await framework.Until("an offer", () => framework.Events.OfType<SchedulerEvent.OffersMade>().Any());
+            var offers = framework.Events.OfType<SchedulerEvent.OffersMade>().SelectMany(made => made.Offers);
+            Assert.All(offers, offer => Assert.Empty(offer.Resources.Reserved.List));
+        }
+
+        await shop.Deploy("PUT apps/store", TeamCluster.Work("shop", $"'role':'services',{Volume}"), 201);
+        Assert.Contains(volume, (await shop.Get("apps/store")).ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_huge_field_is_refused_or_accepted_and_the_other_teams_service_still_starts()
+    {
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("MESOS_TEST_SEED"), out var given) ? given : 1;
+        var statuses = new List<int>();
+        foreach (var (route, field, body) in HugeDefinitions.All(new Random(seed)))
+        {
+            var (status, text) = await _teams.Send("ads", "PUT", $"/v2/{route}", body);
+            Assert.True(status is 200 or 201 or 403 or 413 or 422,
+                $"seed {seed}, {route} {field}: {status} {string.Concat(text.Take(300))}");
+            statuses.Add(status);
+        }
+
+        Assert.True(statuses.Count(status => status < 300) > 10 && statuses.Count(status => status == 422) > 100);
+        var slow = "'constraints':[['node','LIKE','((((((.{1,3}){1,3}){1,3}){1,3}){1,3}){1,3})x']]";
+        await _teams.Api("ads").Expect(422, "PUT apps/slow", TeamCluster.Work("ads", slow));
+        await _teams.Api("ads").Expect(422, "PUT jobs/slow", TeamCluster.Work("ads", slow));
+        await _teams.Api("shop").Deploy("PUT apps/after-huge", TeamCluster.Work("shop"), 201);
+        await _teams.Api("ads").Deploy("DELETE groups/huge?force=true");
+        Assert.DoesNotContain("OutOfMemory", _teams.Cluster.Silo.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_team_that_has_used_its_share_of_roles_stops_nobody_and_gets_it_back_by_deleting()
+    {
+        var ads = _teams.Api("ads");
+        await ads.Begin("PUT groups/many", Apps(0, 90));
+        Assert.Contains("role names", (await ads.Expect(422, "PUT groups/more", Apps(90, 30))).ToString(), StringComparison.Ordinal);
+
+        await _teams.Api("shop").Deploy("PUT apps/new-role", TeamCluster.Work("shop", "'role':'shop/new'"), 201);
+
+        await ads.Deploy("DELETE groups/many?force=true");
+        await ads.Expect(200, "PUT groups/more?dryRun=true", Apps(90, 30));
+        await Eventually.Holds("the framework gives the roles up", async () =>
+            !(await _teams.Send("ops", "GET", "/master/frameworks")).Text.Contains("xxxx89", StringComparison.Ordinal));
+
+        static string Apps(int first, int count) => $"{{'apps':[{string.Join(',', Enumerable.Range(first, count).Select(App))}]}}";
+        static string App(int n) => TeamCluster.Work("ads", $"'id':'a{n}','disk':1e6,'role':'ads/{new string('x', 220)}{n}'");
+    }
+
+    [Fact]
+    public async Task With_only_credentials_the_ACLs_of_the_first_release_guard_the_operator_calls()
+    {
+        using var folder = new TemporaryFolder();
+        var credentials = folder.File("credentials", "ops secret-of-ops\nviewer secret-of-viewer\n");
+        await using var cluster = await TestCluster.Start(
+            0, $"--credentials={credentials}", $"--acls={Repository.Root}/tests/Cluster/Teams/released-acls/49c517d-1.json");
+        const string Call = """{"type": "UPDATE_WEIGHTS", "update_weights": {"weight_infos": [{"role": "a", "weight": 2}]}}""";
+
+        await cluster.Silo.Says("apply only to requests that need a login");
+        Assert.Equal(403, (await _teams.Send("viewer", "POST", $"http://{cluster.Master}/api/v1", Call)).Status);
+        Assert.Equal(200, (await _teams.Send("ops", "POST", $"http://{cluster.Master}/api/v1", Call)).Status);
+    }
+
+    private async Task AnAgentsOwnLoginGetsNoShell()
+    {
+        var agent = (await _teams.AgentUrl).TrimEnd('/');
+        var executors = JsonNode.Parse((await _teams.Send("local", "GET", $"{agent}/state")).Text)!["frameworks"]![0]!["executors"]!;
+        var (status, text) = await _teams.Send("local", "POST", $"{agent}/api/v1", $$"""
+            {"type": "LAUNCH_NESTED_CONTAINER_SESSION", "launch_nested_container_session":
+              {"container_id": {"value": "s", "parent": {"value": "{{executors.AsArray()[^1]!["container"]}}"} },
+               "command": {"value": "id"} } }
+            """);
+        Assert.True(status == 403 && text.Contains("--credentials", StringComparison.Ordinal), text);
+    }
+
+    private async Task<string> Says(string principal, int code, string text, string command, params string[] words)
+    {
+        var (exit, output) = await _teams.Mesos(principal, command, words);
+        Assert.True(exit == code && output.Contains(text, StringComparison.Ordinal), $"{command} by {principal} gave {exit}: {output}");
+        return output;
+    }
+}
