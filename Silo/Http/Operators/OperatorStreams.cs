@@ -48,6 +48,7 @@ internal sealed partial class OperatorStreams(
         // There are no events about executors, so theirs may be another moment than that of the rest.
         var executors = MasterAnswers.Executors(await reader.ReadSlaves(model.View.Registry, http.RequestAborted));
         var stream = new EventStream<MasterEvent>(MasterEventCodec.Instance, format, together, EventsMax);
+        using var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(stream.Close);
         instruments.OperatorStreams.Add(1);
         try
         {
