@@ -52,4 +52,4 @@ openssl x509 -req -in "$request" -CA "$ca.crt" -CAkey "$ca.key" -CAcreateserial 
 )
 mv "$out.key.next" "$out.key"
 chmod 644 "$ca.crt" "$out.crt"
-echo "$out.crt and $out.key, of a $kind; its authority is $ca.crt"
+echo "$out.crt and $out.key, of kind $kind; its authority is $ca.crt"

@@ -33,7 +33,9 @@ internal static class BatchCommand
     {
         var watch = System.Diagnostics.Stopwatch.StartNew();
         var wanted = BatchFlags.WantedBy(values);
-        var plan = new BatchPlan(lines, wanted, values.Get(BatchFlags.Jobs), values.Get(BatchFlags.Retries));
+        var role = values.Get(ExecuteFlags.Role);
+        var framework = new FrameworkInfo { Name = values.Get(BatchFlags.Name), Role = role, User = values.Get(ExecuteFlags.User) ?? "" };
+        var plan = new BatchPlan(lines, wanted, values.Get(BatchFlags.Jobs), values.Get(BatchFlags.Retries)) { Role = role };
         IBatchProgress progress = !Console.IsErrorRedirected && Environment.GetEnvironmentVariable("TERM") is not ("dumb" or null or "")
             ? new BarProgress(lines.Length, Paint.IsWanted)
             : new PlainProgress(Console.Error, lines.Length, TimeProvider.System);
@@ -41,13 +43,12 @@ internal static class BatchCommand
         using var sandboxes = new Sandboxes(master);
 
         // Disposed at the end, also by Ctrl-C: that tears the framework down, which kills what runs.
-        await using var scheduler =
-            await HttpSchedulerClient.Subscribe(master, new FrameworkInfo { Name = values.Get(BatchFlags.Name) }, cancel);
+        await using var scheduler = await HttpSchedulerClient.Subscribe(master, framework, cancel);
         var directory = Directory.CreateDirectory(values.Get(BatchFlags.Out) ?? $"mesos-batch-{scheduler.FrameworkId}").FullName;
         var outputs = new BatchOutputs(sandboxes, scheduler.FrameworkId, directory, lines[^1].Number, cancel);
         try
         {
-            var query = WaitQuery.ForResources(wanted, scheduler.FrameworkId);
+            var query = WaitQuery.ForResources(wanted, scheduler.FrameworkId, role);
             await using var waiting = new WaitWatch(master, query, () => plan.Live == 0 && plan.Waiting > 0, progress.Say);
             waiting.Start();
             await progress.Follow(() => new BatchRun(scheduler, sandboxes, plan, outputs, progress).UntilDone(cancel));

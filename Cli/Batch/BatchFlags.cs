@@ -1,4 +1,5 @@
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Flags;
 using MesosOrleans.Values;
 
@@ -26,7 +27,8 @@ internal static class BatchFlags
 
     public static readonly FlagSet Set = new FlagSet("mesos batch",
         "Runs each line of a file as a task, across the cluster. Skips blank lines and # comments. Use - for standard input.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, Jobs, Cpus, Mem, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile).WithRule(AsksForSomething);
+        [ClusterFlags.Master, .. ClusterFlags.Access, ExecuteFlags.Role, ExecuteFlags.User,
+            Jobs, Cpus, Mem, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile).WithRule(AsksForSomething);
 
     public static Resources WantedBy(FlagValues values) => Resources.Of(
         Resource.Scalar("cpus", Milli(values.Get(Cpus))), Resource.Scalar("mem", Milli(values.Get(Mem))));

@@ -26,6 +26,8 @@ internal sealed class BatchPlan
     private readonly Dictionary<TaskId, Attempt> _live = [];
     private int _launchTasksMax = int.MaxValue;
 
+    public string Role { get; init; } = Resource.AnyRole;
+
     /// <param name="lines">What to run.</param>
     /// <param name="wanted">What each needs.</param>
     /// <param name="jobsMax">How many at once; null is as many as fit.</param>
@@ -55,7 +57,7 @@ internal sealed class BatchPlan
         var left = offer.Resources;
         var bytes = 0;
         bool IsFull() => _live.Count >= _jobsMax || bytes >= LaunchBytesMax || tasks.Count >= _launchTasksMax;
-        while (_waiting.Count > 0 && !IsFull() && left.Find(_wanted, Resource.AnyRole) is { } parts)
+        while (_waiting.Count > 0 && !IsFull() && left.Find(_wanted, Role) is { } parts)
         {
             var attempt = _waiting.Dequeue();
             _live.Add(attempt.TaskId, attempt);

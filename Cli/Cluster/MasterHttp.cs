@@ -62,6 +62,9 @@ internal sealed class MasterHttp : IDisposable
     /// <exception cref="CliException">What answers is no silo.</exception>
     public Task<StateDocument> State(CancellationToken cancel) => Read("master/state.json", StateJson.Default.StateDocument, cancel);
 
+    /// <summary>The same from the document of Mesos 1.x, which also names the users of tasks.</summary>
+    public Task<StateDocument> StateWithUsers(CancellationToken cancel) => Read("master/state", StateJson.Default.StateDocument, cancel);
+
     /// <summary>The silos that there are.</summary>
     /// <exception cref="MasterUnreachableException">No silo answers.</exception>
     /// <exception cref="CliException">What answers is no silo.</exception>

@@ -25,7 +25,7 @@ internal static class PsCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var slaves = new SlaveHttp(master, values.Get(Timeout));
-        var state = await master.State(interrupt.Token);
+        var state = await master.StateWithUsers(interrupt.Token);
         var usage = await ClusterUsage.Of(
             state, slaves, text => Console.Error.WriteLine($"mesos ps: {TerminalText.Escape(text)}"), interrupt.Token);
         var rows = UsageTable.Rows(state, usage);

@@ -104,6 +104,9 @@ internal sealed record FrameworkEntry
 
     [JsonPropertyName("completed_tasks")]
     public TaskEntry[] CompletedTasks { get; set; } = [];
+
+    [JsonPropertyName("unreachable_tasks")]
+    public TaskEntry[] UnreachableTasks { get; set; } = [];
 }
 
 internal sealed record TaskEntry
@@ -125,6 +128,10 @@ internal sealed record TaskEntry
 
     [JsonPropertyName("resources")]
     public ResourcesEntry Resources { get; set; } = new();
+
+    /// <summary>Only <c>/master/state</c> has it.</summary>
+    [JsonPropertyName("user")]
+    public string? User { get; set; }
 }
 
 internal sealed record OfferEntry

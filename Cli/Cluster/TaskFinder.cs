@@ -55,7 +55,8 @@ internal static class TaskFinder
         return
         [
             .. from one in named.Length > 0 || framework is null ? named : PartialId.Matches(all, entry => entry.Id, framework)
-               from task in one.Tasks.Select(task => (Entry: task, IsLive: true)).Concat(one.CompletedTasks.Select(task => (Entry: task, IsLive: false)))
+               from task in one.Tasks.Concat(one.UnreachableTasks).Select(task => (Entry: task, IsLive: true))
+                   .Concat(one.CompletedTasks.Select(task => (Entry: task, IsLive: false)))
                select new FoundTask(one, task.Entry, task.IsLive),
         ];
     }
@@ -71,8 +72,8 @@ internal static class TaskFinder
         return (known.Contains(name) ? [name] : known.FindAll(one => one.EndsWith("/" + text, StringComparison.Ordinal))) switch
         {
             [] => Some(all.Where(one => one.Task.Name == text)),
-            [var work] when !works[work].Any() => throw new CliException($"'{work}' has no task; 'mesos describe {work}' says why"),
-            [var work] => [.. works[work], .. works[work].Any(one => one.IsLive) ? others : []],
+            [var work] when !works[work].Any() => throw new CliException($"'{work}' has no task that the masters remember"),
+            [var work] => works[work].Any(one => one.IsLive) ? [.. works[work], .. others] : [works[work].Last()],
             var several => throw new CliException($"'{text}' may be {string.Join(", ", several.Take(Named))}; write the whole name"),
         };
     }

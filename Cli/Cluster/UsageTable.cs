@@ -24,7 +24,8 @@ internal static class UsageTable
                let executor = task.ExecutorId.Length > 0 ? task.ExecutorId : task.Id
                let used = containers.GetValueOrDefault((task.SlaveId, framework.Id, executor))
                select new UsageRow(
-                   framework.User, framework.Name, framework.Id, task.Id, task.SlaveId, hosts.GetValueOrDefault(task.SlaveId, "-"),
+                   task.User ?? framework.User, framework.Name, framework.Id, task.Id, task.SlaveId,
+                   hosts.GetValueOrDefault(task.SlaveId, "-"),
                    task.Resources.Cpus, used?.UserSeconds + used?.SystemSeconds, used?.MemoryBytes, used?.MemoryLimitBytes, used?.Timestamp),
         ];
     }

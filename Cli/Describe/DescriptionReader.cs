@@ -85,7 +85,6 @@ internal sealed class DescriptionReader(OperatorClient client, string name, Canc
         return new("task", task, DescriptionText.OfTask(state, task, _now), why);
     }
 
-    // Other commands cannot use an unreachable task, but this one must find it.
     private static StateDocument Index(JsonElement state) => new()
     {
         Frameworks =

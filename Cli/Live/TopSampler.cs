@@ -19,7 +19,7 @@ internal sealed class TopSampler(MasterHttp master, SlaveHttp slaves, TopSort so
     {
         try
         {
-            var state = await master.State(cancel);
+            var state = await master.StateWithUsers(cancel);
             string? problem = null;
             var usage = await ClusterUsage.Of(state, slaves, text => problem = text, cancel);
             (_model, Problem) = (TopModel.Of(state, usage, _model, sort), problem);

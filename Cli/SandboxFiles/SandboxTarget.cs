@@ -48,7 +48,8 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
         var state = await WorkNames.ReadState(master, [task], cancel);
         var found = TaskFinder.One(state, task, framework);
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
-            $"slave {found.Task.SlaveId} is gone from the cluster, and what its tasks wrote with it");
+            found.Task.State == "TASK_UNREACHABLE" ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
+            : $"slave {found.Task.SlaveId} is gone from the cluster, and what its tasks wrote with it");
         var path = Sandboxes.PathOf(new SlaveId(slave.Id), new FrameworkId(found.Framework.Id), new TaskId(found.ExecutorId), file.TrimStart('/'));
         return new SandboxTarget(found, slave.Id, StateTables.AddressOf(slave.Pid), path.TrimEnd('/'));
     }

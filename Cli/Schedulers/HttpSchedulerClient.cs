@@ -52,7 +52,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
         (_api, _silos) = (new SchedulerApi(master.Tls, master.Credential, TimeProvider.System), master.NewDirectory());
         _framework = framework with
         {
-            User = Environment.UserName,
+            User = framework.User.Length > 0 ? framework.User : Environment.UserName,
             Hostname = Environment.MachineName,
             Principal = master.Credential?.Principal,
             FailoverTimeout = FailoverTimeout.TotalSeconds,

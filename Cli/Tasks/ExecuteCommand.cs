@@ -40,6 +40,7 @@ internal static class ExecuteCommand
             var framework = new FrameworkInfo
             {
                 Name = task.Name,
+                User = values.Get(ExecuteFlags.User) ?? "",
                 Role = values.Get(ExecuteFlags.Role),
                 Checkpoint = values.Get(ExecuteFlags.Checkpoint),
             };

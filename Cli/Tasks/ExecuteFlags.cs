@@ -20,6 +20,9 @@ internal static class ExecuteFlags
     public static readonly Flag<string> Role =
         Flag.Of("role", FlagKinds.Word, "*", "Role to subscribe with. The task uses the role's reservations first.").FromCommandLineOnly();
 
+    public static readonly Flag<string?> User =
+        Flag.Optional("user", FlagKinds.Word, "Unix user to run as. The default is your own.").FromCommandLineOnly();
+
     public static readonly Flag<TimeSpan?> KillAfter = Flag.OptionalValue("kill_after",
         FlagKinds.Duration(TimeSpan.Zero, TimeSpan.FromDays(49), TimeSpan.FromMinutes(10)),
         "Kills the task when it has run for this time.").FromCommandLineOnly();
@@ -28,6 +31,6 @@ internal static class ExecuteFlags
         "Runs one command as a task. Streams its output, prints state changes to standard error, and exits with the task's code.",
         [
             ClusterFlags.Master, .. ClusterFlags.Access, TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment,
-            TaskFlags.Image, TaskFlags.Timeout, Task, Role, KillAfter, Checkpoint, Json,
+            TaskFlags.Image, TaskFlags.Timeout, Task, Role, User, KillAfter, Checkpoint, Json,
         ]);
 }

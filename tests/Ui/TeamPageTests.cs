@@ -82,6 +82,6 @@ public sealed partial class TeamPageTests(WatchedCluster watched)
         return window;
     }
 
-    [GeneratedRegex(@"(?:Actions|Buttons)\.\w+\([^>]*>([^<]*)<")]
+    [GeneratedRegex(@"(?:Actions|Buttons)\.\w+\([^<>]*>([^<]*)<")]
     private static partial Regex ActingButton();
 }

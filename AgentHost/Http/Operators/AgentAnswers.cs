@@ -9,7 +9,8 @@ namespace MesosOrleans.AgentHost.Http.Operators;
 /// <summary>What is on the agent, in the words of the operator API of Mesos 1.x. Nothing may change the machine meanwhile.</summary>
 internal static class AgentAnswers
 {
-    public static AgentStatePart State(AgentView view) => new() { GetTasks = Tasks(view), GetExecutors = Executors(view), GetFrameworks = Frameworks(view) };
+    public static AgentStatePart State(AgentView view) =>
+        new() { GetTasks = Tasks(view), GetExecutors = Executors(view), GetFrameworks = Frameworks(view) };
 
     public static AgentTasksPart Tasks(AgentView view)
     {
@@ -53,7 +54,8 @@ internal static class AgentAnswers
 
     /// <summary>Those of frameworks that have ended too.</summary>
     private static IEnumerable<AgentExecutor> Completed(AgentView view) =>
-        view.Frameworks.SelectMany(framework => framework.Completed).Concat(view.CompletedFrameworks.SelectMany(framework => framework.Completed));
+        view.Frameworks.SelectMany(framework => framework.Completed)
+            .Concat(view.CompletedFrameworks.SelectMany(framework => framework.Completed));
 
     private static AgentExecutorPart Of(AgentExecutor executor) => new(executor.Info with { FrameworkId = executor.Framework.Id, Command = executor.Info.Command.Concealed() });
 

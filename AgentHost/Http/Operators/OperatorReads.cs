@@ -15,7 +15,8 @@ internal sealed class OperatorReads(AgentService agent, ExecutorService executor
         AgentCallType.GetState => new() { Type = AgentResponseType.GetState, GetState = Read(rights, AgentAnswers.State) },
         AgentCallType.GetTasks => new() { Type = AgentResponseType.GetTasks, GetTasks = Read(rights, AgentAnswers.Tasks) },
         AgentCallType.GetExecutors => new() { Type = AgentResponseType.GetExecutors, GetExecutors = Read(rights, AgentAnswers.Executors) },
-        AgentCallType.GetFrameworks => new() { Type = AgentResponseType.GetFrameworks, GetFrameworks = Read(rights, AgentAnswers.Frameworks) },
+        AgentCallType.GetFrameworks =>
+            new() { Type = AgentResponseType.GetFrameworks, GetFrameworks = Read(rights, AgentAnswers.Frameworks) },
         AgentCallType.GetAgent =>
             new() { Type = AgentResponseType.GetAgent, GetAgent = new() { AgentInfo = AgentView.Filter(agent.Identity, rights).Info } },
         AgentCallType.GetContainers when await monitor.Sample() is var all =>

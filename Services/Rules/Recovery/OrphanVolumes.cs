@@ -118,7 +118,7 @@ internal sealed class OrphanVolumes(
         && _orphans.Values.FirstOrDefault(one => IsFor(one, edit.Id) && !Suits(one, after)) is { Task: var task } orphan
             ? Refusals.Invalid("/container/volumes", $"Volume {task.VolumeIds[0]} on {task.Host} has the data of an earlier {edit.Id}. "
                 + $"Use the role '{task.Role}' and the paths {string.Join(", ", PathsOf(orphan.OwnDefinition!))} to get it back, "
-                + "or remove it with 'mesos volumes destroy'.")
+                + "or have an operator remove it with 'mesos volumes destroy'.")
             : null;
 
     /// <summary>Refuses a new service that would get another team's data by taking its name.</summary>
@@ -143,8 +143,8 @@ internal sealed class OrphanVolumes(
 
     /// <summary>A restore can lose the record of a volume's user. Its role then decides, unless that is the role of all teams.</summary>
     private bool MayTake(CopyRecord orphan, ServiceDefinition service) => orphan.OwnDefinition!.Task is { User: not null } owner
-        ? owner.User == (service.Task.User ?? access.DefaultUser) || access.Owns(service.Principal, owner)
-        : orphan.Task.Role != ChangePlan.VolumeRole || access.Owns(service.Principal, null);
+        ? (owner.User, owner.Role) == (service.Task.User ?? access.DefaultUser, service.Task.Role) || access.Owns(service.Principal, owner)
+        : access.Owns(service.Principal, orphan.Task.Role == ChangePlan.VolumeRole ? null : service.Task with { Role = orphan.Task.Role });
 
     private static bool WasMadeBy(CopyRecord orphan, ServiceState service) =>
         service.Versions[^1] is var first && (first.IsRecovered || first.Version <= orphan.Task.StagedAt);

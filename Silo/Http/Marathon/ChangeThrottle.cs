@@ -17,7 +17,8 @@ internal sealed class ChangeThrottle : IDisposable
     public ValueTask<RateLimitLease> Enter(HttpContext http)
     {
         // The headers do not show how large a chunked or compressed body is.
-        var isUnknown = http.Request is { ContentLength: null, Method: not "DELETE" } || http.Items.ContainsKey(MesosPipeline.CompressedBody);
+        var isUnknown = http.Request is { ContentLength: null, Method: not "DELETE" }
+            || http.Items.ContainsKey(MesosPipeline.CompressedBody);
         var permits = isUnknown ? Permits / 4 : Math.Min(Permits, 1 + ((http.Request.ContentLength ?? 0) / BytesPerPermit));
         return _limiter.AcquireAsync(http.Principal() ?? "", (int)permits, http.RequestAborted);
     }

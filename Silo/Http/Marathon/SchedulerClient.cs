@@ -51,7 +51,8 @@ internal sealed class SchedulerClient(MarathonRequest request)
     {
         if (request.Method != HttpMethods.Get && _access.HiddenBy(request.Principal, task) is { } action)
         {
-            throw new MarathonException(403, $"Not authorized: --acls denies {action} for the owner of this name to {request.Principal}");
+            throw new MarathonException(403, "Not authorized: the request would change a service or job of another owner, for which "
+                + $"--acls denies {action} to principal {request.Principal ?? "(nobody)"}");
         }
     }
 

@@ -56,7 +56,7 @@ internal static class BrowseEndpoint
         {
             FileRefusal.None => null,
             FileRefusal.Absent => TypedResults.NotFound(),
-            FileRefusal.Outside => Text(StatusCodes.Status500InternalServerError, $"'{path}' is inaccessible\n"),
+            FileRefusal.Outside => Text(StatusCodes.Status500InternalServerError, FileRoutes.Outside(path)),
             _ => Text(StatusCodes.Status500InternalServerError, $"Failed to open '{path}'.\n"),
         };
     }

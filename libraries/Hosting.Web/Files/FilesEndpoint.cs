@@ -109,7 +109,7 @@ internal static class FilesEndpoint
             FileRefusal.None => null,
             _ when string.IsNullOrEmpty(path) => Bad("Expecting 'path=value' in query.\n"),
             FileRefusal.Absent => TypedResults.NotFound(),
-            FileRefusal.Outside => Bad($"'{path}' is inaccessible\n"),
+            FileRefusal.Outside => Bad(FileRoutes.Outside(path)),
             FileRefusal.Directory => Bad($"Cannot {verb} a directory.\n"),
             FileRefusal.NoFile => Bad($"Cannot {verb} what is no regular file.\n"),
             _ => TypedResults.Text($"Failed to open file at '{path}'.\n", statusCode: StatusCodes.Status500InternalServerError),

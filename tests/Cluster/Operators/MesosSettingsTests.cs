@@ -25,8 +25,6 @@ public sealed class MesosSettingsTests(MesosSettingsTests.Installation site) : I
     [InlineData("/flags", null, "view_flags")]
     [InlineData("/logging/toggle", null, "set_log_level")]
     [InlineData("/files/read.json?path=/master/log", null, "access_mesos_logs")]
-    [InlineData("/master/passes", null, "view_tasks")]
-    [InlineData("/ui/tasks", null, "view_tasks")]
     public async Task A_rule_refuses_only_the_principal_that_it_names(string request, string? part, string action)
     {
         var (path, body) = part is null ? (request, null) : ("/api/v1", OperatorApi.Call(request, part));

@@ -151,8 +151,12 @@ public sealed partial class RightsTableTests : IAsyncDisposable
     private async Task<string> LogEnd()
     {
         const string Query = "import sqlite3, sys; print(*sqlite3.connect(sys.argv[1]).execute('SELECT end_position FROM log_replica'))";
-        await using var python =
-            TestProgram.StartCommand(["/usr/bin/python3", "-c", Query, $"{_teams.Cluster.Folder}/silo/replicated_log.db"]);
+
+        // The silo keeps the original locked.
+        using var copy = new TemporaryFolder();
+        foreach (var part in (string[])["-wal", ""])
+            File.Copy($"{_teams.Cluster.Folder}/silo/replicated_log.db{part}", $"{copy.Path}/log{part}");
+        await using var python = TestProgram.StartCommand(["/usr/bin/python3", "-c", Query, $"{copy.Path}/log"]);
         Assert.True(await python.Exit() == 0, python.Output);
         return python.Output;
     }

@@ -44,6 +44,11 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
         await Says("shop", 0, "hello", "logs", "shop/web");
         await Eventually.Holds("the masters authorize an exec", async () =>
             await _teams.Mesos("shop", "exec", "web", "--", "sh", "-c", $"[ $(id -un) = {TeamCluster.ShopUser} ]") is (0, _));
+        await Says("shop", 0, TeamCluster.ShopUser, "ps");
+        string[] owner = [$"--user={TeamCluster.ShopUser}", "--role=shop"];
+        await Says("shop", 0, $"({TeamCluster.ShopUser})", "execute", [.. owner, "--name=once", "--command=id"]);
+        using var folder = new TemporaryFolder();
+        await Says("shop", 0, "", "batch", [.. owner, $"--out={folder.Path}", folder.File("lines", "id")]);
         await Says("ads", 1, "there is no task", "logs", "shop/web");
         await Says("viewer", 1, "register_frameworks", "kill", "shop/web");
         await Says("shop", 0, "TASK_KILLED", "kill", "shop/web");
@@ -135,6 +140,21 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
         await cluster.Silo.Says("apply only to requests that need a login");
         Assert.Equal(403, (await _teams.Send("viewer", "POST", $"http://{cluster.Master}/api/v1", Call)).Status);
         Assert.Equal(200, (await _teams.Send("ops", "POST", $"http://{cluster.Master}/api/v1", Call)).Status);
+    }
+
+    [Fact]
+    public async Task A_readers_event_stream_does_not_hold_up_a_silos_stop()
+    {
+        await using var cluster = await TestCluster.Start(0);
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"http://{cluster.Master}/api/v1");
+        request.Content = new StringContent("""{"type": "SUBSCRIBE"}""", null, "application/json");
+        using var stream = await MarathonClient.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+
+        cluster.Silo.Signal("TERM");
+
+        // Reading a stream that the silo aborts would throw.
+        Assert.Contains("SUBSCRIBED", await stream.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(0, await cluster.Silo.Exit());
     }
 
     private async Task AnAgentsOwnLoginGetsNoShell()

@@ -39,6 +39,17 @@ public sealed class TaskNameTests
         "'db' may be ads/db, shop/db; write the whole name",
         Assert.Throws<CliException>(() => TaskFinder.One(State("ads_db" + Copy) with { WorkNames = ["shop/db"] }, "db", null)).Message);
 
+    [Fact]
+    public void A_name_means_an_unreachable_task_or_else_the_last_one_that_ended()
+    {
+        var (state, runs) = (State(), Enumerable.Range(1, 3).Select(n => new TaskEntry { Id = $"report.run-{n}-1._job.1" }).ToArray());
+        state.Frameworks[0].CompletedTasks = runs[1..];
+        Assert.Equal(runs[2], TaskFinder.One(state, "report", null).Task);
+
+        state.Frameworks[0].UnreachableTasks = runs[..1];
+        Assert.Equal(runs[0], TaskFinder.One(state, "report", null).Task);
+    }
+
     private static StateDocument State(params string[] ids) =>
         new() { Frameworks = [new() { Name = "services", Tasks = [.. ids.Select(id => new TaskEntry { Id = id, Name = "n" })] }] };
 }

@@ -123,6 +123,20 @@ public sealed class SharingTests
         Assert.Contains("take too long", _world.Snapshot.Services["/slow"].Status.Failure, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("guest", true), InlineData("ops", false)]
+    public void A_restore_gives_a_copy_to_the_saved_service_of_its_name_only_if_that_services_author_owns_it(string author, bool givesWay)
+    {
+        var later = new ServiceWorld();
+        later.Pass(5);
+        later.Deploy(ServiceWorld.App("v1", 1));
+        var task = TaskSummary.Of(new("f"), later.Running[0]) with { User = null };
+        Put(author, Idle("/web") with { Task = new() { Cmd = "saved", User = "guest" } });
+
+        _world.Turn(_ => _world.Book.Adoption.Adopt(task, new() { Info = later.Agents[task.SlaveId.Value] }));
+
+        Assert.Equal(givesWay, _world.Web.Definition.IsRecovered);
+    }
+
     [Fact]
     public void Two_large_groups_cannot_depend_on_each_other()
     {
