@@ -63,6 +63,9 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
     [Fact]
     public void An_undone_service_finds_its_statically_reserved_room_again() => Search(100_303, 1);
 
+    [Fact]
+    public void A_service_that_waits_for_its_deletion_gets_no_new_volume() => Search(249, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {

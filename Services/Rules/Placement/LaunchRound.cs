@@ -146,7 +146,9 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         var vacant = !service.EveryAgent ? demand.Numbers.Except(all.Select(copy => copy.Number)).ToList()
             : all.Exists(copy => copy.Task.AgentId == agent) ? []
             : [CopyNumbers.LowestFree(demand.Service.Copies)];
-        if (vacant.Count == 0 || recovery.NewVolumesHold is not null)
+
+        // A service that waits for its deletion claims no orphans, so a new volume could hide the one that has its data.
+        if (vacant.Count == 0 || recovery.NewVolumesHold is not null || demand.Service.Record.IsDeleted)
         {
             return null;
         }
