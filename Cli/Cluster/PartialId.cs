@@ -8,6 +8,9 @@ internal static partial class PartialId
     /// <summary>The length of the short IDs that the tables print.</summary>
     public const int ShortLength = 8;
 
+    /// <summary>A text of this length is unlikely to stand inside another word by chance.</summary>
+    private const int DistinctLength = 6;
+
     /// <summary>The items whose ID is the text, or else begins with it, or else contains it.</summary>
     public static IReadOnlyList<T> Matches<T>(IReadOnlyCollection<T> items, Func<T, string> idOf, string text)
     {
@@ -29,7 +32,7 @@ internal static partial class PartialId
             var splitsWord = (char.IsLetter(text[0]) && char.IsLetterOrDigit(id.ElementAtOrDefault(at - 1)))
                 || (char.IsLetter(text[^1]) && char.IsLetter(id.ElementAtOrDefault(at + text.Length)));
             if (IsShortId(text) || (text.Length >= ShortLength && text.Any(char.IsDigit))
-                || (!splitsWord && !IsGenerated(id, at, text.Length)))
+                || ((!splitsWord || text.Length >= DistinctLength) && !IsGenerated(id, at, text.Length)))
             {
                 return true;
             }
