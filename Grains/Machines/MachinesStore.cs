@@ -29,20 +29,17 @@ internal sealed class MachinesStore(RegistryRecordsClient registry, RecordCodec 
     public async Task Save(StoredMachines state)
     {
         var rolls = state.Rolls.ToDictionary(roll => roll.Id.ToString(CultureInfo.InvariantCulture));
-        var ledger = codec.Put(_records, RecordKinds.DisruptionLedger, state.Ledger).SingleOrDefault();
         ImmutableArray<RegistryRecord> writes =
         [
-            ledger ?? _records.Next(Ledger, "", _records.Find(Ledger)!.Value),
+            codec.Put(_records, RecordKinds.DisruptionLedger, state.Ledger).SingleOrDefault()
+                ?? _records.Next(Ledger, "", _records.Find(Ledger)!.Value),
             .. state.Machines.Values.Where(machine => machine != Current.Machines.GetValueOrDefault(machine.Name))
                 .SelectMany(machine => codec.Put(_records, RecordKinds.Machine, machine, machine.Name)),
             .. Current.Machines.Keys.Except(state.Machines.Keys).Select(name => _records.Next(RecordKinds.Machine.Name, name, null)),
             .. state.Rolls == Current.Rolls ? [] : codec.Replace(_records, RecordKinds.Roll, rolls),
             .. codec.Replace(_records, RecordKinds.Cordon, state.Cordons().ToDictionary(key => key, _ => true)),
         ];
-
-        // The ledger is rewritten only to fence other changes.
-        writes = ledger is null && writes.Length == 1 ? [] : writes;
-        if (!await (writes.IsEmpty ? IsCurrent() : registry.Write(writes)))
+        if (!await registry.Write(writes))
         {
             throw new InvalidOperationException("another silo changed the machines meanwhile");
         }

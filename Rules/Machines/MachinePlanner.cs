@@ -100,7 +100,8 @@ internal sealed class MachinePlanner
             return _rolls.Command(command, by);
         }
 
-        _table.Put(_table.State.Ledger with { RepairPausedBy = command == MachinesCommand.PauseRepair ? by : null });
+        var pausedBy = command == MachinesCommand.PauseRepair ? by : null;
+        _table.Put(_table.State.Ledger with { RepairPausedBy = pausedBy }, isDurable: pausedBy != _table.State.Ledger.RepairPausedBy);
         return null;
     }
 
