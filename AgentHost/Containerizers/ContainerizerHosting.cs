@@ -14,6 +14,8 @@ internal static class ContainerizerHosting
     /// <summary>Full path of the directory of <c>mesos-executor</c> and <c>mesos-fetcher</c>.</summary>
     public static string LibexecDirectory { get; } = Path.Combine(AppContext.BaseDirectory, "libexec");
 
+    public static string ExecutorPath { get; } = Path.Combine(LibexecDirectory, "mesos-executor");
+
     /// <exception cref="ContainerizerException">The flags contradict each other.</exception>
     /// <exception cref="IsolatorException">This machine cannot isolate so.</exception>
     public static IServiceCollection AddContainerizers(this IServiceCollection services, FlagValues flags, string workDirectory)

@@ -88,6 +88,7 @@ internal sealed class MesosContainerizerClient(
     {
         Argv = spec.Arguments is { } arguments ? [spec.Command, .. arguments.Skip(1)] : ["/bin/sh", "-c", spec.Command],
         Argv0 = spec.Arguments?.FirstOrDefault(),
+        IsHelper = spec.Arguments is not null && spec.Command == ContainerizerHosting.ExecutorPath,
         Environment = LoginVariables.Add(spec.Environment, account),
         WorkingDirectory = spec.Directory,
         StdoutPath = SandboxPath.OutputName,

@@ -76,6 +76,9 @@ internal static unsafe partial class Native
     private static partial int open(byte* path, int flags, int mode);
 
     [LibraryImport("libc")]
+    public static partial int access(byte* path, int mode);
+
+    [LibraryImport("libc")]
     private static partial void sigprocmask(int how, byte* set, byte* old);
 
     [LibraryImport("libc", SetLastError = true)]

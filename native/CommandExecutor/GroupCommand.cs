@@ -18,11 +18,16 @@ internal static class GroupCommand
         exec "$@"
         """;
 
+    /// <summary>The group's user may be unable to reach the folder in which the agent is installed.</summary>
+    private static string Executor => Path.Combine(AppContext.BaseDirectory, "mesos-executor") is var path && File.Exists(path)
+        ? path
+        : $"/proc/{Environment.ProcessId}/exe";
+
     /// <summary>The program, sought in PATH, and its arguments.</summary>
     public static string[] Words(TaskInfo task) =>
     [
         "/bin/sh", "-c", Script, Path.Combine(AppContext.BaseDirectory, "mesos-fetcher"),
-        .. ProgramName.ExecWords(task.Command, AppContext.BaseDirectory) ?? TaskCommand.Words(task.Command),
+        .. ProgramName.ExecWords(task.Command, Executor) ?? TaskCommand.Words(task.Command),
     ];
 
     /// <summary>What the task finds beside the executor's variables.</summary>

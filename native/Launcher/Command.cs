@@ -52,6 +52,8 @@ internal static unsafe class Command
         var actions = stackalloc byte[Native.StructSize];
         Native.posix_spawn_file_actions_init(actions);
         for (var i = 0; i < descriptors.Length; i++) Native.posix_spawn_file_actions_adddup2(actions, descriptors[i], i);
+        var helper = user is null ? -1 : OpenHiddenHelper(user, argv, descriptors.Length);
+        if (helper >= 0) Native.posix_spawn_file_actions_adddup2(actions, helper, descriptors.Length);
 
         // A session leader gets its controlling terminal by opening it.
         if (user?.Terminal is { } terminal)
@@ -70,8 +72,19 @@ internal static unsafe class Command
             if (errno != 0) failure = "cannot start " + Marshal.PtrToStringUTF8((nint)program);
         }
 
+        if (helper >= 0) Native.close(helper);
         if (user is not null) Account.GiveBack();
         return errno == 0 ? pid : 0;
+    }
+
+    /// <summary>Makes the command start its helper through a descriptor, if the real user cannot reach it. Otherwise returns -1.</summary>
+    private static int OpenHiddenHelper(LauncherArguments arguments, byte** argv, int inheritedAs)
+    {
+        const int executable = 1;
+        var word = Array.IndexOf(arguments.Command, arguments.Helper);
+        var fd = word < 0 || Native.access(argv[word], executable) == 0 ? -1 : Native.Open(arguments.Command[word], 0);
+        if (fd >= 0) argv[word] = Strings(["/proc/self/fd/" + inheritedAs])[0];
+        return fd;
     }
 
     private static int OpenFor(string path, int flags, ref string failure)

@@ -8,7 +8,7 @@ internal sealed class LauncherArguments
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
         + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay]] "
-        + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] -- ARGV...\n"
+        + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
     public int ControlFd { get; private set; } = -1;
@@ -41,6 +41,9 @@ internal sealed class LauncherArguments
 
     /// <summary>The name that the program sees as its own; null for the first word of <see cref="Command"/>.</summary>
     public string? Argv0 { get; private set; }
+
+    /// <summary>A program of the agent among the command's words, which must start even if the user cannot reach its folder.</summary>
+    public string? Helper { get; private set; }
 
     /// <summary>With limits, <see cref="Stdout"/> and <see cref="Stderr"/> are file names in the working directory.</summary>
     public LogRotation? Rotation { get; private set; }
@@ -107,6 +110,7 @@ internal sealed class LauncherArguments
             case "--mount": Mounts.Add(value); return value.IndexOf(':') > 0;
             case "--pid-namespace": PidNamespace = true; return equals < 0;
             case "--argv0": Argv0 = value; return equals >= 0;
+            case "--helper": Helper = value; return value.Length > 0;
             case "--goes-on": GoesOn = true; return equals < 0;
             default: return false;
         }

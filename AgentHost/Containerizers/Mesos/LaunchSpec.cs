@@ -9,6 +9,9 @@ internal sealed record LaunchSpec
     /// <summary>The name that the program sees as its own; null for the first word of <see cref="Argv"/>.</summary>
     public string? Argv0 { get; init; }
 
+    /// <summary>Whether the program is the agent's own. Any user may then start it, even from a private folder.</summary>
+    public bool IsHelper { get; init; }
+
     /// <summary>All of it: nothing of the agent's own environment is added.</summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 

@@ -15,7 +15,7 @@ internal static class ProgramName
         Of(command) is { } name && command!.Value.Length > 0 && name != command.Value && name != Path.GetFileName(command.Value);
 
     /// <summary>The words with which a shell starts a program under a custom name; null if the command has none.</summary>
-    public static string[]? ExecWords(CommandInfo? command, string libexecDirectory) => IsCustom(command)
-        ? [Path.Combine(libexecDirectory, "mesos-executor"), ExecOption, command!.Value, .. command.Arguments]
+    public static string[]? ExecWords(CommandInfo? command, string executor) => IsCustom(command)
+        ? [executor, ExecOption, command!.Value, .. command.Arguments]
         : null;
 }

@@ -136,4 +136,18 @@ public sealed class TaskLauncherTests : IDisposable
         Assert.Equal(Enumerable.Range(0, 20), exits.Select(exit => exit.ExitCode!.Value));
         tasks.ForEach(task => task.Dispose());
     }
+
+    [Fact]
+    public async Task Another_user_can_start_only_the_agents_helper_from_a_private_folder()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "other users need root");
+        File.Copy("/usr/bin/id", _sandbox.File("id"));
+        var spec = _sandbox.Spec("") with { Argv = [_sandbox.File("id"), "-u"], Account = new("nobody", 65534, 65534, [65534]) };
+
+        using var other = _sandbox.Launcher.Launch(spec);
+        await Assert.ThrowsAsync<LaunchFailedException>(() => other.Started);
+        using var helper = _sandbox.Launcher.Launch(spec with { IsHelper = true });
+
+        Assert.Equal((0, "65534\n"), ((await helper.Exited).ExitCode, _sandbox.Stdout));
+    }
 }
