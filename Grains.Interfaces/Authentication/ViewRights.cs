@@ -30,6 +30,8 @@ internal sealed record ViewRights(NameRules Frameworks, NameRules Tasks, NameRul
 
     public bool Shows(Resource resource) => resource.Reservations.All(reservation => Roles.Allows(reservation.Role));
 
+    public bool Shows(OfferOperation operation) => operation.Resources.List.Concat(operation.Source.List).All(Shows);
+
     public bool ShowsWorkOf(string role) => role == Resource.AnyRole || Roles.Allows(role);
 
     /// <summary>Removes the other teams' roles from the shared framework.</summary>

@@ -68,7 +68,7 @@ public sealed class ViewFilter(Acls acls, string? principal)
             HeldShares = Apply(slave.HeldShares),
             OfferedShares = Apply(slave.OfferedShares),
             Reservations = [.. slave.Reservations.Where(use => Shows(use.Resource))],
-            Operations = [.. slave.Operations.Where(one => one.Operation.Resources.List.Concat(one.Operation.Source.List).All(Shows))],
+            Operations = [.. slave.Operations.Where(one => Rights.Shows(one.Operation))],
             Tasks = [.. slave.Tasks.Where(task => Find(task.FrameworkId) is { } framework && Shows(task, framework))],
             Executors = [.. slave.Executors.Where(one => Find(one.FrameworkId) is { } framework && Shows(one, framework))],
         };

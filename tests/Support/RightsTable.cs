@@ -14,6 +14,9 @@ public sealed record RightsRow(string Section, string Request, string[] Needs)
     public string Route =>
         Section == "Web UI" ? "/ui" : !IsCall ? Request.Split(' ')[^1] : IsOnAgent ? "/slave(1)/api/v1" : "/master/api/v1";
 
+    /// <summary>Marathon's routes have a literal star.</summary>
+    public bool IsPrefix => Route.EndsWith('*') && !Route.StartsWith("/v2/", StringComparison.Ordinal);
+
     public bool Changes => Needs.Intersect(["change", "ownership", "shutdown_frameworks", "change_log"]).Any();
 }
 

@@ -30,7 +30,7 @@ internal sealed class OperatorReads(AgentService agent, ExecutorService executor
 
     private OperationsPart Operations(ViewRights rights)
     {
-        var shown = agent.Operations.Where(one => one.Operation.Resources.List.Concat(one.Operation.Source.List).All(rights.Shows));
+        var shown = agent.Operations.Where(one => rights.Shows(one.Operation));
         return new(agent.Identity.Info.Id is { } id ? [.. shown.Select(record => record.ToPart(id))] : []);
     }
 

@@ -67,6 +67,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             ("TASK", (await shop.Tasks("orders/db"))[0]), ("FRAMEWORK", (string)framework["id"]!), ("AGENT", (string)agent["id"]!),
             ("HOST", "127.0.0.1"), ("CONTAINER", container), ("VICTIM", container), ("SESSION", "ended"),
             ("VOLUME", volume.ToJsonString()), ("SPACE", space.ToJsonString()),
+            ("VERSION", (string)(await shop.Get("apps/orders/db/versions"))["versions"]![0]!),
         }.ToDictionary();
         Assert.Equal(200, (await Send(Rows.Single(row => row.Request == "LAUNCH_NESTED_CONTAINER_SESSION"), "shop", _names)).Status);
     }
@@ -78,7 +79,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             var listed = Rows.Where(row => row.Section == section).ToList();
             var (_, text) = await Send(listed.Single(row => row.Route.EndsWith("access.json", StringComparison.Ordinal)), "ops", _names);
             var routes = JsonNode.Parse(text)!.AsArray().Select(one => "/" + ((string)one!["route"]!).TrimStart('/'));
-            var missing = routes.Where(route => !FallbackOrAsset().IsMatch(route) && !listed.Exists(row => row.Route.EndsWith('*')
+            var missing = routes.Where(route => !FallbackOrAsset().IsMatch(route) && !listed.Exists(row => row.IsPrefix
                     ? route.StartsWith(row.Route[..^2], StringComparison.Ordinal)
                     : Parameter().Replace(row.Route, "/_") == Parameter().Replace(route.Split("/{**")[0], "/_")))
                 .Concat(Enum.GetNames(calls).Skip(1).Select(JsonNamingPolicy.SnakeCaseUpper.ConvertName)
@@ -166,7 +167,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             .Select(async path => (await _teams.Send("ops", "GET", path)).Text));
 
     // A page repeats the name in its address.
-    private static bool Reveals(RightsRow row, string text) => !row.Route.EndsWith('*') && row.Request != "GET_METRICS"
+    private static bool Reveals(RightsRow row, string text) => !row.IsPrefix && row.Request != "GET_METRICS"
         && Regex.IsMatch(text, $@"\b(classified|shop|{TeamCluster.ShopUser}{(NamesWork(row) ? "" : "|orders")})(\b|_)");
 
     private static bool NamesWork(RightsRow row) => row.Route.Split('/').Intersect(["APP", "JOB", "TASK"]).Any();

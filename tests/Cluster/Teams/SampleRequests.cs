@@ -17,7 +17,8 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
 
     public HttpRequestMessage For(RightsRow row, string origin, string? caller)
     {
-        var request = new HttpRequestMessage(new(row.Method), origin.TrimEnd('/') + Fill(row.Route.TrimEnd('*') + QueryOf(row), caller));
+        var route = row.IsPrefix ? row.Route.TrimEnd('*') : row.Route;
+        var request = new HttpRequestMessage(new(row.Method), origin.TrimEnd('/') + Fill(route + QueryOf(row), caller));
         var part = Fill(BodyOf(row.Request), caller);
         var body = !row.IsCall ? part
             : $"{{\"type\":\"{row.Request}\"{(part == "" ? "" : $",\"{row.Request.ToLowerInvariant()}\":{part}")}}}";
@@ -88,6 +89,7 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
         "POST /v2/groups" => $"{{'id':'GROUP-new','apps':[{TeamCluster.Work("shop", "'id':'a','instances':0")}]}}",
         "PUT /v2/groups/GROUP" => "{'apps':[]}",
         "POST /v2/jobs" => TeamCluster.Work("shop", "'id':'JOB-new'"),
+        "PUT /v2/jobs" => TeamCluster.Work("shop", "'id':'JOB','cmd':'true','cron':'0 0 29 2 *'"),
         "PUT /v2/jobs/JOB" => TeamCluster.Work("shop", "'cmd':'true','cron':'0 0 29 2 *'"),
         "KILL_CONTAINER" => "{'container_id':{'value':'VICTIM'}}",
         "LAUNCH_NESTED_CONTAINER_SESSION" => $"{{{Session},'command':{{'value':'true'}}}}",

@@ -169,7 +169,8 @@ public sealed class SharingTests
     public void A_limit_counts_bytes_and_names_its_field(string json, int limit, string path)
     {
         Assert.Null(Check(new('a', limit)));
-        Assert.Equal((path, true), Check(new string('a', limit - 1) + "é") is var (at, error) ? (at, error.Contains($"{limit}")) : default);
+        var refusal = Check(new string('a', limit - 1) + "é");
+        Assert.Equal((path, true), refusal is var (at, error) ? (at, error.Contains($"{limit}")) : default);
 
         (string, string)? Check(string text) =>
             DefinitionLimits.Check(JsonNode.Parse(json.Replace('\'', '"').Replace("X", text, StringComparison.Ordinal)));
