@@ -4,7 +4,8 @@
 #   deploy/secrets.sh && docker compose up --build --detach
 #   docker compose exec silo1 mesos state
 #
-# Nobody authenticates (--insecure): the network of this file has nobody else in it, and its ports are those of this machine alone. Beyond a trial: docs/security.md.
+# Nobody authenticates (--insecure): the network of this file has nobody else in it, and its ports are those of this machine alone. Beyond
+# a trial: docs/operating/security.md.
 #
 # http://127.0.0.1:5050 (and 5150, 5250) is the cluster, http://127.0.0.1:9090 Prometheus, http://127.0.0.1:3000 Grafana: user admin, its
 # password in deploy/secrets/grafana_password. Valid for Compose v1 (1.29) and v2.

@@ -5,7 +5,10 @@ using Orleans.Storage;
 
 namespace MesosOrleans.Silo.Membership;
 
-/// <summary>Several silos, one cluster: who is a member, and the grain storage that they share. The numbers are explained in docs/high-availability.md.</summary>
+/// <summary>
+/// Several silos, one cluster: who is a member, and the grain storage that they share. The numbers are explained in
+/// docs/operating/high-availability.md.
+/// </summary>
 internal static class MembershipHosting
 {
     private const string Invariant = "Npgsql";

@@ -7,7 +7,10 @@ namespace MesosOrleans.Silo.Memory;
 /// With <see cref="LowersPriority"/>, on Linux, the threads that collect old garbage in the background give way to the others.
 /// A server has up to one of them for each processor, and as equals they take half of the machine while they work.
 /// </summary>
-/// <remarks>They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of its own (docs/performance.md).</remarks>
+/// <remarks>
+/// They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of
+/// its own (docs/reference/performance.md).
+/// </remarks>
 internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
 {
     /// <summary>What .NET calls those threads.</summary>
@@ -17,7 +20,10 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     private readonly OldGarbagePace _oldPace = new();
     private int _fullCollections;
 
-    /// <summary>Once a collection leaves so many bytes the heap is large, and they give way, for good. With a small heap on a busy machine that made the silo stand still for longer (docs/performance.md).</summary>
+    /// <summary>
+    /// Once a collection leaves so many bytes the heap is large, and they give way, for good. With a small heap on a busy machine that
+    /// made the silo stand still for longer (docs/reference/performance.md).
+    /// </summary>
     public long LargeHeap { get; init; } = 256 << 20;
 
     /// <summary>Off by default: on a busy machine, a starved collector thread can prolong a pause of the whole silo.</summary>

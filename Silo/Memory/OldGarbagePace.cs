@@ -21,7 +21,7 @@ internal readonly record struct OldHeap(long Number, long Used, long Gaps);
 
 /// <summary>
 /// When old garbage is collected before .NET would, so that a silo's memory stays flat: once it is a fifth of what is in use. .NET can be told that too, but then marks a heap that grows, or a large and busy one,
-/// without a break; here the larger it is, the longer the rest between two collections (docs/performance.md, "Which collector").
+/// without a break; here the larger it is, the longer the rest between two collections (docs/reference/performance.md, "Which collector").
 /// </summary>
 internal sealed class OldGarbagePace
 {

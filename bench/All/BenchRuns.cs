@@ -1,6 +1,6 @@
 namespace MesosOrleans.Bench.All;
 
-/// <summary>What <c>mesos bench all</c> runs, and what is aimed at: docs/performance.md says why.</summary>
+/// <summary>What <c>mesos bench all</c> runs, and what is aimed at: docs/reference/performance.md says why.</summary>
 internal static class BenchRuns
 {
     private const string Hundred = "tasks --agents=100 --in-flight=2560";

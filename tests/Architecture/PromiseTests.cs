@@ -22,7 +22,7 @@ public sealed partial class PromiseTests
     [Fact]
     public void Every_invariant_of_the_design_has_an_ordinary_test_with_real_processes()
     {
-        var section = File.ReadAllText(Path.Combine(Repository.Root, "docs/design.md")).Split("\n## ")
+        var section = File.ReadAllText(Path.Combine(Repository.Root, "docs/internals/design.md")).Split("\n## ")
             .Single(text => text.StartsWith("2. Invariants", StringComparison.Ordinal));
         var invariants = ItemNumber().Matches(section).Select(match => match.Value).ToList();
 

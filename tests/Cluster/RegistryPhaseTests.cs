@@ -3,7 +3,10 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Cluster;
 
-/// <summary>The phases in which a cluster comes to rely on its registry (docs/upgrading.md): what becomes of a slave that comes back and is not in it.</summary>
+/// <summary>
+/// The phases in which a cluster comes to rely on its registry (docs/operating/upgrading.md): what becomes of a slave that comes back and
+/// is not in it.
+/// </summary>
 public sealed class RegistryPhaseTests
 {
     [Theory]

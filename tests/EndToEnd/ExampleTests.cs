@@ -22,7 +22,7 @@ public sealed class ExampleTests(LocalCluster cluster)
         var root = Repository.Root;
         var code = File.ReadAllText(Path.Combine(root, "examples", example, "Program.cs"));
 
-        Assert.Contains(code, File.ReadAllText(Path.Combine(root, "docs", page)), StringComparison.Ordinal);
+        Assert.Contains(code, File.ReadAllText(Path.Combine(root, "docs/frameworks", page)), StringComparison.Ordinal);
         Assert.True(code.Split('\n').Length - 1 <= 40, "the example has more than 40 lines");
     }
 }

@@ -11,7 +11,7 @@ public sealed record DocsBlock(string Page, int Line, string Text, string? NotRu
 public static class DocsPages
 {
     /// <summary>Its commands need a failure to repair, so it has tests of its own.</summary>
-    public const string Runbook = "docs/runbook.md";
+    public const string Runbook = "docs/operating/runbook.md";
 
     private const string Fence = "```", Shell = Fence + "sh", Mark = Shell + " not run: ";
 
@@ -19,7 +19,8 @@ public static class DocsPages
     /// <exception cref="FormatException">A block has another mark than is known here.</exception>
     public static IReadOnlyList<DocsBlock> Blocks(string root)
     {
-        var pages = Directory.GetFiles(Path.Combine(root, "docs"), "*.md").Order(StringComparer.Ordinal).Prepend(Path.Combine(root, "README.md"));
+        var pages = Directory.GetFiles(Path.Combine(root, "docs"), "*.md", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal).Prepend(Path.Combine(root, "README.md"));
         return [.. pages.SelectMany(path => BlocksOf(Path.GetRelativePath(root, path), File.ReadAllLines(path)))];
     }
 

@@ -4,7 +4,9 @@ using MesosOrleans.Authentication;
 
 namespace MesosOrleans.Tests.Support;
 
-/// <summary>The two teams of <c>docs/security.md</c> on a silo and an agent, each with a heap of at most 1 GiB. It needs root.</summary>
+/// <summary>
+/// The two teams of <c>docs/operating/security.md</c> on a silo and an agent, each with a heap of at most 1 GiB. It needs root.
+/// </summary>
 public sealed class TeamCluster : IAsyncDisposable
 {
     /// <summary>Every Linux has these users.</summary>
@@ -19,7 +21,7 @@ public sealed class TeamCluster : IAsyncDisposable
     public Task<string> AgentUrl => Cluster.Agents[0].Line("agent ready: ");
 
     public static JsonObject DocumentedAcls => JsonNode.Parse(
-        File.ReadAllText(Path.Combine(Repository.Root, "docs/security.md")).Split("```json")[1].Split("```")[0]
+        File.ReadAllText(Path.Combine(Repository.Root, "docs/operating/security.md")).Split("```json")[1].Split("```")[0]
             .Replace("svc-shop", ShopUser, StringComparison.Ordinal).Replace("svc-ads", AdsUser, StringComparison.Ordinal),
         documentOptions: new() { CommentHandling = JsonCommentHandling.Skip })!.AsObject();
 

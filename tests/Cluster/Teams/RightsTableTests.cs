@@ -8,7 +8,9 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Cluster.Teams;
 
-/// <summary>Walks <c>docs/rights.md</c> as six callers, under the ACL examples of the manual and of both releases (invariant 12).</summary>
+/// <summary>
+/// Walks <c>docs/operating/rights.md</c> as six callers, under the ACL examples of the manual and of both releases (invariant 12).
+/// </summary>
 public sealed partial class RightsTableTests : IAsyncDisposable
 {
     private const string Volume = "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}";
@@ -84,7 +86,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
                     : Parameter().Replace(row.Route, "/_") == Parameter().Replace(route.Split("/{**")[0], "/_")))
                 .Concat(Enum.GetNames(calls).Skip(1).Select(JsonNamingPolicy.SnakeCaseUpper.ConvertName)
                     .Except(listed.Select(row => row.Request)));
-            _faults.AddRange(missing.Select(request => $"docs/rights.md lacks {section} {request}"));
+            _faults.AddRange(missing.Select(request => $"docs/operating/rights.md lacks {section} {request}"));
         }
     }
 

@@ -27,7 +27,7 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
         Assert.Equal("ELFELFELFELF", await Run(
             "cd unpacked; head -qc4 Cli/mesos AgentHost/*/mesos-{launcher,executor} libexec/mesos-external-containerizer | tr -dc A-Z"));
         Assert.Contains("MESOS_MASTER=", await Run("cat root/etc/mesos-orleans/agent"), StringComparison.Ordinal);
-        Assert.Equal("# Getting started", await Run("head -1 unpacked/docs/getting-started.md"));
+        Assert.Equal("# Getting started", await Run("head -1 unpacked/docs/getting-started/tutorial.md"));
         Assert.Matches(@"^unpacked/Silo/runtimes/linux-\S+$", await Run("ls -d unpacked/*/runtimes/*"));
         await RunsAService(Mesos);
     }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
-/// <summary>Upgrades a working cluster from each released commit to this build, as <c>docs/upgrading.md</c> describes.</summary>
+/// <summary>Upgrades a working cluster from each released commit to this build, as <c>docs/operating/upgrading.md</c> describes.</summary>
 [Collection(CompilingTests.Name)]
 public sealed class RollingUpgradeTests
 {

@@ -45,7 +45,8 @@ public sealed partial class DocsTests
     private static readonly string[] Booted = ["bash", Path.Combine(Repository.Root, "tests/EndToEnd/Docs/booted.sh")];
 
     /// <summary>Most pages need a cluster of their own, so only those that a newcomer reads first are in the ordinary run.</summary>
-    private static readonly string[] FirstPages = ["README.md", "docs/getting-started.md", "docs/services.md", "docs/jobs.md"];
+    private static readonly string[] FirstPages =
+        ["README.md", "docs/getting-started/tutorial.md", "docs/services/services.md", "docs/services/jobs.md"];
 
     public static TheoryData<string> Pages(bool first) => [.. DocsPages.Blocks(Repository.Root)
         .Where(block => block.NotRun is null && block.Page != DocsPages.Runbook).Select(block => block.Page).Distinct()

@@ -4,7 +4,9 @@ using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
-/// <summary>The service scheduler of a simulated cluster, its users, and the checks of the rules in <c>docs/architecture.md</c>.</summary>
+/// <summary>
+/// The service scheduler of a simulated cluster, its users, and the checks of the rules in <c>docs/internals/architecture.md</c>.
+/// </summary>
 internal sealed class SimulatedServices : IServiceAccess
 {
     private readonly SimulatedCluster _cluster;

@@ -17,7 +17,7 @@ public sealed class GrainMethodTests
 
     internal static IEnumerable<MethodInfo> Methods => Interfaces.SelectMany(type => type.GetMethods());
 
-    /// <summary>The list in docs/security.md: a new method stands in it before it is merged, with who may call it.</summary>
+    /// <summary>The list in docs/operating/security.md: a new method stands in it before it is merged, with who may call it.</summary>
     [Fact]
     public void The_page_says_of_every_method_who_may_call_it()
     {
@@ -62,5 +62,6 @@ public sealed class GrainMethodTests
         Assert.Equal(DoorVerdict.Closed, Door.Judge(new AuthenticationSettings(frameworks, slaves), null, "ada", "ada"));
     }
 
-    private static string PathOfPage([CallerFilePath] string test = "") => Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/security.md");
+    private static string PathOfPage([CallerFilePath] string test = "") =>
+        Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/operating/security.md");
 }

@@ -7,7 +7,10 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Flags;
 
-/// <summary><c>docs/flags.md</c> says what the programs know: its last section is made of their flags, and what it calls the same is there with the same default.</summary>
+/// <summary>
+/// <c>docs/reference/flags.md</c> says what the programs know: its last section is made of their flags, and what it calls the same is
+/// there with the same default.
+/// </summary>
 public sealed partial class FlagsPageTests
 {
     private const string Generated = "As the programs know them; a test keeps this list true.\n\n";
@@ -69,7 +72,8 @@ public sealed partial class FlagsPageTests
     private static FlagSet Own() => LocalFlags.Set.Without(
         [.. SiloFlags.Set.Flags.Concat(AgentFlags.Set.Flags).Select(flag => flag.Name).Except(["port", "work_dir", "help", "version"])]);
 
-    private static string PathOfPage([CallerFilePath] string test = "") => Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/flags.md");
+    private static string PathOfPage([CallerFilePath] string test = "") =>
+        Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/reference/flags.md");
 
     [GeneratedRegex(@"^\| `--(\w+)` \| (.*?) \| (.*) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();

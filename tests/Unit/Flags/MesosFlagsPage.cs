@@ -2,7 +2,7 @@ using MesosOrleans.Flags;
 
 namespace MesosOrleans.Tests.Unit.Flags;
 
-/// <summary>Renders the tables of Mesos's flags and isolators for <c>docs/flags.md</c>.</summary>
+/// <summary>Renders the tables of Mesos's flags and isolators for <c>docs/reference/flags.md</c>.</summary>
 internal static class MesosFlagsPage
 {
     public static string Render() => $"""
@@ -27,7 +27,7 @@ internal static class MesosFlagsPage
 
         ### Isolators
 
-        `--isolation` takes these names besides [our own](isolation.md).
+        `--isolation` takes these names besides [our own](../running/isolation.md).
 
         | Names | Class | Selects | Note |
         | --- | --- | --- | --- |

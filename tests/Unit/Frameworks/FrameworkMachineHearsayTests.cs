@@ -8,7 +8,8 @@ using Xunit;
 namespace MesosOrleans.Tests.Unit.Frameworks;
 
 /// <summary>
-/// A slave speaks as it was long ago: its silo stood still, and the framework's former activation, which knew better, is gone (docs/architecture.md, "When an activation outlives its replacement").
+/// A slave speaks as it was long ago: its silo stood still, and the framework's former activation, which knew better, is gone
+/// (docs/internals/architecture.md, "When an activation outlives its replacement").
 /// </summary>
 [Trait("Invariant", "5 no lost word")]
 public sealed class FrameworkMachineHearsayTests

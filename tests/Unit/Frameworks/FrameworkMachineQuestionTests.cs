@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Frameworks;
 
-/// <summary>The rows of the tables of answers in <c>docs/scheduler.md</c>, one test each: reconciliation and kills.</summary>
+/// <summary>The rows of the tables of answers in <c>docs/frameworks/scheduler.md</c>, one test each: reconciliation and kills.</summary>
 [Trait("Invariant", "7 no silent loss of input")]
 public sealed class FrameworkMachineQuestionTests
 {

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Metrics;
 
-/// <summary>docs/metrics.md is made from the instruments: UPDATE_GOLDEN=1 writes it anew.</summary>
+/// <summary>docs/reference/metrics.md is made from the instruments: UPDATE_GOLDEN=1 writes it anew.</summary>
 public sealed class MetricsDocumentTests
 {
     private const string Begin = "<!-- made from the instruments by MetricsDocumentTests -->";
@@ -44,7 +44,8 @@ public sealed class MetricsDocumentTests
     [Fact]
     public void Every_instrument_says_what_it_is() => Assert.All(Silo().Concat(Agent()), instrument => Assert.False(string.IsNullOrEmpty(instrument.Description), instrument.Name));
 
-    private static string Document([CallerFilePath] string test = "") => System.IO.Path.GetFullPath("../../../docs/metrics.md", System.IO.Path.GetDirectoryName(test)!);
+    private static string Document([CallerFilePath] string test = "") =>
+        System.IO.Path.GetFullPath("../../../docs/reference/metrics.md", System.IO.Path.GetDirectoryName(test)!);
 
     private static string Tables()
     {

@@ -3,7 +3,8 @@ using static MesosOrleans.Flags.MesosPrograms;
 namespace MesosOrleans.Flags;
 
 /// <summary>
-/// Every flag of Mesos 1.11's master and agent, and what happens when it is given. The parser and <c>docs/flags.md</c> follow this table.
+/// Every flag of Mesos 1.11's master and agent, and what happens when it is given. The parser and <c>docs/reference/flags.md</c> follow
+/// this table.
 /// A flag that the program defines is honoured, whatever its row says.
 /// </summary>
 /// <remarks>A list has blanks between names. <c>new|old</c> gives both names of a flag, and <c>?</c> marks a boolean.</remarks>
