@@ -21,25 +21,46 @@ mesos_need() {
 
 mesos_need_for_lint() { mesos_need "command -v shellcheck" "which checks the shell scripts" shellcheck; }
 
+# mesos_need_python_linters FOLDER: puts ruff and mypy on the PATH. Debian 12 has no ruff, so both come from conda-forge.
+mesos_need_python_linters() {
+    local ruff=0.16 mypy=2.3
+    local folder="$1/ruff-$ruff-mypy-$mypy"
+    if [ ! -x "$folder/bin/mypy" ] && command -v micromamba > /dev/null; then
+        timeout 600 micromamba create -y -q -p "$folder" -c conda-forge "ruff=$ruff" "mypy=$mypy" < /dev/null > /dev/null
+    fi
+    PATH="$folder/bin:$PATH"
+    hash ruff mypy 2> /dev/null || { echo "lint: install ruff $ruff and mypy $mypy, or micromamba, which fetches them" >&2; return 1; }
+}
+
+# mesos_need_javascript_linter FOLDER: puts oxlint on the PATH.
+mesos_need_javascript_linter() {
+    local package=oxlint@1.100.0
+    PATH="$1/$package/node_modules/.bin:$PATH"
+    [ ! -x "$1/$package/node_modules/.bin/oxlint" ] || return 0
+    mesos_need "command -v npm" "which fetches the JavaScript linter" npm
+    timeout 300 npm install --prefix "$1/$package" --ignore-scripts --no-audit --no-fund "$package" < /dev/null > /dev/null \
+        || { echo "lint: npm could not install $package; check the network and the version of Node.js" >&2; return 1; }
+}
+
 mesos_need_for_tests() {
     mesos_need "command -v cc || command -v clang" "which links the native launcher" gcc libc6-dev zlib1g-dev
     mesos_need "ls -d /usr/lib/postgresql/*/bin/initdb /usr/pgsql*/bin/initdb || command -v initdb" \
-        "of which the tests start servers of their own" postgresql
+        "which runs the tests' databases" postgresql
     mesos_need "test -x /usr/sbin/pgbouncer || command -v pgbouncer" "which the tests put in front of PostgreSQL" pgbouncer
     mesos_need "test -e /usr/share/java/zookeeper.jar" "in which silos announce themselves" zookeeper
     mesos_need "command -v ip" "which makes the network namespaces of the tests" iproute2
     mesos_need "test -x /lib/systemd/systemd" "which starts the silo of a test" systemd
-    mesos_need "command -v python3" "which runs an executor that is not ours" python3
-    mesos_need "command -v node" "which runs another one" nodejs
+    mesos_need "command -v python3" "which runs the Python test executor" python3
+    mesos_need "command -v node" "which runs the JavaScript test executor" nodejs
     mesos_need "command -v dockerd && command -v runc" "which run the containers of the tests" docker.io runc
     mesos_need "command -v skopeo && command -v docker-registry" "which pull and serve images" skopeo docker-registry
-    mesos_need "command -v crun" "which runs them too" crun
+    mesos_need "command -v crun" "which is the second OCI runtime under test" crun
     mesos_need "command -v prometheus && command -v promtool" "which answers the queries of the dashboards" prometheus
     mesos_need "command -v zsh && command -v fish" "whose completion is tested" zsh fish
     mesos_need "command -v docker-compose" "which reads docker-compose.yml" docker-compose
     mesos_need_compose_2 "$MESOS_ROOT/artifacts/compose-2"
-    mesos_need "test -x /usr/bin/chromium" "which looks at the web UI" chromium
-    mesos_need "ls /usr/lib/*/faketime/libfaketimeMT.so.1" "with which a silo's clock is slow" libfaketime
+    mesos_need "test -x /usr/bin/chromium" "which tests the web UI" chromium
+    mesos_need "ls /usr/lib/*/faketime/libfaketimeMT.so.1" "which slows a silo's clock" libfaketime
     mesos_need "command -v zip && command -v unzip && command -v bzip2 && command -v xz && command -v zstd" \
         "with which the fetcher is compared" zip unzip bzip2 xz-utils zstd
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
@@ -77,8 +98,8 @@ mesos_need_for_long_tests() {
     mesos_need_traefik "$MESOS_ROOT/artifacts/traefik"
     mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
     [ "$(uname -m)" = x86_64 ] || return 0
-    mesos_need "command -v qemu-system-x86_64" "which is the machine of that kernel" qemu-system-x86
-    mesos_need "command -v cpio" "which packs what that kernel starts from" cpio
+    mesos_need "command -v qemu-system-x86_64" "which boots a kernel with cgroups v2" qemu-system-x86
+    mesos_need "command -v cpio" "which builds the test kernel's initramfs" cpio
     mesos_need_guest_kernel "$MESOS_ROOT/artifacts/guest"
 }
 
