@@ -95,7 +95,7 @@ mesos_build() {
     (
         # Two builds at once would write the same files. Where there is no flock, they are hoped not to come together.
         if command -v flock > /dev/null; then
-            flock -n 9 || { mesos_say "another build is at work, waiting for it"; flock 9; }
+            flock -n 9 || { mesos_say "waiting for another build to finish"; flock 9; }
         fi
         if mesos_is_current "$stamp"; then
             exit 0
@@ -107,7 +107,7 @@ mesos_build() {
         if ! mesos_compile "$MESOS_ROOT/deploy/${level/ahead/tools}.slnf" -p:RunAnalyzers=false -p:QuickBuild="$quick" 2>&1 \
             | tee "$log" | mesos_show_steps; then
             grep -E 'error|warning' "$log" | sort -u | head -30 >&2 || tail -30 "$log" >&2
-            mesos_say "the build failed; all of it is in $log"
+            mesos_say "the build failed; the full output is in $log"
             exit 1
         fi
         if [ "$level" = ahead ] && ! mesos_compile_ahead >> "$log"; then

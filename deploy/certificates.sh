@@ -20,7 +20,7 @@ case "$kind" in
     *) usage ;;
 esac
 case "$name" in
-    ca|*/*|"") echo "certificates: '$name' is no name for a certificate" >&2; exit 2 ;;
+    ca|*/*|"") echo "certificates: '$name' is not a valid NAME; choose one without a slash, other than 'ca'" >&2; exit 2 ;;
 esac
 command -v openssl > /dev/null || { echo "certificates: openssl is missing" >&2; exit 1; }
 
@@ -31,7 +31,7 @@ if [ ! -e "$ca.key" ]; then
         -addext "basicConstraints=critical,CA:TRUE,pathlen:0" -addext "keyUsage=critical,keyCertSign,cRLSign" \
         -keyout "$ca.key" -out "$ca.crt" 2> /dev/null
 fi
-[ ! -e "$out.key" ] || { echo "certificates: $out.key is there already; remove it to make another one" >&2; exit 1; }
+[ ! -e "$out.key" ] || { echo "certificates: $out.key already exists; remove it to make another one" >&2; exit 1; }
 
 usage="clientAuth" names=""
 [ "$kind" = client ] || usage="serverAuth,clientAuth"
@@ -52,4 +52,4 @@ openssl x509 -req -in "$request" -CA "$ca.crt" -CAkey "$ca.key" -CAcreateserial 
 )
 mv "$out.key.next" "$out.key"
 chmod 644 "$ca.crt" "$out.crt"
-echo "$out.crt and $out.key, of kind $kind; its authority is $ca.crt"
+echo "Created the $kind certificate $out.crt and its key $out.key, signed by $ca.crt"

@@ -18,7 +18,7 @@ done
 
 release="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 if [ ! -f "$release/VERSION" ]; then
-    echo "install: this is no release; make one with deploy/release.sh, and call its install.sh" >&2
+    echo "install: this folder is not a release; build one with deploy/release.sh, and run its install.sh" >&2
     exit 1
 fi
 if [ -z "$root" ]; then

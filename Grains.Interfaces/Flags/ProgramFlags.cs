@@ -114,7 +114,7 @@ public static class ProgramFlags
     private static string Unknown(string path, string stranger, IEnumerable<FlagSet> sets)
     {
         var near = NearestName.Find(Flag.KeyOf(stranger), sets.SelectMany(set => set.Flags).Select(flag => flag.Key).Distinct());
-        return $"{path}: Mesos:{stranger} is no flag" + (near is null ? "" : $"; did you mean {near}?");
+        return $"{path}: Mesos:{stranger} is not a flag" + (near is null ? "" : $"; did you mean {near}?");
     }
 
     private static int Refuse(string program, string problem, TextWriter errors)

@@ -11,7 +11,7 @@ namespace MesosOrleans.Silo.Web;
 /// <summary>Asks a task's agent for what the masters do not know. A failure is an <see cref="IOException"/> that says why.</summary>
 internal sealed partial class AgentTasks(HttpClient http, string scheme, AgentPasses passes)
 {
-    private readonly AgentHttpClient _agents = new(http, scheme, "the agent does not know this task, or its version cannot tell");
+    private readonly AgentHttpClient _agents = new(http, scheme, "the agent does not know this task, or is too old to report it");
 
     /// <summary>The command as one would type it. Empty if the image's own command runs.</summary>
     public async Task<string> Command(SlaveInfo slave, string? reader, TaskSummary task, CancellationToken cancelled)

@@ -18,7 +18,7 @@ internal sealed partial class ClusterActions(IGrainFactory grains, IDialogServic
 
     /// <summary>Ends a task, as <c>mesos kill</c> does.</summary>
     public Task Kill(TaskSummary task) => Do(
-        "Kill this task?", $"Task {task.TaskId} is ended; its framework hears of it as of any other end, and may start another one.", "Kill the task",
+        "Kill this task?", $"Task {task.TaskId} will be killed. Its framework may start a replacement.", "Kill the task",
         $"Task {task.TaskId}", () => grains.Framework(task.FrameworkId).KillTask(task.TaskId, viewer.Principal));
 
     /// <summary>Ends a framework with all its tasks.</summary>
@@ -39,11 +39,11 @@ internal sealed partial class ClusterActions(IGrainFactory grains, IDialogServic
             LogActs(log, viewer.Principal ?? "(nobody)", yes, subject);
             if (await act())
             {
-                messages.Add($"{subject} is told to end.", Severity.Success);
+                messages.Add($"{subject} is stopping.", Severity.Success);
             }
             else
             {
-                messages.Add($"{subject} had ended before.", Severity.Info);
+                messages.Add($"{subject} has already ended.", Severity.Info);
             }
         }
         catch (NotAuthorizedException refused)
@@ -53,7 +53,7 @@ internal sealed partial class ClusterActions(IGrainFactory grains, IDialogServic
         catch (Exception e)
         {
             LogFailed(log, yes, subject, e);
-            messages.Add($"{subject}: it is not known whether it was told to end: {e.Message} Look at it again in a moment.", Severity.Error);
+            messages.Add($"{subject}: the outcome is unknown. {e.Message} Check its state before you retry.", Severity.Error);
         }
     }
 

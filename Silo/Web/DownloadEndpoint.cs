@@ -37,7 +37,8 @@ internal static class DownloadEndpoint
 
         if (model.Slave(row.Task.SlaveId.Value) is not { } slave)
         {
-            return TypedResults.Text($"Slave {row.Task.SlaveId} is gone from the cluster, and what its tasks wrote with it.\n", statusCode: StatusCodes.Status404NotFound);
+            return TypedResults.Text($"Agent {row.Task.SlaveId} has left the cluster, so its files are unavailable.\n",
+                statusCode: StatusCodes.Status404NotFound);
         }
 
         try

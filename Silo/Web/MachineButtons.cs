@@ -23,7 +23,7 @@ internal sealed partial class MachineButtons(
         reason => grains.Machines().Drain(new() { Machines = [machine], Reason = reason }, By));
 
     public Task Undrain(string machine) => Ask(
-        "Undrain", machine, AclAction.ReactivateAgents, "The machine is offered again. A drain, roll or repair lets go of it.",
+        "Undrain", machine, AclAction.ReactivateAgents, "The machine is offered again. This cancels its drain, roll or repair.",
         reason => grains.Machines().Undrain(new() { Machines = [machine], Reason = reason }, By));
 
     private bool May(AclAction action) =>

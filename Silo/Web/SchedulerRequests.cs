@@ -42,7 +42,7 @@ internal sealed partial class SchedulerRequests(IDialogService dialogs, ISnackba
         catch (Exception e)
         {
             LogFailed(log, what, e);
-            Report(what, $"the outcome is unknown, so look before you repeat it. {e.Message}");
+            Report(what, $"the outcome is unknown, so check before you retry. {e.Message}");
         }
     }
 

@@ -35,7 +35,8 @@ public sealed class LargeClusterTests(WatchedCluster watched, ITestOutputHelper 
         await window.Go("/ui");
         foreach (var (page, title, words) in new[]
                  {
-                     ("", "Overview", "50 connected"), ("/frameworks", "Frameworks", "held"), ("/slaves", "Slaves", "emulated-1"), ("/tasks", "Tasks", "held-"),
+                     ("", "Overview", "50 connected"), ("/frameworks", "Frameworks", "held"),
+                     ("/slaves", "Agents", "emulated-1"), ("/tasks", "Tasks", "held-"),
                      ("/offers", "Offers", "Nothing is on offer."), ("/roles", "Roles", "weight 2"), ("/registry", "Registry", "50"), ("/silos", "Silos", "leads"),
                  })
         {

@@ -53,7 +53,7 @@ public sealed class MachinesPageTests(WatchedCluster watched)
             await other.Picture("machines-drained-phone-dark");
         }
 
-        await ops.Turn("/ui/slaves", "Slaves");
+        await ops.Turn("/ui/slaves", "Agents");
         await ops.Reads("Sick");
         await ops.Picture("slaves-drained");
         await ops.Page.GetByRole(AriaRole.Link, new() { Name = "Drained" }).ClickAsync();

@@ -14,12 +14,12 @@ public sealed class PageTests(WatchedCluster watched)
     /// <summary>Addresses, titles, what is read there in the cluster with tasks, and in the empty one.</summary>
     public static TheoryData<string, string, string, string> Pages => new()
     {
-        { "", "Overview", "1 connected", "This cluster has no slaves yet" },
+        { "", "Overview", "1 connected", "This cluster has no agents yet" },
         { "/services", "Services", "No services yet.", "mesos service run" },
         { "/deployments", "Deployments", "No recent deployments.", "No recent deployments." },
         { "/jobs", "Jobs", "No jobs yet.", "mesos job run" },
         { "/frameworks", "Frameworks", "shop", "No frameworks yet." },
-        { "/slaves", "Slaves", "Connected", "No slaves yet." },
+        { "/slaves", "Agents", "Connected", "No agents yet." },
         { "/machines", "Machines", "localhost", "No machines yet." },
         { "/tasks", "Tasks", "web-2", "No tasks yet." },
         { "/offers", "Offers", "localhost", "Nothing is on offer." },
@@ -102,12 +102,12 @@ public sealed class PageTests(WatchedCluster watched)
 
     [Theory]
     [InlineData("/ui/nowhere", "There is no such page", "Nothing is at this address")]
-    [InlineData("/ui/tasks/F/no-such", "Task", "The masters know no task no-such of framework F")]
-    [InlineData("/ui/frameworks/F", "Framework", "The masters know no framework F")]
+    [InlineData("/ui/tasks/F/no-such", "Task", "Task no-such of framework F was not found")]
+    [InlineData("/ui/frameworks/F", "Framework", "Framework F was not found")]
     [InlineData("/ui/services/a/b.c", "/a/b.c", "There is no service /a/b.c")]
     [InlineData("/ui/deployments/D", "Deployment", "There is no recent deployment D")]
     [InlineData("/ui/jobs/j", "j", "There is no job j")]
-    [InlineData("/ui/slaves/S", "Slave", "No slave S is part of the cluster")]
+    [InlineData("/ui/slaves/S", "Agent", "Agent S was not found")]
     public async Task What_is_not_there_is_said(string page, string title, string words)
     {
         var window = await watched.Tour(watched.Full);

@@ -50,7 +50,7 @@ public sealed partial class TeamPageTests(WatchedCluster watched)
         await owner.ReadsInFile("hello");
         await owner.Button("Kill").ClickAsync();
         await owner.Button("Kill the task").ClickAsync();
-        await Window.Sees(owner.Page.GetByText("is told to end"));
+        await Window.Sees(owner.Page.GetByText("is stopping"));
     }
 
     private static async Task<(string Page, string Buttons)[]> StartWork(TeamCluster teams)

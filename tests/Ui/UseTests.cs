@@ -110,7 +110,7 @@ public sealed class UseTests(WatchedCluster watched)
     }
 
     [Theory]
-    [InlineData("..%2F..%2F..%2F..%2Fpasswd", "A path within the sandbox is expected")]
+    [InlineData("..%2F..%2F..%2F..%2Fpasswd", "Use a path within the sandbox")]
     [InlineData("no-such-file", "There is no such file or folder")]
     public async Task What_is_not_in_the_sandbox_is_not_shown(string path, string words)
     {
@@ -181,8 +181,8 @@ public sealed class UseTests(WatchedCluster watched)
         await window.Reads("1 connected");
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Menu" }).ClickAsync();
         await window.Picture("menu-phone");
-        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Slaves", Exact = true }).ClickAsync();
-        await Window.Sees(window.Page.GetByRole(AriaRole.Heading, new() { Name = "Slaves" }));
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Agents", Exact = true }).ClickAsync();
+        await Window.Sees(window.Page.GetByRole(AriaRole.Heading, new() { Name = "Agents" }));
     }
 
     [Fact]
@@ -190,7 +190,7 @@ public sealed class UseTests(WatchedCluster watched)
     {
         await using var window = await watched.Open(watched.Empty);
         await window.Go("/ui");
-        await window.Reads("This cluster has no slaves yet");
+        await window.Reads("This cluster has no agents yet");
         await watched.Empty.Silo.DisposeAsync();
         await Window.Sees(window.Page.GetByText("The connection to this silo is lost"));
         await window.Picture("silo-lost");
@@ -199,7 +199,7 @@ public sealed class UseTests(WatchedCluster watched)
 
         await Window.SeesNo(window.Page.GetByText("The connection to this silo is lost").And(window.Page.Locator(":visible")));
         await window.Live();
-        await window.Reads("This cluster has no slaves yet");
+        await window.Reads("This cluster has no agents yet");
     }
 
     [Fact, Trait("Category", "Long")]
@@ -223,6 +223,6 @@ public sealed class UseTests(WatchedCluster watched)
 
         await other.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         await window.Live();
-        await window.Reads("This cluster has no slaves yet");
+        await window.Reads("This cluster has no agents yet");
     }
 }

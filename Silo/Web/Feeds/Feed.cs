@@ -153,7 +153,7 @@ internal abstract partial class Feed<T>(TimeProvider time, ILogger log) : IAsync
         }
     }
 
-    [LoggerMessage(4201, LogLevel.Warning, "What the web UI shows could not be read: {What}")]
+    [LoggerMessage(4201, LogLevel.Warning, "The web UI could not read its data: {What}")]
     private static partial void LogFailed(ILogger log, string what, Exception reason);
 
     private sealed class Watcher(Feed<T> feed, Action changed) : IDisposable

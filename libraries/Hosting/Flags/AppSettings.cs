@@ -26,7 +26,7 @@ public static class AppSettings
         }
         catch (InvalidOperationException problem)
         {
-            throw new FlagException($"{path}: it holds half of a surrogate pair, which is no text", problem);
+            throw new FlagException($"{path}: a string has half of a surrogate pair: correct its \\u escape", problem);
         }
     }
 
@@ -43,7 +43,7 @@ public static class AppSettings
             [] => ImmutableDictionary<string, string>.Empty,
             [{ Value.ValueKind: JsonValueKind.Object } section] => Texts(section.Value, path),
             [_] => throw new FlagException($"{path}: Mesos must be an object, for example \"Mesos\": {{ \"port\": 5050 }}"),
-            _ => throw new FlagException($"{path}: Mesos is there {sections.Count} times: keep one"),
+            _ => throw new FlagException($"{path}: Mesos appears {sections.Count} times: keep one"),
         };
     }
 
@@ -57,11 +57,11 @@ public static class AppSettings
                 JsonValueKind.String => setting.Value.GetString()!,
                 JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => setting.Value.GetRawText(),
                 _ => throw new FlagException(
-                    $"{path}: Mesos:{setting.Name} must be a text, a number, true or false, for example \"{setting.Name}\": \"…\""),
+                    $"{path}: Mesos:{setting.Name} must be a string, a number, true or false, for example \"{setting.Name}\": \"…\""),
             };
             if (!texts.TryAdd(setting.Name, text))
             {
-                throw new FlagException($"{path}: Mesos:{setting.Name} is there twice: keep one");
+                throw new FlagException($"{path}: Mesos:{setting.Name} appears twice: keep one");
             }
         }
 

@@ -70,13 +70,13 @@ internal sealed class CommandLine
     private int AddLetter(Flag flag, string arg, string? next) => (flag.IsBoolean, arg.Length) switch
     {
         (true, 2) => Add(flag, "true"),
-        (true, _) => throw new FlagException($"-{flag.Letter} takes no value: write '{arg}' as letters of their own, each after a dash"),
+        (true, _) => throw new FlagException($"-{flag.Letter} takes no value: write each letter of '{arg}' as a separate flag"),
         (false, 2) => AddFlag($"--{flag.Name}", next),
         (false, _) => Add(flag, arg[2..]),
     };
 
     private static string Denial(Flag flag, string? value) =>
-        !flag.IsBoolean ? throw new FlagException($"--no-{flag.Name} makes no sense: --{flag.Name} takes {flag.Expectation}")
+        !flag.IsBoolean ? throw new FlagException($"--no-{flag.Name} is invalid: --{flag.Name} takes {flag.Expectation}")
         : value is not null ? throw new FlagException($"--no-{flag.Name} takes no value: write --no-{flag.Name} or --{flag.Name}=false")
         : "false";
 

@@ -20,7 +20,7 @@ internal static class DockerFlags
 
     public static readonly Flag<string?> AllowedParameters = Flag.Optional("docker_allowed_parameters",
         FlagKinds.Word with { Placeholder = "NAMES" },
-        "Container options that tasks of every user may use, and not only root's, for example named-volume,log-driver.");
+        "Restricted container options that non-root tasks may use, for example named-volume,log-driver.");
 
     public static ImmutableArray<Flag> All { get; } = [Socket, Config, StopTimeout, RemoveDelay, AllowedParameters];
 }

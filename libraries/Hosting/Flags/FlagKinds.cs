@@ -25,8 +25,8 @@ public static class FlagKinds
     public static FlagKind<string> Text { get; } = new("TEXT", "a text, for example abc", text => text);
 
     /// <summary>A text that is not empty and not blank.</summary>
-    public static FlagKind<string> Word { get; } = new("TEXT", "a text that is not empty, for example abc", text =>
-        string.IsNullOrWhiteSpace(text) ? throw Bad(text, "a value", "a text that is not empty, for example abc") : text);
+    public static FlagKind<string> Word { get; } = new("TEXT", "non-empty text, for example abc", text =>
+        string.IsNullOrWhiteSpace(text) ? throw Bad(text, "a value", "non-empty text, for example abc") : text);
 
     /// <summary>A path of a file or directory, absolute or relative to the working directory. Nothing is looked up.</summary>
     public static FlagKind<string> Path { get; } = new("PATH", "a path, for example /var/lib/mesos", text =>
@@ -68,7 +68,7 @@ public static class FlagKinds
         var expectation = $"a whole number from {min} to {max}, for example {example}";
         return new FlagKind<int>("N", expectation, text =>
             int.TryParse(text, Signed, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
-                ? number : throw Bad(text, "a number that fits", expectation));
+                ? number : throw Bad(text, "a number in the allowed range", expectation));
     }
 
     /// <summary>A decimal number within bounds, without exponent.</summary>
@@ -80,7 +80,7 @@ public static class FlagKinds
         var expectation = string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max}, for example {example}");
         return new FlagKind<decimal>("NUMBER", expectation, text =>
             decimal.TryParse(text, SignedDecimal, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
-                ? number : throw Bad(text, "a number that fits", expectation));
+                ? number : throw Bad(text, "a number in the allowed range", expectation));
     }
 
     /// <summary>A duration within bounds; see <see cref="DurationText"/>.</summary>
@@ -114,7 +114,7 @@ public static class FlagKinds
     {
         var expectation = $"one of {string.Join(", ", words)}, for example {words[0]}";
         return new FlagKind<string>(string.Join('|', words), expectation, text =>
-            words.Contains(text) ? text : throw Bad(text, "a known word", expectation));
+            words.Contains(text) ? text : throw Bad(text, "an allowed value", expectation));
     }
 
     /// <summary>A comma-separated list of known words, at least one, none twice.</summary>

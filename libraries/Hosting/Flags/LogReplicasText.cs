@@ -34,18 +34,18 @@ public static class LogReplicasText
         var words = items.Select((item, i) => ReadOne(item, i + 1)).ToList();
         var places = words.ConvertAll(Place);
         return places.GroupBy(place => place).FirstOrDefault(place => place.Count() > 1) is { } twice
-            ? throw new FormatException($"{twice.Key} is named twice: each replica is a database of its own, on a server of its own")
+            ? throw new FormatException($"{twice.Key} is named twice: give each replica its own database and server")
             : [.. words.Select(one => one.ConnectionString)];
     }
 
     private static string ParseOne(string text)
     {
         if (text.Contains('=', StringComparison.Ordinal) || text.Contains("://", StringComparison.Ordinal))
-            return Parse(text) is [var one] ? one : throw new FormatException($"it names several: expected {ExpectedOne}");
+            return Parse(text) is [var one] ? one : throw new FormatException($"the value names several replicas: expected {ExpectedOne}");
 
         var slash = text.LastIndexOf('/');
         return slash > 0 && slash < text.Length - 1 && text.LastIndexOf(':', slash) is var colon and > 0 && ushort.TryParse(text.AsSpan(colon + 1, slash - colon - 1), out _)
-            ? text : throw new FormatException($"it is none: expected {ExpectedOne}");
+            ? text : throw new FormatException($"the value is not a replica: expected {ExpectedOne}");
     }
 
     private static DbConnectionStringBuilder ReadOne(string item, int number)

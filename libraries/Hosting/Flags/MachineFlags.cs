@@ -42,7 +42,7 @@ internal static class MachineFlags
         "Time that a machine must stay healthy after an action before it is offered again.", TimeSpan.Zero, Longest);
 
     public static readonly Flag<string> Repair = Flag.Choice("repair", "report",
-        "What to do about sick machines. report only shows what act would do.", "off", "report", "act");
+        "What to do about sick machines: 'act' repairs them, and 'report' only shows the planned repair.", "off", "report", "act");
 
     public static readonly Flag<ImmutableArray<string>> RepairActions = Flag.Of("repair_actions", Names, "",
         "Comma-separated actions that repair tries in order on a drained machine.");

@@ -15,7 +15,7 @@ internal static class PartitionFlags
         "Maximum rate at which agents that time out are removed or lose tasks, such as 100/1mins. By default, there is no limit.");
 
     public static readonly Flag<TimeSpan> GcInterval = Flag.Duration("registry_gc_interval", "15mins",
-        "Time between two prunings of the unreachable agents.", min: TimeSpan.FromSeconds(1), max: Year);
+        "Time between checks for unreachable agents to remove.", min: TimeSpan.FromSeconds(1), max: Year);
 
     public static readonly Flag<TimeSpan> MaxAgentAge = Flag.Duration("registry_max_agent_age", "2weeks",
         "Time after which an unreachable agent is removed for good.", min: TimeSpan.Zero, max: Year * 100);

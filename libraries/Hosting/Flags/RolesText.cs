@@ -29,7 +29,7 @@ public static class RolesText
 
         ImmutableArray<string> roles = [.. CommentedText.Items(text)];
         var bad = roles.FirstOrDefault(role => !IsName(role));
-        return bad is not null ? throw FlagKinds.Bad(text, $"a list of roles ('{bad}' is no name)", Expected)
+        return bad is not null ? throw FlagKinds.Bad(text, $"a list of roles ('{bad}' is not a valid name)", Expected)
             : roles.Distinct().Count() < roles.Length ? throw FlagKinds.Bad(text, "a list of different roles", Expected)
             : roles;
     }

@@ -140,8 +140,8 @@ public static class SecurityFlags
 
     private static string? Strangers(FlagValues values, string missing) => IPAddress.IsLoopback(values.Get(ProcessFlags.Ip)) || values.Get(Insecure)
         ? null
-        : $"--ip={values.Get(ProcessFlags.Ip)} lets other machines in, and without {missing} whoever comes would be served: give {missing}, "
-            + "or leave --ip out to listen on this machine only, or say --insecure if the network keeps strangers out by itself";
+        : $"--ip={values.Get(ProcessFlags.Ip)} is open to other machines, which is unsafe without {missing}: give {missing}, "
+            + "or omit --ip to listen on this machine only, or pass --insecure on a trusted network";
 
     /// <summary>The rule that an agent which authenticates whoever asks over HTTP knows somebody: answers null, or a sentence for the user.</summary>
     public static string? ReadersAreKnown(FlagValues values)
@@ -149,11 +149,11 @@ public static class SecurityFlags
         ArgumentNullException.ThrowIfNull(values);
         if (values.IsGiven(MetricsCredentials))
         {
-            return values.Get(AuthenticateHttp) ? null : "--metrics_credentials restricts nobody without --authenticate_http: give both";
+            return values.Get(AuthenticateHttp) ? null : "--metrics_credentials has no effect without --authenticate_http: give both";
         }
 
         return values.Get(AuthenticateHttp) && values.Get(Credential) is null && values.Get(HttpCredentials) is null
-            ? "--authenticate_http needs to know somebody: give --credential=PATH, so that silos can vouch for people, or --http_credentials=PATH"
+            ? "--authenticate_http needs a source of logins: give --credential=PATH to accept the silos' users, or --http_credentials=PATH"
                 + ImpliedBy(values)
             : null;
     }

@@ -67,7 +67,7 @@ public static class SiloFlags
 
     /// <summary>How many unanswered pings in a row make a slave be removed.</summary>
     public static readonly Flag<int> MaxSlavePingTimeouts = Flag.Integer("max_slave_ping_timeouts", 5,
-        "Number of consecutive missed pings after which an agent is removed.", min: 1);
+        "Number of consecutive missed pings after which an agent is removed or becomes unreachable.", min: 1);
 
     /// <summary>How long admitted slaves have to come back after the registrar's recovery.</summary>
     /// <remarks>Mesos refuses less than 10mins; here short ones are allowed, since clusters on one machine return at once.</remarks>
@@ -166,12 +166,12 @@ public static class SiloFlags
     private static string? WeightsHaveRoles(FlagValues values) => WeightsText.UnknownRole(values.Get(Weights), values.Get(Roles));
 
     private static string? StrictLasts(FlagValues values) => values.Get(RegistryStrict) && values.Get(Registry) == "in_memory"
-        ? "--registry_strict needs a registry that lasts: with --registry=in_memory no slave could come back after a restart; "
+        ? "--registry_strict needs a durable registry: with --registry=in_memory no agent could re-register after a restart; "
             + "use --registry=replicated_log"
         : null;
 
     private static string? ReplicasAreUsed(FlagValues values) => values.Get(Registry) == "in_memory" && values.Get(LogReplicas) is not null
-        ? "--log_replicas keep a registry that lasts, and --registry=in_memory does not use them: use --registry=replicated_log"
+        ? "--log_replicas has no effect with --registry=in_memory: use --registry=replicated_log"
         : null;
 
     /// <summary>The rule that <c>--quorum</c> is a strict majority of <c>--log_replicas</c>: answers null, or a sentence for the user.</summary>

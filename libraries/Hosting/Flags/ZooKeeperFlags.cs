@@ -14,7 +14,7 @@ internal static class ZooKeeperFlags
         "Format of the announcement. libmesos before 0.23 needs protobuf or both, and pymesos needs json.", "json", "protobuf", "both");
 
     public static readonly Flag<TimeSpan> SessionTimeout = Flag.Duration("zk_session_timeout", "10secs",
-        "Time after which ZooKeeper takes a silent silo for dead.", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
+        "Time after which ZooKeeper ends the session of a silo that does not respond.", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
 
     public static readonly Flag[] All = [Url, Format, SessionTimeout];
 }

@@ -15,7 +15,7 @@ public sealed class ReleaseTests : IDisposable
     {
         await using var install = TestProgram.StartCommand([Path.Combine(Repository.Root, "deploy/install.sh"), "silo"]);
         Assert.Equal(1, await install.Exit());
-        Assert.Contains("install: this is no release", install.Errors, StringComparison.Ordinal);
+        Assert.Contains("install: this folder is not a release", install.Errors, StringComparison.Ordinal);
 
         // The programs that they start are not installed here, which is all that may be said against them.
         var said = await Run("cd \"$1/deploy/systemd\" && systemd-analyze verify ./*.service 2>&1 | grep -v 'bin/mesos is not executable' | grep mesos- || true");

@@ -28,10 +28,10 @@ public sealed class AppSettingsTests
     [InlineData("", "f.json, line 1: this is not JSON: ")]
     [InlineData("[]", "f.json: expected an object, for example ")]
     [InlineData("{ \"Mesos\": 1 }", "f.json: Mesos must be an object, for example ")]
-    [InlineData("{ \"Mesos\": {}, \"mesos\": {} }", "f.json: Mesos is there 2 times")]
-    [InlineData("{ \"Mesos\": { \"port\": null } }", "f.json: Mesos:port must be a text, a number, true or false")]
-    [InlineData("{ \"Mesos\": { \"port\": [1] } }", "f.json: Mesos:port must be a text, a number, true or false")]
-    [InlineData("{ \"Mesos\": { \"port\": 1, \"port\": 2 } }", "f.json: Mesos:port is there twice")]
+    [InlineData("{ \"Mesos\": {}, \"mesos\": {} }", "f.json: Mesos appears 2 times")]
+    [InlineData("{ \"Mesos\": { \"port\": null } }", "f.json: Mesos:port must be a string, a number, true or false")]
+    [InlineData("{ \"Mesos\": { \"port\": [1] } }", "f.json: Mesos:port must be a string, a number, true or false")]
+    [InlineData("{ \"Mesos\": { \"port\": 1, \"port\": 2 } }", "f.json: Mesos:port appears twice")]
     public void A_file_that_cannot_be_meant_is_refused_by_name(string json, string message) =>
         Assert.StartsWith(message, Assert.Throws<FlagException>(() => AppSettings.Read(json, "f.json")).Message, StringComparison.Ordinal);
 }

@@ -33,7 +33,7 @@ public sealed class CommandLineTests
     }
 
     [Theory]
-    [InlineData("-qn", "-q takes no value: write '-qn' as letters of their own, each after a dash")]
+    [InlineData("-qn", "-q takes no value: write each letter of '-qn' as a separate flag")]
     [InlineData("-n", "--in-flight needs a value: a whole number from 1 to 1000, for example 256")]
     [InlineData("-x", "unexpected argument '-x': flags begin with two dashes, for example --help")]
     public void A_letter_that_cannot_be_read_is_refused(string arg, string says)
@@ -75,7 +75,7 @@ public sealed class CommandLineTests
     [InlineData("--port is given twice on the command line: give it once", "--port=1", "--PORT", "2")]
     [InlineData("--quiet is given twice on the command line: give it once", "--quiet", "--no-quiet")]
     [InlineData("--no-quiet takes no value: write --no-quiet or --quiet=false", "--no-quiet=true")]
-    [InlineData("--no-cluster makes no sense: --cluster takes a text, for example abc", "--no-cluster")]
+    [InlineData("--no-cluster is invalid: --cluster takes a text, for example abc", "--no-cluster")]
     [InlineData("unexpected argument 'x': only flags are expected here, for example --help", "x")]
     [InlineData("unexpected argument '-h': flags begin with two dashes, for example --help", "-h")]
     [InlineData("unexpected argument 'false': a boolean flag is written --name, --no-name or --name=false", "--quiet", "false")]

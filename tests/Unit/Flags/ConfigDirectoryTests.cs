@@ -39,7 +39,7 @@ public sealed class ConfigDirectoryTests : IDisposable
     [InlineData("cannot read --config_dir=", "attributes/a/b=c")]
     [InlineData("'exit 3' exited with 3", "ip_discovery_command=exit 3")]
     [InlineData("'eth0' is not an address", "ip_discovery_command=echo eth0")]
-    [InlineData("lets other machines in", "ip_discovery_command=echo 192.0.2.1")]
+    [InlineData("is open to other machines", "ip_discovery_command=echo 192.0.2.1")]
     [InlineData("both set the address", "ip_discovery_command=true", "ip=127.0.0.1")]
     public void A_bad_file_stops_the_start(string message, params string[] files) =>
         Assert.Contains(message, Assert.Throws<FlagException>(() => Read(files)).Message, StringComparison.Ordinal);

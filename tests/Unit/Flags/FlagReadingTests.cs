@@ -33,9 +33,9 @@ public sealed class FlagReadingTests
     [InlineData("--port=", "'' is not a port: expected a whole number from 0 to 65535 (0 takes a free port), for example 5050")]
     [InlineData("--port=-1", "'-1' is not a port: expected a whole number from 0 to 65535 (0 takes a free port), for example 5050")]
     [InlineData("--port=65536", "'65536' is not a port: expected a whole number from 0 to 65535 (0 takes a free port), for example 5050")]
-    [InlineData("--in-flight=0", "'0' is not a number that fits: expected a whole number from 1 to 1000, for example 256")]
-    [InlineData("--in-flight=1e2", "'1e2' is not a number that fits: expected a whole number from 1 to 1000, for example 256")]
-    [InlineData("--in-flight= 5", "' 5' is not a number that fits: expected a whole number from 1 to 1000, for example 256")]
+    [InlineData("--in-flight=0", "'0' is not a number in the allowed range: expected a whole number from 1 to 1000, for example 256")]
+    [InlineData("--in-flight=1e2", "'1e2' is not a number in the allowed range: expected a whole number from 1 to 1000, for example 256")]
+    [InlineData("--in-flight= 5", "' 5' is not a number in the allowed range: expected a whole number from 1 to 1000, for example 256")]
     [InlineData("--quiet=yes", "'yes' is not a boolean: expected true or false, for example true")]
     [InlineData("--timeout=15s",
         "'15s' is not a duration: expected a number and one of ns, us, ms, secs, mins, hrs, days, weeks, for example 15secs")]
@@ -47,7 +47,7 @@ public sealed class FlagReadingTests
 
     [Fact]
     public void A_bad_secret_is_refused_without_being_shown() =>
-        Assert.Equal("bad value for --secret: expected a text that is not empty, for example abc", Refusal("--secret= "));
+        Assert.Equal("bad value for --secret: expected non-empty text, for example abc", Refusal("--secret= "));
 
     [Fact]
     public void A_missing_required_flag_is_named() => Assert.Equal("--work_dir is required: a path, for example /var/lib/mesos",

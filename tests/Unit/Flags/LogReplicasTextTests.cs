@@ -59,7 +59,7 @@ public sealed class LogReplicasTextTests
     [InlineData(3, "--quorum=1", "--quorum=1 is not a strict majority of 3 replicas: two quorums must always share a replica; use 2 to 3")]
     [InlineData(3, "--quorum=4", "use 2 to 3")]
     [InlineData(4, "--quorum=2", "use 3 to 4")]
-    [InlineData(2, "--registry=in_memory", "--log_replicas keep a registry that lasts")]
+    [InlineData(2, "--registry=in_memory", "--log_replicas has no effect")]
     public void A_quorum_is_a_strict_majority_of_the_replicas(int replicas, string flag, string? refusal = null)
     {
         string[] given = replicas == 1 ? [] : [$"--log_replicas={string.Join(',', Enumerable.Range(1, replicas).Select(i => $"postgresql://h{i}/x"))}"];

@@ -71,8 +71,8 @@ public sealed class ProgramFlagsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("""{ "Mesos": { "prot": 2 } }""", "Mesos:prot is no flag; did you mean port?")]
-    [InlineData("""{ "Mesos": { "xyzzy": 2 } }""", "Mesos:xyzzy is no flag")]
+    [InlineData("""{ "Mesos": { "prot": 2 } }""", "Mesos:prot is not a flag; did you mean port?")]
+    [InlineData("""{ "Mesos": { "xyzzy": 2 } }""", "Mesos:xyzzy is not a flag")]
     [InlineData("{\n\"Mesos\"", "appsettings.json, line 2: this is not JSON: ")]
     public void Settings_that_cannot_be_used_are_refused(string json, string message)
     {

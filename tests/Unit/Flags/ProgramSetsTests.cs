@@ -98,9 +98,10 @@ public sealed class ProgramSetsTests
     [Theory]
     [InlineData(null, "--ip=127.0.0.2")]
     [InlineData(null, "--ip=::1")]
-    [InlineData("without --authenticate, --authenticate_slaves, --authenticate_http, --tls_cert, --tls_key, --tls_ca whoever comes would be served", "--ip=0.0.0.0")]
-    [InlineData("give --authenticate_slaves, --authenticate_http, or leave --ip out", "--ip=10.0.0.1", "--authenticate", "--credentials=/c", "--tls_cert=/t", "--tls_key=/k", "--tls_ca=/a")]
-    [InlineData("say --insecure", "--ip=::")]
+    [InlineData("without --authenticate, --authenticate_slaves, --authenticate_http, --tls_cert, --tls_key, --tls_ca:", "--ip=0.0.0.0")]
+    [InlineData("give --authenticate_slaves, --authenticate_http, or omit --ip",
+        "--ip=10.0.0.1", "--authenticate", "--credentials=/c", "--tls_cert=/t", "--tls_key=/k", "--tls_ca=/a")]
+    [InlineData("pass --insecure", "--ip=::")]
     [InlineData("without --tls_cert, --tls_key, --tls_ca whoever comes", "--ip=10.0.0.1", "--authenticate", "--authenticate_slaves", "--authenticate_http", "--credentials=/c")]
     [InlineData(null, "--ip=10.0.0.1", "--authenticate", "--authenticate_slaves", "--authenticate_http", "--credentials=/c", "--tls_cert=/t", "--tls_key=/k", "--tls_ca=/a")]
     [InlineData(null, "--ip=10.0.0.1", "--insecure")]
@@ -110,11 +111,11 @@ public sealed class ProgramSetsTests
 
     [Theory]
     [InlineData(null, "--ip=127.0.0.2")]
-    [InlineData("without --authenticate_http whoever comes would be served", "--ip=0.0.0.0")]
+    [InlineData("without --authenticate_http:", "--ip=0.0.0.0")]
     [InlineData(null, "--ip=10.0.0.1", "--authenticate_http", "--credential=/c")]
     [InlineData(null, "--ip=10.0.0.1", "--authenticate_http", "--http_credentials=/c")]
     [InlineData(null, "--ip=10.0.0.1", "--insecure")]
-    [InlineData("--authenticate_http needs to know somebody", "--authenticate_http")]
+    [InlineData("--authenticate_http needs a source of logins", "--authenticate_http")]
     public void An_agent_lets_no_strangers_in_either(string? problem, params string[] args) =>
         Says(problem, ProblemOf(AgentFlags.Set, ["--master=h:1", .. args]));
 
@@ -164,12 +165,14 @@ public sealed class ProgramSetsTests
     [Theory]
     [InlineData("--weights names the role 'x', which --roles does not: expected one of ads, *; add it as in --roles=ads,x",
         "--roles=ads", "--weights=x=2")]
-    [InlineData("--registry_strict needs a registry that lasts", "--registry_strict", "--registry=in_memory")]
-    [InlineData("bad value for --registry: 'memory' is not a known word: expected one of replicated_log, in_memory", "--registry=memory")]
-    [InlineData("bad value for --logging_level: 'info' is not a known word: expected one of INFO, WARNING, ERROR", "--logging_level=info")]
+    [InlineData("--registry_strict needs a durable registry", "--registry_strict", "--registry=in_memory")]
+    [InlineData("bad value for --registry: 'memory' is not an allowed value: expected one of replicated_log, in_memory",
+        "--registry=memory")]
+    [InlineData("bad value for --logging_level: 'info' is not an allowed value: expected one of INFO, WARNING, ERROR",
+        "--logging_level=info")]
     [InlineData("bad value for --slave_ping_timeout: '0secs' is out of range: expected a duration from 1ms to 30days",
         "--slave_ping_timeout=0secs")]
-    [InlineData("bad value for --max_slave_ping_timeouts: '0' is not a number that fits: expected a whole number from 1",
+    [InlineData("bad value for --max_slave_ping_timeouts: '0' is not a number in the allowed range: expected a whole number from 1",
         "--max_slave_ping_timeouts=0")]
     [InlineData("bad value for --ip: 'localhost' is not an address: expected an IPv4 or IPv6 address, for example 127.0.0.1",
         "--ip=localhost")]

@@ -13,11 +13,11 @@ public sealed class RolesAndWeightsTextTests
     }
 
     [Theory]
-    [InlineData(",", "'' is no name")]
-    [InlineData("ads,", "'' is no name")]
-    [InlineData("ads search", "'ads search' is no name")]
-    [InlineData("a=b", "'a=b' is no name")]
-    [InlineData("a(b)", "'a(b)' is no name")]
+    [InlineData(",", "'' is not a valid name")]
+    [InlineData("ads,", "'' is not a valid name")]
+    [InlineData("ads search", "'ads search' is not a valid name")]
+    [InlineData("a=b", "'a=b' is not a valid name")]
+    [InlineData("a(b)", "'a(b)' is not a valid name")]
     [InlineData("ads,ads", "different roles")]
     public void Roles_that_are_no_names_or_come_twice_are_refused(string text, string part)
     {
