@@ -77,7 +77,7 @@ public sealed partial class DocsTests
             await using var shell = TestProgram.StartCommand(
             [
                 .. machine.Enter, "env", $"PGPASSWORD={Password}", .. isInstalled ? Booted : Apart, folder.Path,
-                folder.File("commands", Background().Replace(commands, "begin $1")),
+                folder.File("commands", Background().Replace(commands.Replace("\\\n", "", StringComparison.Ordinal), "begin $1")),
             ]);
 
             var code = await shell.Exit();
