@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MesosOrleans.Bench;
@@ -77,8 +78,8 @@ internal static class SpawnBench
         }
         finally
         {
-            LauncherNative.close(theirs);
-            LauncherNative.close(ours);
+            Native.close(theirs);
+            Native.close(ours);
         }
     }
 
