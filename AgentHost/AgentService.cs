@@ -133,7 +133,7 @@ internal sealed partial class AgentService(
         var former = (plan as RecoveryPlan.TakeOver)?.Registration() ?? (plan as RecoveryPlan.Anew)?.Rebooted;
         executors.Open(() => Info);
         drivers.Open(() => Info);
-        executors.Step((machine, now, _) => machine.AwaitExecutors(now));
+        executors.Step((machine, now, _) => machine.Recovery.AwaitExecutors(now));
         var connecting = master.Connection.Value.WaitAsync(stop);
         if (await Task.WhenAny(connecting, end.LeaveRequested) != connecting)
         {
@@ -149,7 +149,7 @@ internal sealed partial class AgentService(
         await using var connection = await connecting;
         await using var session = new AgentSession(connection, identity.Info, executors, time, _log, master.Backoff, former)
         {
-            ResourceStore = volumes,
+            Operations = new AgentOperations(identity.Info.Resources, volumes, time),
             EnforcesLimits = true,
         };
         _session = session;

@@ -122,6 +122,10 @@ internal sealed record InspectedAgent
     /// <summary>Each volume as <c>role/ID</c>, sorted. An older silo sets only <see cref="HasVolumes"/>.</summary>
     [Id(9)]
     public ImmutableArray<string> Volumes { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The DRAIN_AGENT order that the agent's grain follows, once no task and no unacknowledged end is left.</summary>
+    [Id(10)]
+    public SlaveDrain? EmptyFor { get; init; }
 }
 
 internal enum AgentPresence

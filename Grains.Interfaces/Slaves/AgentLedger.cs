@@ -32,10 +32,10 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
     }
 
     /// <summary>Null for an agent that keeps no reservations.</summary>
-    internal AgentOperations? Operations { get; private set; }
+    internal IAgentOperations? Operations { get; private set; }
 
     /// <summary>Adds the stored reservations and volumes. Call it after <see cref="Restore"/>.</summary>
-    internal void Open(IResourceStore store, TimeProvider time) => Operations = new AgentOperations(total, Used, store, time);
+    internal void Open(IAgentOperations operations) => (Operations = operations).Observe(Used);
 
     /// <summary>Tasks that are not forgotten.</summary>
     public int Count => _tasks.Count;

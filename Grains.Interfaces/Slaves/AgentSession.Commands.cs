@@ -83,7 +83,7 @@ public sealed partial class AgentSession
         _ = Task.Run(async () =>
         {
             await Task.Delay(delay, _time);
-            await ResourceStore!.Erase(record.Operation.Resources);
+            await _ledger.Operations!.Store.Erase(record.Operation.Resources);
             lock (_gate)
             {
                 Complete(_ledger.Operations!.EndErasure(record), RetryLook);

@@ -82,15 +82,13 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <summary>See <see cref="AgentRegistration.EnforcesLimits"/>.</summary>
     internal bool EnforcesLimits { get; init; }
 
-    /// <summary>With a store, the agent takes reservations and volumes.</summary>
-    internal IResourceStore? ResourceStore
+    /// <summary>With these, the agent takes reservations and volumes.</summary>
+    internal IAgentOperations Operations
     {
-        get;
         init
         {
-            field = value ?? throw new ArgumentNullException(nameof(value));
-            _ledger.Open(value, _time);
-            foreach (var pending in value.Checkpoint.Pending)
+            _ledger.Open(value);
+            foreach (var pending in value.Store.Checkpoint.Pending)
             {
                 Complete(pending);
             }

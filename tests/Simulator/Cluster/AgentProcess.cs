@@ -34,7 +34,7 @@ internal sealed class AgentProcess : IAgentWork
         _ledger = new AgentLedger(cluster.Machinery.AgentTotal(info.Resources), cluster.Machinery.UpdateWindow);
         if (kept is not null)
             _ledger.Restore(kept);
-        _ledger.Open(machine.Disk, cluster.World);
+        _ledger.Open(new AgentOperations(cluster.Machinery.AgentTotal(info.Resources), machine.Disk, cluster.World));
         foreach (var pending in machine.Disk.Checkpoint.Pending)
             Complete(pending);
         Process.Every(cluster.Settings.SlavePingTimeout / 2, () =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 
@@ -21,7 +22,7 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
         var info = new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources, Checkpoint = checkpoint };
         _session = new AgentSession(connection, info, this, time)
         {
-            ResourceStore = new MemoryResourceStore(),
+            Operations = new AgentOperations(resources, new MemoryResourceStore(), time ?? TimeProvider.System),
         };
         _running = _session.Run(_stop.Token);
     }

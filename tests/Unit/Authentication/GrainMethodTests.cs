@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using MesosOrleans.Authentication;
 using MesosOrleans.Registrar;
+using MesosOrleans.Services;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Authentication;
@@ -10,8 +11,8 @@ namespace MesosOrleans.Tests.Unit.Authentication;
 /// <summary>Every method of every grain, as reflection finds them, and who gets through to it.</summary>
 public sealed class GrainMethodTests
 {
-    private static IEnumerable<Type> Interfaces => new[] { typeof(IRegistrarGrain).Assembly, typeof(RegistrarGrain).Assembly }
-        .SelectMany(assembly => assembly.GetTypes())
+    private static IEnumerable<Type> Interfaces => new[] { typeof(IRegistrarGrain), typeof(RegistrarGrain), typeof(IServicesGrain) }
+        .SelectMany(type => type.Assembly.GetTypes())
         .Where(type => type.IsInterface && type.IsAssignableTo(typeof(IGrain)))
         .OrderBy(type => type.Name, StringComparer.Ordinal);
 

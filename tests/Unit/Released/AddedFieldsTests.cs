@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using MesosOrleans.Protocol;
+using MesosOrleans.Services;
 using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,7 +18,7 @@ public sealed class AddedFieldsTests
     [Fact]
     public void A_list_that_was_added_to_a_message_is_empty_if_it_was_not_sent()
     {
-        var added = typeof(AgentCommand).Assembly.GetTypes()
+        var added = new[] { typeof(AgentCommand), typeof(IServicesGrain) }.SelectMany(type => type.Assembly.GetTypes())
             .Where(type => type.GetCustomAttribute<GenerateSerializerAttribute>() is not null && !type.IsAbstract && !type.ContainsGenericParameters && !type.IsValueType)
             .Where(type => type.GetConstructor(Type.EmptyTypes) is null)
             .SelectMany(type => type.GetProperties().Where(property => property.GetCustomAttribute<IdAttribute>() is not null

@@ -29,7 +29,7 @@ internal sealed class OperationScene : IResourceStore
 
     public OperationScene()
     {
-        _agent = new(Whole, default, this, TimeProvider.System);
+        _agent = new(Whole, this, TimeProvider.System);
         FailOver();
         Register();
     }

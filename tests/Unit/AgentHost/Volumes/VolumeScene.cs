@@ -45,7 +45,8 @@ internal sealed class VolumeScene : IDisposable
         Store?.Dispose();
         Attachments = AttachmentsIn(Work);
         Store = new VolumeStore(Work, configured ?? Configured, Attachments, Time, NullLogger<VolumeStore>.Instance);
-        Operations = new AgentOperations(configured ?? Configured, default, Store, Time);
+        Operations = new AgentOperations(configured ?? Configured, Store, Time);
+        Operations.Observe(default);
     }
 
     public OperationRecord Apply(OfferOperation operation) => Operations.Apply(new(Guid.NewGuid(), new FrameworkId("F"), operation))!;

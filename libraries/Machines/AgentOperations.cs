@@ -14,21 +14,21 @@ namespace MesosOrleans.Reservations;
 /// <para>Deviations: an operation that cannot be saved fails, where Mesos exits. Erasing does not block the agent.</para>
 /// Not safe for several threads.
 /// </summary>
-internal sealed class AgentOperations
+internal sealed class AgentOperations : IAgentOperations
 {
-    private readonly IResourceStore _store;
     private readonly TimeProvider _time;
     private readonly ReservationUsage _usage = new();
     private ImmutableArray<OperationRecord> _records;
     private Resources _used;
 
-    public AgentOperations(Resources configured, Resources used, IResourceStore store, TimeProvider time)
+    public AgentOperations(Resources configured, IResourceStore store, TimeProvider time)
     {
-        (_store, _time, _records) = (store, time, store.Checkpoint.Operations);
+        (Store, _time, _records) = (store, time, store.Checkpoint.Operations);
         Total = store.Checkpoint.ApplyTo(configured) ?? throw new ArgumentException("The checkpoint does not fit.", nameof(store));
         _usage.Restore(store.Checkpoint.Usage);
-        Observe(used);
     }
+
+    public IResourceStore Store { get; }
 
     /// <summary>The agent's resources with its reservations and volumes.</summary>
     public Resources Total { get; private set; }
@@ -93,7 +93,7 @@ internal sealed class AgentOperations
     public AgentRegistration Describe(AgentRegistration registration) => registration with
     {
         AppliesOperations = true,
-        Total = _store.Checkpoint.Converted.IsEmpty ? null : Total,
+        Total = Store.Checkpoint.Converted.IsEmpty ? null : Total,
         Operations = _records,
         Usage = _usage.All,
     };
@@ -108,7 +108,7 @@ internal sealed class AgentOperations
         _usage.Observe(total, _used, _time.GetUtcNow(), madeBy);
         try
         {
-            _store.Save(new() { Converted = ResourceCheckpoint.ConvertedPart(total), Operations = records, Usage = _usage.All });
+            Store.Save(new() { Converted = ResourceCheckpoint.ConvertedPart(total), Operations = records, Usage = _usage.All });
             (Total, _records, IsDirty, error) = (total, records, false, null);
             return true;
         }

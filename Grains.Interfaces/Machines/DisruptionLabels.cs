@@ -23,9 +23,4 @@ internal sealed record DisruptionLabels(string Group, CountOrPercent MaxUnavaila
 
         string? Find(string key) => labels.LastOrDefault(label => label.Key == key) is { } found ? found.Value ?? "" : null;
     }
-
-    /// <summary>The running tasks that a drain may kill without asking. Killing one task of an executor can end the others.</summary>
-    public static IEnumerable<TaskSummary> Unprotected(IEnumerable<TaskSummary> tasks) => tasks.Where(task => !task.State.IsTerminal())
-        .GroupBy(task => (task.FrameworkId, task.ExecutorId, task.ExecutorId is null ? task.TaskId.Value : null))
-        .Where(executor => !executor.Any(task => task.Labels.Any(IsOne))).SelectMany(executor => executor);
 }
