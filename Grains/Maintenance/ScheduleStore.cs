@@ -9,11 +9,9 @@ namespace MesosOrleans.Maintenance;
 public sealed class ScheduleStore(RegistryRecordsClient registry, RecordCodec codec)
 {
     /// <summary>The scheduled machines by their keys. There are none while a 0.1.0 silo leads.</summary>
-    public async Task<(long Revision, Dictionary<string, ScheduledMachine> Machines)> Read() =>
-        Decode(await Select([null]) ?? RecordTable.Empty);
+    public async Task<(long Revision, Dictionary<string, ScheduledMachine> Machines)> Read() => await Read([null]);
 
-    public async Task<bool> IsScheduled(SlaveInfo agent) =>
-        Decode(await Select(MachineId.Of(agent).MatchingKeys()) ?? RecordTable.Empty).Machines.Count > 0;
+    public async Task<bool> IsScheduled(SlaveInfo agent) => (await Read(MachineId.Of(agent).MatchingKeys())).Machines.Count > 0;
 
     internal Task<ScheduleChange> Replace(MaintenanceSchedule schedule, Func<long, bool> isExpected) =>
         Change([null], (revision, machines) =>
@@ -24,24 +22,29 @@ public sealed class ScheduleStore(RegistryRecordsClient registry, RecordCodec co
 
     private async Task<ScheduleChange> Change(string?[] keys, Func<long, Dictionary<string, ScheduledMachine>, ScheduleChange> decide)
     {
+        FencedRecords<long> records = new(registry, codec, RecordKinds.ScheduleRevision, TimeProvider.System);
         while (true)
         {
-            var table = await Select(keys) ?? throw new InvalidOperationException("a 0.1.0 silo leads; finish the upgrade first");
-            var (revision, machines) = Decode(table);
-            var change = decide(revision, machines);
-            if (change is not ScheduleChange.Accepted accepted
-                || codec.Replace(table, RecordKinds.ScheduledMachine, accepted.Machines).ToList() is not [_, ..] writes
-                || await registry.Write([.. writes, .. codec.Put(table, RecordKinds.ScheduleRevision, revision + 1)]))
+            await records.Load(Selection(keys));
+            var change = decide(records.Guard, records.GetAll(RecordKinds.ScheduledMachine));
+            if (change is ScheduleChange.Accepted accepted) records.Replace(RecordKinds.ScheduledMachine, accepted.Machines);
+            switch (records.StagedBytes == 0 ? WriteOutcome.Written : await records.Commit(records.Guard + 1))
             {
-                return change;
+                case WriteOutcome.Written:
+                    return change;
+                case WriteOutcome.Unknown:
+                    throw new TimeoutException("the registry has not confirmed the change; read the schedule before you repeat it");
             }
         }
     }
 
     // A null key selects all machines.
-    private Task<RecordTable?> Select(IEnumerable<string?> keys) =>
-        registry.Read([(RecordKinds.ScheduleRevision.Name, ""), .. keys.Select(key => (RecordKinds.ScheduledMachine.Name, key))]);
+    private static IEnumerable<(string, string?)> Selection(IEnumerable<string?> keys) =>
+        keys.Select(key => (RecordKinds.ScheduledMachine.Name, key));
 
-    private (long Revision, Dictionary<string, ScheduledMachine> Machines) Decode(RecordTable table) =>
-        (codec.Get(table, RecordKinds.ScheduleRevision), codec.GetAll(table, RecordKinds.ScheduledMachine));
+    private async Task<(long Revision, Dictionary<string, ScheduledMachine> Machines)> Read(IEnumerable<string?> keys)
+    {
+        var table = await registry.Read([(RecordKinds.ScheduleRevision.Name, ""), .. Selection(keys)]) ?? RecordTable.Empty;
+        return (codec.Get(table, RecordKinds.ScheduleRevision), codec.GetAll(table, RecordKinds.ScheduledMachine));
+    }
 }

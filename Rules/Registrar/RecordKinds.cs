@@ -5,11 +5,9 @@ using MesosOrleans.Maintenance;
 using MesosOrleans.MesosAgents;
 using MesosOrleans.Quota;
 
-namespace MesosOrleans.Registrar;
+[assembly: System.Runtime.CompilerServices.TypeForwardedTo(typeof(MesosOrleans.Registrar.RecordKind<>))]
 
-/// <summary>A kind of registry record. The name is stored, so it never changes.</summary>
-/// <typeparam name="T">The type of its values: anything that Orleans can serialize.</typeparam>
-public sealed record RecordKind<T>(string Name);
+namespace MesosOrleans.Registrar;
 
 /// <summary>A new kind needs only a line here: snapshots, backups and <c>mesos log read</c> handle every kind alike.</summary>
 public static class RecordKinds

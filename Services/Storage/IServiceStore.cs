@@ -1,12 +1,11 @@
-namespace MesosOrleans.Services;
+using MesosOrleans.Registrar;
 
-/// <summary>A kind of record, whose values Orleans can serialize. The name is stored, so it never changes.</summary>
-internal sealed record StoredKind<T>(string Name);
+namespace MesosOrleans.Services;
 
 /// <summary>The records as they were when the scheduler started.</summary>
 internal interface IStoredRecords
 {
-    IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind);
+    IReadOnlyDictionary<string, T> All<T>(RecordKind<T> kind);
 }
 
 internal interface IServiceStore

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Registrar;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
@@ -6,25 +7,28 @@ namespace MesosOrleans.Services;
 /// <summary>The kinds of stored records.</summary>
 internal static class ServiceRecords
 {
-    public static readonly StoredKind<string> Framework = new("service-framework");
-    public static readonly StoredKind<ServiceRecord> Service = new("service");
-    public static readonly StoredKind<ServiceDefinition> Version = new("service-version");
-    public static readonly StoredKind<CopyRecord> Copy = new("service-copy");
-    public static readonly StoredKind<ServiceGroup> Group = new("service-group");
-    public static readonly StoredKind<Deployment> Deployment = new("service-deployment");
-    public static readonly StoredKind<VolumeRelease> Release = new("service-release");
-    public static readonly StoredKind<ScaledVersion> Scale = new("service-scale");
+    public static readonly RecordKind<string> Framework = new("service-framework");
+    public static readonly RecordKind<ServiceRecord> Service = new("service");
+    public static readonly RecordKind<ServiceDefinition> Version = new("service-version");
+    public static readonly RecordKind<CopyRecord> Copy = new("service-copy");
+    public static readonly RecordKind<ServiceGroup> Group = new("service-group");
+    public static readonly RecordKind<Deployment> Deployment = new("service-deployment");
+    public static readonly RecordKind<VolumeRelease> Release = new("service-release");
+    public static readonly RecordKind<ScaledVersion> Scale = new("service-scale");
 
     /// <summary>By instance ID: volumes that belong to no service.</summary>
-    public static readonly StoredKind<CopyRecord> Orphan = new("service-orphan");
+    public static readonly RecordKind<CopyRecord> Orphan = new("service-orphan");
 
     /// <summary><c>mesos restore</c> leaves this mark, and the next scheduler replaces it with <see cref="Recovery"/>.</summary>
-    public static readonly StoredKind<string> Restored = new("service-restored");
+    public static readonly RecordKind<string> Restored = new("service-restored");
 
-    public static readonly StoredKind<RecoveryRecord> Recovery = new("service-recovery");
+    public static readonly RecordKind<RecoveryRecord> Recovery = new("service-recovery");
 
     /// <summary>By agent ID: whether the scheduler has inspected the agent since the restore.</summary>
-    public static readonly StoredKind<string> RecoveryAgent = new("service-recovery-agent");
+    public static readonly RecordKind<string> RecoveryAgent = new("service-recovery-agent");
+
+    /// <summary>The guard of all these records: a random name of the scheduler that wrote last.</summary>
+    public static readonly RecordKind<string> Writer = new("service-writer");
 
     public static readonly ImmutableArray<string> Names =
     [

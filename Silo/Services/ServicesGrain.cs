@@ -102,7 +102,7 @@ internal sealed class ServicesGrain(
 
     private ServiceScheduler NewScheduler()
     {
-        var store = new RegistryServiceStore(registry, serializer, [.. ServiceRecords.Names, JobBook.Kind.Name], TimeProvider.System);
+        var store = new RegistryServiceStore(registry, new(serializer), [.. ServiceRecords.Names, JobBook.Kind.Name], TimeProvider.System);
         return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log);
     }
 

@@ -14,7 +14,7 @@ internal sealed class ServicesWaker(IGrainFactory grains, RegistryRecordsClient 
     {
         if (!_isUsed && silos.Version is var version && version != _checkedSilos)
         {
-            _isUsed = await registry.Read((RegistryServiceStore.WriterKind, ""), (ServiceRecords.Restored.Name, "")) is { Count: > 0 };
+            _isUsed = await registry.Read((ServiceRecords.Writer.Name, ""), (ServiceRecords.Restored.Name, "")) is { Count: > 0 };
             _checkedSilos = version;
         }
 

@@ -22,4 +22,6 @@ public sealed class RecordCodec(Serializer serializer)
     public IEnumerable<RegistryRecord> Replace<T>(RecordTable table, RecordKind<T> kind, IReadOnlyDictionary<string, T> values) =>
         table.OfKind(kind.Name).Where(record => !values.ContainsKey(record.Key)).Select(record => table.Next(kind.Name, record.Key, null))
             .Concat(values.SelectMany(pair => Put(table, kind, pair.Value, pair.Key)));
+
+    internal byte[] Encode<T>(T value) => serializer.SerializeToArray(value);
 }

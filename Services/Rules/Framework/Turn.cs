@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 
 namespace MesosOrleans.Services;
 
@@ -52,8 +53,8 @@ internal sealed class Turn(DateTimeOffset now, Random random)
         return new(bytes, bigEndian: true);
     }
 
-    public void Put<T>(StoredKind<T> kind, string key, T value)
+    public void Put<T>(RecordKind<T> kind, string key, T value)
         where T : class => Writes[(kind.Name, key)] = value;
 
-    public void Delete<T>(StoredKind<T> kind, string key) => Writes[(kind.Name, key)] = null;
+    public void Delete<T>(RecordKind<T> kind, string key) => Writes[(kind.Name, key)] = null;
 }

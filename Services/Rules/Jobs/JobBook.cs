@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Services.Jobs;
@@ -10,7 +11,7 @@ namespace MesosOrleans.Services.Jobs;
 /// </summary>
 internal sealed class JobBook : IWorkload
 {
-    public static readonly StoredKind<Job> Kind = new("job");
+    public static readonly RecordKind<Job> Kind = new("job");
 
     /// <summary>How long a job's timers wait for reconciliation. Its agent may never return.</summary>
     private static readonly TimeSpan ReconcileTimeout = TimeSpan.FromMinutes(1);

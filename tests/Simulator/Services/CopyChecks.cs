@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using static MesosOrleans.Bench.Simulation.Cluster.SimulatedTask;
@@ -101,7 +102,7 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
     }
 
     /// <summary>The records of a kind as they are once the turn is stored.</summary>
-    private IEnumerable<T> After<T>(StoredKind<T> kind, Turn turn) => services.Store.Records
+    private IEnumerable<T> After<T>(RecordKind<T> kind, Turn turn) => services.Store.Records
         .Where(record => record.Key.Kind == kind.Name && !turn.Writes.ContainsKey(record.Key)).Select(record => record.Value)
         .Concat(turn.Writes.Where(write => write.Key.Kind == kind.Name).Select(write => write.Value)).OfType<T>();
 

@@ -1,3 +1,4 @@
+using MesosOrleans.Registrar;
 using MesosOrleans.Services;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
@@ -9,10 +10,10 @@ internal sealed class StoredServices(ClusterMachinery machinery) : IStoredRecord
 
     public ServicesActivation? Writer { get; set; }
 
-    public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) => Records.Where(record => record.Key.Kind == kind.Name)
+    public IReadOnlyDictionary<string, T> All<T>(RecordKind<T> kind) => Records.Where(record => record.Key.Kind == kind.Name)
         .ToDictionary(record => record.Key.Key, record => (T)machinery.ServiceRecord(record.Value));
 
-    public T? Find<T>(StoredKind<T> kind, string key) => (T?)Records.GetValueOrDefault((kind.Name, key));
+    public T? Find<T>(RecordKind<T> kind, string key) => (T?)Records.GetValueOrDefault((kind.Name, key));
 
     public void Write(Turn turn)
     {

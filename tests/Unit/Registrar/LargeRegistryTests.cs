@@ -55,7 +55,8 @@ public sealed class LargeRegistryTests
         filter.After = call => call.MethodName == "WriteRecords" && ++attempts < 10 ? throw new TimeoutException() : Task.CompletedTask;
         await using var silo = await OneSilo.Start(new MasterSettings(), filter);
         await using var services = new ServiceCollection().AddSerializer().BuildServiceProvider();
-        var store = new RegistryServiceStore(new(silo.Grains), services.GetRequiredService<Serializer>(), ["large"], TimeProvider.System);
+        var codec = new RecordCodec(services.GetRequiredService<Serializer>());
+        var store = new RegistryServiceStore(new(silo.Grains), codec, ["large"], TimeProvider.System);
         var writes = new Dictionary<(string, string), object?> { [("large", "a")] = new byte[mebibytes << 20] };
 
         await Assert.ThrowsAsync<ServicesUnavailableException>(() => store.Write(writes, default));

@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Slaves;
@@ -41,7 +42,7 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
         task.User == "root" && principal != "admin" ? "not as root" : null;
 
-    public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) => new[] { Stored }.OfType<T>().ToDictionary(_ => Hourly.Id);
+    public IReadOnlyDictionary<string, T> All<T>(RecordKind<T> kind) => new[] { Stored }.OfType<T>().ToDictionary(_ => Hourly.Id);
 
     public void FailOver() => Book = new JobBook(this, this, new(this, new(_now, Random.Shared)), new());
 

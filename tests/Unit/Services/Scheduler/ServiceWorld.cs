@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Services;
 using MesosOrleans.Values;
 
@@ -69,7 +70,7 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
         principal == "guest" && task.User is null ? "no" : null;
 
-    public IReadOnlyDictionary<string, T> All<T>(StoredKind<T> kind) =>
+    public IReadOnlyDictionary<string, T> All<T>(RecordKind<T> kind) =>
         Records.Where(pair => pair.Key.Kind == kind.Name).ToDictionary(pair => pair.Key.Key, pair => (T)pair.Value);
 
     public void AddAgent() => Agents[$"m{Agents.Count}"] = new()
