@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using MesosOrleans.Machines;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace MesosOrleans.Allocation;
 
 /// <summary>What operators order: kept, and told to the slaves that it is about.</summary>
-public sealed partial class AllocatorGrain : ICordonsGrain
+public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain
 {
     private readonly HashSet<SlaveId> _finishingDrains = [];
     private AllocationOrders? _applied;
@@ -42,6 +44,9 @@ public sealed partial class AllocatorGrain : ICordonsGrain
 
     Task ICordonsGrain.Refresh(ImmutableArray<SlaveId> reactivated) =>
         Order(orders => reactivated.Aggregate(orders, (rest, slave) => rest.Forget(slave)));
+
+    Task IDrainRecordsGrain.Finish(ImmutableDictionary<SlaveId, SlaveDrain> drains) => Order(orders =>
+        drains.Where(orders.Drains.Contains).Aggregate(orders, (rest, one) => rest.Drain(one.Key, one.Value with { IsDone = true })));
 
     /// <summary>Stores a change, then applies every difference: an earlier change may have been stored without an answer.</summary>
     private async Task Order(Func<AllocationOrders, AllocationOrders> change)
@@ -84,7 +89,7 @@ public sealed partial class AllocatorGrain : ICordonsGrain
         }
     }
 
-    private async Task FinishDrain(LedgerReport report)
+    private async Task FinishLegacyDrain(LedgerReport report)
     {
         if (!_finishingDrains.Add(report.SlaveId))
         {
@@ -114,11 +119,11 @@ public sealed partial class AllocatorGrain : ICordonsGrain
             return;
         }
 
-        if (!ReferenceEquals(orders.After(report), orders))
+        if (LegacyDrains.IsFinished(orders, report) && !ServiceProvider.GetRequiredService<PartitionSupport>().PlannerFinishesDrains)
         {
-            _ = FinishDrain(report);
+            _ = FinishLegacyDrain(report);
         }
-        else if (orders.IsToBeTold(report))
+        else if (report.Active && report.Drain != orders.Drains.GetValueOrDefault(report.SlaveId))
         {
             _ = Tell(report.SlaveId, grain => grain.Drain(orders.Drains.GetValueOrDefault(report.SlaveId)));
         }

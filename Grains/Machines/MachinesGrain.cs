@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using MesosOrleans.Terminal;
@@ -11,7 +12,7 @@ namespace MesosOrleans.Machines;
 [GrainType("machines"), Reentrant]
 internal sealed partial class MachinesGrain(
     MachineSettings settings, ClusterSurveyor surveyor, ActionRunner actions, RegistryRecordsClient registry, RecordCodec codec,
-    MasterDowntime downtime, TimeProvider time, ILogger<MachinesGrain> log) : Grain, IMachinesGrain
+    MasterDowntime downtime, PartitionSupport upgrade, TimeProvider time, ILogger<MachinesGrain> log) : Grain, IMachinesGrain
 {
     /// <summary>A round calls every slave grain, so the pause after it grows by this much with each agent.</summary>
     private static readonly TimeSpan BusyPausePerAgent = TimeSpan.FromMilliseconds(0.2), PausePerAgent = TimeSpan.FromMilliseconds(1);
@@ -22,7 +23,7 @@ internal sealed partial class MachinesGrain(
     /// <summary>After this the caller has timed out, and its request must not take effect.</summary>
     private static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(9);
 
-    private readonly MachinesStore _store = new(registry, codec);
+    private readonly MachinesStore _store = new(registry, codec, time);
     private List<Request> _requests = [];
     private MachinePlanner? _planner;
     private MachinesView? _brief;
@@ -178,6 +179,11 @@ internal sealed partial class MachinesGrain(
         {
             // The next round repeats an eviction that is lost.
             GrainFactory.Slave(eviction.Agent).AsReference<IMachineAgentGrain>().Evict(eviction).Ignore();
+        }
+
+        if (!effects.Drained.IsEmpty && upgrade.PlannerFinishesDrains)
+        {
+            await GrainFactory.Allocator().AsReference<IDrainRecordsGrain>().Finish(effects.Drained);
         }
 
         var cordons = _store.Current.Cordons();

@@ -9,6 +9,9 @@ namespace MesosOrleans.Partitions;
 public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainInterfaceTypeResolver interfaces)
 {
     private readonly GrainInterfaceType _marker = interfaces.GetGrainInterfaceType(typeof(IRetentionGrain));
+    private readonly GrainInterfaceType _drainMarker = interfaces.GetGrainInterfaceType(typeof(Machines.IDrainRecordsGrain));
 
     public bool IsComplete => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_marker));
+
+    internal bool PlannerFinishesDrains => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_drainMarker));
 }

@@ -146,6 +146,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         _registeredAt ??= _time.GetUtcNow();
         _lifecycle.ListsToAll = !registration.IsFirst && !_partitions.IsComplete;
         _lifecycle.OpenSession(registration, epoch, admitted!, _effects);
+        if (_lifecycle.ListsToAll) Machine!.EvictUnbudgeted(_effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
         return new RegisterAnswer
@@ -293,6 +294,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     public Task Drain(SlaveDrain? drain)
     {
         Machine?.Drain(drain, _effects);
+        if (!_partitions.IsComplete) Machine?.EvictUnbudgeted(_effects);
         CarryOut();
         return drain is { IsDone: true, MarksGone: true } && Machine is not null ? MarkGone(Machine.Info) : Task.CompletedTask;
     }

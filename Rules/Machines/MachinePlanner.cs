@@ -9,9 +9,10 @@ namespace MesosOrleans.Machines;
 /// <param name="Evictions">Repeated in each round until the tasks have ended.</param>
 /// <param name="SiloActions">Never repeated.</param>
 /// <param name="Reactivated">Agents whose DRAIN_AGENT or DEACTIVATE_AGENT is called off.</param>
+/// <param name="Drained">The DRAIN_AGENT orders that are complete. They are repeated until the survey shows them as done.</param>
 internal sealed record MachineEffects(
     StoredMachines? Store, ImmutableArray<Eviction> Evictions, ImmutableArray<ActionOrder> SiloActions,
-    ImmutableArray<SlaveId> Reactivated);
+    ImmutableArray<SlaveId> Reactivated, ImmutableDictionary<SlaveId, SlaveDrain> Drained);
 
 /// <summary>
 /// Decides drains, rolls and repair against one budget. In each round the host inspects every agent with <see cref="WatchOf"/>, calls
@@ -141,7 +142,7 @@ internal sealed class MachinePlanner
 
         _rolls.Review();
         Admit();
-        DrainAgents(tasks);
+        var drained = DrainAgents(tasks);
         ForgetOldRecords();
         if (_table.IsDirty || (IsBusy && _table.Now - _table.State.Ledger.At >= ClockInterval))
         {
@@ -149,7 +150,7 @@ internal sealed class MachinePlanner
         }
 
         var effects = new MachineEffects(
-            _table.IsDirty ? _table.State : null, [.. tasks.Evictions], [.. SiloOrders.Except(running)], [.. _reactivated]);
+            _table.IsDirty ? _table.State : null, [.. tasks.Evictions], [.. SiloOrders.Except(running)], [.. _reactivated], drained);
         _table.IsDirty = false;
         _reactivated.Clear();
         return effects;
@@ -233,16 +234,20 @@ internal sealed class MachinePlanner
     }
 
     // DRAIN_AGENT has no way to fail, so it overrides the task budgets at its deadline.
-    private void DrainAgents(TaskBudgets tasks)
+    private ImmutableDictionary<SlaveId, SlaveDrain> DrainAgents(TaskBudgets tasks)
     {
+        var drained = ImmutableDictionary<SlaveId, SlaveDrain>.Empty;
         foreach (var agent in _table.Survey.Agents)
         {
             if (_table.Survey.Orders.Drains.GetValueOrDefault(agent.Id()) is { IsDone: false } drain && !_reactivated.Contains(agent.Id()))
             {
                 var isDue = _table.Now - (drain.Since > _resumedAt ? drain.Since : _resumedAt) >= _settings.DrainTimeout;
                 _notes[agent.Machine()] = tasks.Drain(agent, drain, isDue) ?? "waiting for frameworks to acknowledge their tasks' ends";
+                drained = agent.IsConnected() && agent.EmptyFor == drain ? drained.Add(agent.Id(), drain) : drained;
             }
         }
+
+        return drained;
     }
 
     private void ForgetOldRecords()

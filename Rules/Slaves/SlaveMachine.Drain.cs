@@ -11,7 +11,7 @@ public sealed partial class SlaveMachine
 
     internal TaskOutcomes Outcomes => field ??= new();
 
-    /// <summary>All its tasks are to end, and nothing is offered; null: not any more. Repeating it is harmless.</summary>
+    /// <summary>Stops offers and launches, or resumes them for null. The planner decides which tasks to evict.</summary>
     public void Drain(SlaveDrain? drain, SlaveEffects effects)
     {
         if (drain != _drain)
@@ -19,7 +19,6 @@ public sealed partial class SlaveMachine
             _drain = drain;
             _ledger.Touch();
             RescindAll(effects);
-            EndTasks(effects);
         }
         else
         {
@@ -41,6 +40,12 @@ public sealed partial class SlaveMachine
         }
     }
 
+    /// <summary>Stands in for the planner, which cannot run while a silo of the first release leads.</summary>
+    internal void EvictUnbudgeted(SlaveEffects effects)
+    {
+        if (_drain is { IsDone: false } drain) Evict(new(Id, LegacyDrains.Unbudgeted(_tasks.All()), drain), effects);
+    }
+
     /// <summary>Returns null until the agent has been heard in a session.</summary>
     internal InspectedAgent? Inspect(bool allTasks)
     {
@@ -57,26 +62,12 @@ public sealed partial class SlaveMachine
             Presence = Connected ? AgentPresence.Connected : AgentPresence.Disconnected,
             TaskCount = tasks.Count,
             Tasks = [.. tasks.Where(task => allTasks || !task.Labels.IsEmpty)],
+            EmptyFor = _tasks.IsEmpty ? _drain : null,
             HasOffers = OfferCount > 0,
             HasVolumes = !Total.Volumes.IsEmpty,
             Volumes = [.. Total.Volumes.List.Select(one => $"{one.Role}/{one.Disk!.Persistence!.Id}").Order(StringComparer.Ordinal)],
             Outcomes = Outcomes.With(tasks.Where(task => task.IsHealthy).Select(task => task.Framework)),
         };
-    }
-
-    /// <summary>Also after each registration: the agent may not have heard it.</summary>
-    private void EndTasks(SlaveEffects effects)
-    {
-        if (_drain is not { IsDone: false })
-        {
-            return;
-        }
-
-        // The machines grain evicts the others, as their disruption budgets allow.
-        foreach (var task in DisruptionLabels.Unprotected(_tasks.All()))
-        {
-            effects.Commands.Add(new AgentCommand.Kill(task.FrameworkId, task.TaskId) { Drain = _drain });
-        }
     }
 
     /// <summary>The last task is over and done, which may be no change of the ledger.</summary>

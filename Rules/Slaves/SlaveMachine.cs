@@ -126,7 +126,6 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             }
         }
 
-        EndTasks(effects);
         _untold.UnionWith(Users);
         _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(OfThisSlave)];
         if (registration.IsFirst)

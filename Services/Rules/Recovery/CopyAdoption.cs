@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
 
@@ -33,7 +34,7 @@ internal sealed class CopyAdoption(
     public void Adopt(TaskSummary task, SlaveView agent)
     {
         if (task.State.IsTerminal() || task.TaskId.Value.Split("._app.") is not [var instance, var launch]
-            || !int.TryParse(launch, CultureInfo.InvariantCulture, out var incarnation) || Label(task, DrainPolicy.GroupLabel) is not { } id
+            || !int.TryParse(launch, CultureInfo.InvariantCulture, out var incarnation) || Label(task, DisruptionLabels.GroupKey) is not { } id
             || releases.Destroys(instance))
         {
             return;

@@ -1,3 +1,4 @@
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -19,7 +20,7 @@ internal static class RecoveredDefinitions
         Gpus = (int)(task.Resources.Milli("gpus") / 1000),
         KillGracePeriodSeconds = task.KillPolicy?.GracePeriod?.TotalSeconds,
         Labels = task.Labels.RemoveAll(label =>
-            label.Key is DrainPolicy.GroupLabel or DrainPolicy.BudgetLabel or ServiceTaskBuilder.VersionLabel),
+            label.Key is DisruptionLabels.GroupKey or DisruptionLabels.MaxUnavailableKey or ServiceTaskBuilder.VersionLabel),
         Ports = [.. HostPorts(task).Select(port => new ServicePort { Name = port.Name, Labels = port.Labels })],
     };
 

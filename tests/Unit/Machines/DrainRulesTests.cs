@@ -152,6 +152,20 @@ public sealed class DrainRulesTests
     }
 
     [Fact]
+    public void DRAIN_AGENT_ends_only_when_the_connected_agent_is_empty_under_that_very_order()
+    {
+        var fleet = new AFleet();
+        var drain = new MesosOrleans.Allocation.SlaveDrain { Since = fleet.Now };
+        fleet.Orders = fleet.Orders.Drain(new("S-a"), drain).Drain(new("S-b"), drain).Drain(new("S-c"), drain).Drain(new("S-d"), drain);
+
+        fleet.Change("a", agent => agent with { EmptyFor = drain })
+            .Change("b", agent => agent with { EmptyFor = drain with { Since = drain.Since.AddHours(-1) } })
+            .Change("c", agent => agent with { EmptyFor = drain, Presence = AgentPresence.Disconnected });
+
+        Assert.Equal("S-a", Assert.Single(fleet.Planner.Step().Drained.Keys).Value);
+    }
+
+    [Fact]
     public void DRAIN_AGENT_shares_both_budgets_until_its_deadline_and_can_be_called_off()
     {
         var fleet = new AFleet().Runs("a", Copy("1", "0")).Runs("b", Copy("2", "0"));

@@ -13,14 +13,14 @@ public sealed class SlaveMachineDrainTests
     private static readonly SlaveDrain Drain = new() { Since = DateTimeOffset.UnixEpoch, MaxGracePeriod = TimeSpan.FromSeconds(5) };
 
     [Fact]
-    public void Its_tasks_are_killed_its_offers_taken_back_and_nothing_more_is_offered()
+    public void Its_tasks_wait_for_the_planner_its_offers_are_taken_back_and_nothing_more_is_offered()
     {
         var slave = ASlave.Registered().Launch(ASlave.Ann, "runs", "ended").Report(ASlave.Update(ASlave.Ann, "ended", TaskState.Finished, 1));
         var offer = slave.Offer(ASlave.Bob, "cpus:1;mem:32");
 
         Ordered(slave, Drain);
 
-        Assert.Equal([new AgentCommand.Kill(ASlave.Ann, new TaskId("runs")) { Drain = Drain }], slave.Effects.Commands);
+        Assert.Empty(slave.Effects.Commands);
         Assert.Equal((ASlave.Bob, new SlaveFact.Rescinded(offer.Id)), Assert.Single(slave.Facts));
         Assert.Empty(Offered(slave));
 
@@ -57,18 +57,19 @@ public sealed class SlaveMachineDrainTests
         var task = ASlave.Shown(ASlave.Ann, "web") with { Labels = [new("disruption_group", "web")], HealthCheck = new() };
         var eviction = new MesosOrleans.Machines.Eviction(ASlave.Id, [(ASlave.Ann, task.TaskId)], Drain);
 
-        Assert.Empty(Ordered(slave.Register([task]), Drain).Effects.Commands);
+        Assert.Empty(Ordered(slave.Register([task]), Drain).Step(slave.Machine.EvictUnbudgeted).Effects.Commands);
         Assert.False(slave.Machine.Inspect(allTasks: false)!.Tasks[0].IsHealthy);
         Assert.Single(slave.Step(effects => slave.Machine.Evict(eviction, effects)).Effects.Commands);
         Assert.Empty(slave.Step(effects => slave.Machine.Evict(eviction, effects)).Effects.Commands);
     }
 
     [Fact]
-    public void An_agent_that_registers_is_told_again_what_to_kill()
+    public void Without_a_planner_the_running_tasks_without_a_budget_are_evicted()
     {
         var slave = Ordered(ASlave.Registered(), Drain);
 
         slave.Register([ASlave.Shown(ASlave.Ann, "runs"), ASlave.Shown(ASlave.Ann, "ended", TaskState.Finished)]);
+        slave.Step(slave.Machine.EvictUnbudgeted);
 
         Assert.Equal([new AgentCommand.Kill(ASlave.Ann, new TaskId("runs")) { Drain = Drain }], slave.Effects.Commands);
     }
@@ -82,9 +83,11 @@ public sealed class SlaveMachineDrainTests
 
         slave.Submit(ASlave.Ann, new FrameworkCall.Acknowledge(new TaskId("a"), ASlave.Uuid(1)));
         var before = slave.Machine.ReportLedger();
+        Assert.Null(slave.Machine.Inspect(allTasks: true)!.EmptyFor);
         slave.Submit(ASlave.Bob, new FrameworkCall.Shutdown());
 
         Assert.False(before.IsEmpty);
+        Assert.Equal(Drain, slave.Machine.Inspect(allTasks: true)!.EmptyFor);
         Assert.False(slave.Machine.IsLedgerTold);
         Assert.True(slave.Machine.ReportLedger().IsEmpty);
 
