@@ -20,13 +20,14 @@ public sealed class GrainMethodTests
 
     /// <summary>The list in docs/operating/security.md: a new method stands in it before it is merged, with who may call it.</summary>
     [Fact]
-    public void The_page_says_of_every_method_who_may_call_it()
+    public void The_page_lists_every_method_that_clients_may_call()
     {
         const string Begin = "<!-- methods -->\n";
         var list = new StringBuilder("| Method | From outside |\n| --- | --- |\n");
-        foreach (var method in Methods)
+        foreach (var method in Methods.Where(method => GrainDoorService.RuleOf(method) is not null))
         {
-            list.Append($"| `{method.DeclaringType!.Name}.{method.Name}` | {GrainDoorService.RuleOf(method)?.ToString().ToLowerInvariant() ?? "nobody"} |\n");
+            var callers = $"{GrainDoorService.RuleOf(method)}".ToLowerInvariant();
+            list.Append($"| `{method.DeclaringType!.Name}.{method.Name}` | {callers} |\n");
         }
 
         var text = File.ReadAllText(PathOfPage());

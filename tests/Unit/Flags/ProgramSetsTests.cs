@@ -102,7 +102,8 @@ public sealed class ProgramSetsTests
     [InlineData("give --authenticate_slaves, --authenticate_http, or omit --ip",
         "--ip=10.0.0.1", "--authenticate", "--credentials=/c", "--tls_cert=/t", "--tls_key=/k", "--tls_ca=/a")]
     [InlineData("pass --insecure", "--ip=::")]
-    [InlineData("without --tls_cert, --tls_key, --tls_ca whoever comes", "--ip=10.0.0.1", "--authenticate", "--authenticate_slaves", "--authenticate_http", "--credentials=/c")]
+    [InlineData("without --tls_cert, --tls_key, --tls_ca:",
+        "--ip=10.0.0.1", "--authenticate", "--authenticate_slaves", "--authenticate_http", "--credentials=/c")]
     [InlineData(null, "--ip=10.0.0.1", "--authenticate", "--authenticate_slaves", "--authenticate_http", "--credentials=/c", "--tls_cert=/t", "--tls_key=/k", "--tls_ca=/a")]
     [InlineData(null, "--ip=10.0.0.1", "--insecure")]
     [InlineData("need the principals and their secrets: give --credentials=PATH", "--authenticate_http")]
