@@ -187,7 +187,7 @@ public sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IQuotaGrain
         await _gathering;
         var refusal = _pacing.IsReady
             ? await _quota.Update(update)
-            : throw new InvalidOperationException("the allocator does not know yet what is in use");
+            : throw new InvalidOperationException("the allocator is still recovering; try again");
         PublishQuota();
         Ask();
         _ = _quota.RescindOffers(_allocator.PlanRescinds());

@@ -61,7 +61,8 @@ public static class RegistrarLogRules
     {
         if (recorded is { } known)
         {
-            throw new StoreException($"This cluster's registry is in the log {known}, and none of the replicas that answer is part of it. It is not begun anew by itself, "
+            throw new StoreException($"This cluster's registry is in the log {known}, "
+                + "and none of the replicas that answer is part of it. The silo does not create a new log, "
                 + "since an empty registry would shut every slave down. Bring its replicas back; if they are lost for good, "
                 + "run 'mesos restore' with an empty cluster database. Without a backup, make the cluster database forget the log "
                 + $"(UPDATE mesos_cluster SET log_id = NULL) and start again. ({reason})");

@@ -19,7 +19,8 @@ public sealed partial class RegistrarLogStore
             var (seen, quorum) = (Replicas, _coordinator?.Ensemble.Quorum ?? 0);
             var voting = seen.Count(replica => replica.Metadata?.Status == ReplicaStatus.Voting && !replica.Old);
             return seen.Count == 0 || voting >= quorum ? null
-                : $"{voting} of {seen.Count} replicas of the registry's log vote, {quorum} are needed: admissions and removals of slaves wait, what runs goes on";
+                : $"{voting} of {seen.Count} replicas of the registry's log vote, {quorum} are needed: "
+                    + "agents cannot join or leave until more replicas are back, but tasks keep running";
         }
     }
 

@@ -81,7 +81,8 @@ internal static class MigrateCommand
             {
                 HttpStatusCode.OK => await answer.Content.ReadAsStringAsync(cancellation),
                 HttpStatusCode.NotFound when oldPath is not null => await Get(master, oldPath),
-                HttpStatusCode.TemporaryRedirect => throw new HttpRequestException($"it stands by for {answer.Headers.Location}"),
+                HttpStatusCode.TemporaryRedirect =>
+                    throw new HttpRequestException($"this master is not the leader; use {answer.Headers.Location}"),
                 HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden =>
                     throw new HttpRequestException($"it refuses {path}; give --credential=PATH with a principal that may read everything"),
                 var status => throw new HttpRequestException($"it answers {path} with {(int)status}"),

@@ -32,7 +32,8 @@ internal sealed class MigrationPlan
         var (pid, leader) = (Text(state, "pid"), Text(state, "leader"));
         if (pid is null || pid != leader || !All(registry, "master").Any() || All(state, "product").Any())
         {
-            throw new FormatException(pid != leader ? $"it stands by for {leader ?? "an election"}" : "it has no registry of Mesos");
+            throw new FormatException(pid == leader ? "it has no registry of Mesos"
+                : $"this master is not the leader; {(leader is null ? "wait for the election" : $"use {leader}")}");
         }
 
         AddAgents(registry, state);

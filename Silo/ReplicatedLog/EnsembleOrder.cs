@@ -64,7 +64,8 @@ internal sealed record EnsembleOrder(string Change, string Replica)
     public string Sentence(JsonObject done) => Change switch
     {
         Add => $"{Name} is a replica of the log. {Summary(done)}\nName it in --log_replicas of every silo at its next start, so that the log is found also when the others are gone.",
-        Remove => $"{Name} is no replica of the log any more. {Summary(done)}\nTake it out of --log_replicas of every silo at its next start; then its database can be dropped.",
+        Remove => $"{Name} is no longer a replica of the log. {Summary(done)}\n"
+            + "Take it out of --log_replicas of every silo at its next start; then its database can be dropped.",
         _ => $"{Name} has learned the log anew from the others, and votes.",
     };
 

@@ -46,7 +46,8 @@ internal static class EnsembleRequest
         return answer.StatusCode switch
         {
             HttpStatusCode.OK => JsonNode.Parse(text)!.AsObject(),
-            HttpStatusCode.Unauthorized => throw new EnsembleChangeException($"{endpoint.Authority} wants to know who this is: give --credential=PATH with a principal that it knows"),
+            HttpStatusCode.Unauthorized =>
+                throw new EnsembleChangeException($"{endpoint.Authority} requires a login: give a valid --credential=PATH"),
             _ => throw new EnsembleChangeException($"{endpoint.Authority} refuses: {text.TrimEnd()}"),
         };
     }

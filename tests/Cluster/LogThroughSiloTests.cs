@@ -25,7 +25,7 @@ public sealed class LogThroughSiloTests
             return Run(code, said, ["log", $"{change}-replica", $"--master={cluster.Master}", $"--replica={replica}", .. who]);
         }
 
-        await Change(1, "wants to know who this is", "add", second, null);
+        await Change(1, "requires a login", "add", second, null);
         await Change(1, "no rule of --acls allows principal bob change_log", "add", second, "bob");
         await Change(1, "is no replica of the log", "remove", $"127.0.0.1:{server.Port}/second", "ada");
         Assert.Contains("one replica decides", await Run(0, "", ["log", "status", $"--log_replicas={first}"]), StringComparison.Ordinal);

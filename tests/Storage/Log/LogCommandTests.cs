@@ -111,7 +111,7 @@ public sealed class LogCommandTests : IAsyncLifetime
         // Without the one that is gone, the log goes on with the others.
         await Forbid("c", true);
         await Does("remove-replica", $"--replica={Name("c")}");
-        Assert.Contains("is no replica of the log any more", await Does("remove-replica", $"--replica={Name("c")}"), StringComparison.Ordinal);
+        Assert.Contains("is no longer a replica", await Does("remove-replica", $"--replica={Name("c")}"), StringComparison.Ordinal);
         var added = JsonNode.Parse(await Does("add-replica", "--json", $"--replica={_databases[3]}"))!;
         Assert.Equal((Name("d"), 3, 3), ((string)added["replica"]!, (int)added["version"]!, added["members"]!.AsArray().Count));
         report = await Report();

@@ -48,7 +48,7 @@ public sealed class MigrationPlanTests
         Assert.True(MigrationPlan.Of(Registry, State.Replace("\"cpus\"", "\"cpus\", \"revocable\": {}"), default).IsBlocked);
 
     [Theory]
-    [InlineData(Registry, """{"pid": "a", "leader": "b"}""", "stands by for b")]
+    [InlineData(Registry, """{"pid": "a", "leader": "b"}""", "not the leader; use b")]
     [InlineData("{}", State, "has no registry")]
     [InlineData("<html>", State, "cannot be read")]
     [InlineData("""{"master": {}, "slaves": {"slaves": [{}]}}""", State, "no 'info.id.value'")]
