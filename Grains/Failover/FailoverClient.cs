@@ -39,15 +39,15 @@ internal sealed class FailoverClient(FrameworkId id, FrameworkMachine machine, S
 
     private async Task ReadCensus(long membershipVersion)
     {
-        while (!_isStopped && machine.Search is { IsComplete: false } search)
+        while (!_isStopped && machine.Reconciler.Search is { IsComplete: false } search)
         {
             try
             {
                 var page = await grains.GetGrain<ICensusGrain>(grains.Registrar().GetPrimaryKeyString())
                     .Read(id, search.Cursor, membershipVersion);
-                if (!_isStopped && search == machine.Search)
+                if (!_isStopped && search == machine.Reconciler.Search)
                 {
-                    machine.ContinueSearch(page, time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0, Effects);
+                    machine.Reconciler.ContinueSearch(page, time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0, Effects);
                     CarryOut();
                 }
             }

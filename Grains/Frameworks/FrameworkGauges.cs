@@ -32,6 +32,18 @@ public sealed class FrameworkGauges(MasterInstruments instruments)
         }
     }
 
+    internal void Count(FrameworkEffects effects, LaunchTimes launches, bool isPartitionAware)
+    {
+        instruments.Operations.CountEnded(effects.InvalidOperations);
+        foreach (var end in effects.Ends) instruments.TaskEnds.Count(end, isPartitionAware);
+        foreach (var task in effects.Forgotten) instruments.Moved(task.State, null);
+        foreach (var (from, task) in effects.Moves)
+        {
+            instruments.Moved(from, task.State);
+            launches.Moved(from, task);
+        }
+    }
+
     private static void Move(bool now, bool before, System.Diagnostics.Metrics.UpDownCounter<long> gauge)
     {
         if (now != before)

@@ -7,7 +7,9 @@ namespace MesosOrleans.Frameworks;
 public sealed partial class FrameworkGrain
 {
     public Task<StreamAnswer> FindStream(string? stream, string? principal) =>
-        Task.FromResult(new StreamAnswer(StreamRules.Judge(_state.State, _scheduler?.Epoch, _scheduler?.SpeaksHttp == true, stream, principal), _scheduler?.Epoch ?? Epoch.None));
+        Task.FromResult(new StreamAnswer(
+            StreamRules.Judge(_state.State, _channels.Scheduler?.Epoch, _channels.Scheduler?.SpeaksHttp == true, stream, principal),
+            _channels.Scheduler?.Epoch ?? Epoch.None));
 
     public async Task<SubscribeAnswer> Update(Epoch epoch, FrameworkInfo info)
     {
@@ -16,15 +18,15 @@ public sealed partial class FrameworkGrain
             return new SubscribeAnswer();
         }
 
-        if ((FrameworkValidation.Judge(info, _settings) ?? FrameworkValidation.JudgeUpdate(_state.State.Info!, info) ?? Forbids(info, _state.State.Principal, _state.State.Principal)) is { } refusal)
+        if ((FrameworkValidation.Judge(info, _settings) ?? FrameworkValidation.JudgeUpdate(_state.State.Info!, info)
+            ?? _access.Forbids(info, _state.State.Principal, _state.State.Principal)) is { } refusal)
         {
             return new SubscribeAnswer { Epoch = epoch, Error = refusal };
         }
 
-        await Persist(state => state.Info = info);
-        _isCopyDue = true;
-        BeginLookAtRecord();
-        _machine.KeepRoles(info.AllRoles(), _effects);
+        await Record.Persist(state => state.Info = info);
+        Record.BeginCheck(copiesToLog: true);
+        Machine.KeepRoles(info.AllRoles(), Effects);
         CarryOut();
         _allocator.Raise();
         return new SubscribeAnswer { Epoch = epoch };

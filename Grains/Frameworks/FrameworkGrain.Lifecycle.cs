@@ -1,4 +1,4 @@
-using MesosOrleans.Sessions;
+using static MesosOrleans.Frameworks.FrameworkLog;
 
 namespace MesosOrleans.Frameworks;
 
@@ -14,26 +14,25 @@ public sealed partial class FrameworkGrain
     {
         if (!FrameworkTenure.HasEnded(_state.State))
         {
-            _machine.AskSlaves(_effects);
+            Machine.AskSlaves(Effects);
             CarryOut();
             // A silo of format version 1 may have changed the framework, or led, without updating the log.
-            _isCopyDue = true;
-            BeginLookAtRecord();
+            Record.BeginCheck(copiesToLog: true);
         }
 
         // A registrar of format version 1 leaves the log's copy behind when it removes a framework.
-        return _state.IsCleared ? GiveBack() : Task.CompletedTask;
+        return _state.IsCleared ? Record.GiveBack() : Task.CompletedTask;
     }
 
-    public Task KeepAlive(bool isOld) => isOld ? GiveBack() : Task.CompletedTask;
+    public Task KeepAlive(bool isOld) => isOld ? Record.GiveBack() : Task.CompletedTask;
 
     private async Task Tick(CancellationToken cancel)
     {
-        _machine.Ends.Tick();
+        Machine.Ends.Tick();
         if (_state.State.Info is null)
         {
             // Its last words must reach the slaves first, or its tasks would run on; and those who follow it want to know how its tasks ended.
-            if (_slaves.IsEmpty && !_machine.Ends.IsAwaited)
+            if (_channels.Slaves.IsEmpty && !Machine.Ends.IsAwaited)
             {
                 DeactivateOnIdle();
             }
@@ -43,36 +42,36 @@ public sealed partial class FrameworkGrain
 
         if (_state.State.Driver is not null && !_downtime.IsDatabaseDown)
         {
-            await Driver.Tick(_effects);
+            await Driver.Tick(Effects);
             if (_state.State.Info is null)
             {
                 return;
             }
         }
 
-        if (_machine.TickOfferHold())
+        if (Machine.TickOfferHold())
         {
             _allocator.Raise();
         }
 
-        _machine.Tick(_effects);
+        Machine.Tick(Effects);
         CarryOut();
         if (_upgrade.IsComplete)
         {
-            _failover.Audit(slave => _slaves.Find(slave)?.Count > 0);
+            _failover.Audit(slave => _channels.Slaves.Find(slave)?.Count > 0);
         }
 
         var mastersWereDown = _downtime.HasGrown(ref _downtimeSeen);
         if (FrameworkTenure.ExcludeDowntime(_state.State, mastersWereDown, _time.GetUtcNow()))
         {
-            await Persist(_ => { });
+            await Record.Persist(_ => { });
         }
 
-        BeginLookAtRecord();
-        switch (_lifecycle.Tick(_state.State, mastersWereDown, _time.GetUtcNow()))
+        Record.BeginCheck();
+        switch (Lifecycle.Tick(_state.State, mastersWereDown, _time.GetUtcNow()))
         {
             case TenureVerdict.Ping:
-                _ = Ping(_scheduler!);
+                _ = _channels.Ping(_channels.Scheduler!);
                 break;
             case TenureVerdict.Disconnect:
                 await Disconnect();
@@ -90,26 +89,11 @@ public sealed partial class FrameworkGrain
         }
     }
 
-    private async Task Ping(SchedulerLine line)
-    {
-        try
-        {
-            if (await line.Observer.Ping(line.Epoch) == Receipt.Taken)
-            {
-                _lifecycle.RecordHeartbeat(line.Epoch);
-            }
-        }
-        catch (Exception e)
-        {
-            LogFailed(_log, Id.Value, "ping", e);
-        }
-    }
-
     private async Task Disconnect()
     {
         LogDisconnected(_log, Id.Value);
         CloseSession();
-        _machine.Deactivate(_effects);
+        Machine.Deactivate(Effects);
         CarryOut();
         _allocator.Raise();
         await StartFailover(wasSchedulerLost: true);
@@ -140,22 +124,8 @@ public sealed partial class FrameworkGrain
         }
     }
 
-    /// <summary>An ID that nobody has ever subscribed with is forgotten, or it would count for its principal for ever.</summary>
-    private async Task GiveBack()
-    {
-        if (_state.State.Info is null)
-        {
-            // Another activation has perhaps registered it since.
-            await _state.Load();
-            if (_state.State.Info is null)
-            {
-                await GrainFactory.Registrar().RemoveFramework(Id, null);
-            }
-        }
-    }
-
     private Task StartFailover(bool wasSchedulerLost) =>
-        Persist(state => FrameworkTenure.StartFailover(state, wasSchedulerLost, _time.GetUtcNow()));
+        Record.Persist(state => FrameworkTenure.StartFailover(state, wasSchedulerLost, _time.GetUtcNow()));
 
     /// <summary>
     /// Ends the framework for good. It stays on record until its slaves have heard it: if this activation is lost before, the next one goes on (<see cref="TenureVerdict.End"/>).
@@ -163,7 +133,7 @@ public sealed partial class FrameworkGrain
     internal async Task End(string reason)
     {
         LogEnding(_log, Id.Value, reason);
-        await Persist(FrameworkTenure.End);
+        await Record.Persist(FrameworkTenure.End);
         _failover.Stop();
         // Else it would be offered again what its slaves take back, until the last of them has answered.
         _offersEnd.Raise();
@@ -171,10 +141,10 @@ public sealed partial class FrameworkGrain
         if (_completed is null)
         {
             // Those of an activation before are not known here: then every slave is told.
-            var met = _lifecycle.KnowsItsSlaves
-                ? _slaves.Receivers
+            var met = Lifecycle.KnowsItsSlaves
+                ? _channels.Slaves.Receivers
                 : (await GrainFactory.Registrar().Read()).Slaves.Select(slave => slave.Id!.Value);
-            _lifecycle.EndTasks(met, Now, _effects);
+            Lifecycle.EndTasks(met, Now, Effects);
             CarryOut();
             _completed = View(_state.State.Info!) with { Active = false, UnregisteredAt = _time.GetUtcNow() };
             _gauges.Show(false, false, false);
@@ -182,8 +152,8 @@ public sealed partial class FrameworkGrain
         }
 
         // What does not arrive in this time is waited for from tick to tick.
-        await Task.WhenAny(_slaves.Flush(), Task.Delay(LastWordsPatience, _time));
-        if (_slaves.IsEmpty)
+        await Task.WhenAny(_channels.Slaves.Flush(), Task.Delay(LastWordsPatience, _time));
+        if (_channels.Slaves.IsEmpty)
         {
             await GrainFactory.Registrar().RemoveFramework(Id, _completed);
             await GrainFactory.Allocator().RemoveFramework(Id);
@@ -192,8 +162,7 @@ public sealed partial class FrameworkGrain
         else
         {
             // The decision must outlive the cluster database while agents have yet to hear it.
-            _isCopyDue = true;
-            BeginLookAtRecord();
+            Record.BeginCheck(copiesToLog: true);
         }
     }
 }

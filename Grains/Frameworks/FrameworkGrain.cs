@@ -16,6 +16,7 @@ using MesosOrleans.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Storage;
+using static MesosOrleans.Frameworks.FrameworkLog;
 
 namespace MesosOrleans.Frameworks;
 
@@ -29,12 +30,11 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     private readonly FrameworkStore _state;
     private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
-    private readonly AuthorizationService _authorization;
+    private readonly FrameworkAccess _access;
     private readonly MasterInstruments _instruments;
     private readonly TimeProvider _time;
     private readonly ILogger<FrameworkGrain> _log;
-    private readonly FrameworkEffects _effects = new();
-    private readonly Outboxes<SlaveId, FrameworkCall> _slaves;
+    private readonly FrameworkChannels _channels;
     private readonly Dictionary<TaskId, ITaskGrain> _watchers = [];
     private readonly Pump _allocator;
     private readonly Pump _offersEnd;
@@ -46,10 +46,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     private readonly PartitionSupport _upgrade;
     private IGrainTimer? _inverseOfferTimer;
     private FailoverClient _failover = null!;
-    private FrameworkMachine _machine = null!;
-    private FrameworkLifecycle _lifecycle = null!;
     private RefusedCalls _refused = null!;
-    private SchedulerLine? _scheduler;
     private DriverSession? _driver;
     private TimeSpan _downtimeSeen;
 
@@ -69,39 +66,47 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _state = new FrameworkStore(storage, GrainContext.GrainId, registry, codec);
         (_downtime, _downtimeSeen) = (downtime, downtime.Total);
         _settings = settings;
-        _authorization = authorization;
+        _access = new(Id, _state, authorization, settings, log);
         _instruments = instruments;
         _upgrade = upgrade;
         _time = time;
         _log = log;
-        _slaves = new(MakeOutbox);
         _inverseOffers = new InverseOfferBook(Id, identity.NewOfferId, settings.OfferTimeout);
         _gauges = new FrameworkGauges(instruments);
         _launches = new LaunchTimes(instruments.Latency.Launch, time);
         // Calls and their answers, beside the starts of tasks and the news of them.
         _allowance = new TokenBucket(burst: 100_000, perSecond: 20_000, time);
-        _lookup = new SlaveLookup(slaves => GrainFactory.Registrar().FindUnknown(slaves));
+        _channels = new(this, _state, _inverseOffers, GrainFactory, instruments, time, log);
+        Record = new(this, _state, _channels, GrainFactory, downtime, time, log);
         _allocator = new Pump(TellAllocator, time, e => LogFailed(log, Id.Value, "report to the allocator", e));
         _offersEnd = new Pump(() => GrainFactory.Allocator().RemoveFramework(Id), time, e => LogFailed(log, Id.Value, "removal from the allocator", e));
     }
 
     string? IOwned.Owner => _state.State.Principal;
 
-    private FrameworkId Id => new(this.GetPrimaryKeyString());
+    internal FrameworkRecord Record { get; }
 
-    private double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
+    internal FrameworkEffects Effects { get; } = new();
+
+    internal FrameworkMachine Machine { get; private set; } = null!;
+
+    internal FrameworkLifecycle Lifecycle { get; private set; } = null!;
+
+    internal FrameworkId Id => new(this.GetPrimaryKeyString());
+
+    internal double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
     private DriverSession Driver => _driver ??=
-        new(this, _state, _machine, _refused, ServiceProvider.GetRequiredService<IPeerLinks>(), _downtime, _time, _log);
+        new(this, _state, Machine, _refused, ServiceProvider.GetRequiredService<IPeerLinks>(), _downtime, _time, _log);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _machine = new FrameworkMachine(Id, Guid.NewGuid, Forbids) { HistoryLimit = _settings.History.Tasks, IsShared = () => IsHosted };
-        _machine.Operations.Allows = Allows;
-        _lifecycle = new FrameworkLifecycle(Id, _machine) { InverseOffers = _inverseOffers };
-        _failover = new FailoverClient(Id, _machine, new(_machine, _inverseOffers), GrainFactory, _time)
+        Machine = new(Id, Guid.NewGuid, _access.Forbids) { HistoryLimit = _settings.History.Tasks, IsShared = () => _access.IsHosted };
+        Machine.Operations.Allows = _access.Allows;
+        Lifecycle = new FrameworkLifecycle(Id, Machine) { InverseOffers = _inverseOffers };
+        _failover = new FailoverClient(Id, Machine, new(Machine, _inverseOffers), GrainFactory, _time)
         {
-            Effects = _effects,
+            Effects = Effects,
             CarryOut = CarryOut,
             Failed = (what, e) => LogFailed(_log, Id.Value, what, e),
         };
@@ -122,30 +127,29 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _offersEnd.Stop();
         _failover.Stop();
         _driver?.Close(error: null);
-        _scheduler?.Events.Close();
-        _slaves.Close();
+        _channels.Close();
         _instruments.Frameworks.TryRemove(_metrics, out _);
-        _gauges.Clear(_machine.Unfinished());
+        _gauges.Clear(Machine.Unfinished());
         return Task.CompletedTask;
     }
 
     public async Task<SubscribeAnswer> Subscribe(SchedulerSubscription subscription, ISchedulerObserver scheduler)
     {
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
-        _lifecycle.UsesCensus = _upgrade.IsComplete;
-        var isBrief = !_lifecycle.NeedsSlaveList(_state.Stored);
+        Lifecycle.UsesCensus = _upgrade.IsComplete;
+        var isBrief = !Lifecycle.NeedsSlaveList(_state.Stored);
         var registry = await GrainFactory.Registrar().Read(isBrief, awaited: Id);
         var isListed = registry.Frameworks.Contains(Id);
-        var plan = _lifecycle.PlanSubscription(_state.Stored, subscription, isListed, _settings);
-        var principal = PrincipalOf(subscription);
+        var plan = Lifecycle.PlanSubscription(_state.Stored, subscription, isListed, _settings);
+        var principal = FrameworkAccess.PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
-        if ((plan.Refusal ?? Forbids(subscription, principal, owner)) is { } refusal)
+        if ((plan.Refusal ?? _access.Forbids(subscription, principal, owner)) is { } refusal)
         {
             LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);
             if (isListed && (owner is null || owner == principal))
             {
-                await GiveBack();
+                await Record.GiveBack();
             }
 
             return new SubscribeAnswer { Error = refusal };
@@ -155,20 +159,14 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
             ? await _failover.FindAdmitted(subscription.Unfinished)
             : [.. registry.Slaves.Select(slave => slave.Id!.Value)];
         var driver = (scheduler as DriverObserver)?.Driver;
-        await Persist(state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow(), driver), copiesToLog: true);
+        await Record.Persist(
+            state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow(), driver), copiesToLog: true);
         _driver?.Replace(driver);
-        _scheduler?.Events.Close();
-        if (plan.ReplacesScheduler)
-        {
-            TellFormer(_scheduler!);
-        }
-
         var epoch = new Epoch(Guid.NewGuid(), _state.State.Epoch);
         var speaksHttp = subscription.Http is not null && driver is null;
-        _scheduler = new SchedulerLine(epoch, scheduler, SchedulerOutbox(epoch, scheduler), speaksHttp);
-        _scheduler.TakesInverseOffers = subscription.TakesInverseOffers;
+        _channels.OpenScheduler(epoch, scheduler, speaksHttp, plan.ReplacesScheduler).TakesInverseOffers = subscription.TakesInverseOffers;
         _inverseOffers.SetActive(false);
-        _lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, _effects);
+        Lifecycle.OpenSession(subscription, plan, epoch, admitted, Now, Effects);
         _failover.Search(ServiceProvider.GetRequiredService<MembershipFence>().Version);
         _metrics.CountSubscription();
         if (driver is not null)
@@ -195,7 +193,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         {
             _instruments.Count(call);
             _metrics.Count(call);
-            var result = _lifecycle.Submit(_state.State, call, Now, _effects);
+            var result = Lifecycle.Submit(_state.State, call, Now, Effects);
             _inverseOffers.Submit(call, _time.GetUtcNow());
             _allowance.Spend(result.Cost);
             hasNews |= result.ConcernsAllocator;
@@ -229,7 +227,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     /// <summary>Carries out a call that only changes which offers are wanted, however busy the grain is.</summary>
     internal void Apply(SchedulerCall call)
     {
-        _lifecycle.Submit(_state.State, call, Now, _effects);
+        Lifecycle.Submit(_state.State, call, Now, Effects);
         CarryOut();
         _allocator.Raise();
     }
@@ -238,7 +236,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
 
     public async Task<Receipt> Teardown(Epoch epoch)
     {
-        var receipt = _lifecycle.JudgeTeardown(_state.State, epoch);
+        var receipt = Lifecycle.JudgeTeardown(_state.State, epoch);
         if (receipt == Receipt.Taken)
         {
             _instruments.UnregisterFramework.Add(1);
@@ -251,7 +249,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     public async Task<Receipt> Report(SlaveId slave, long epoch, Batch<SlaveFact> facts)
     {
         // All slaves may call at once, and after each call that has waited for something Orleans looks through all behind it: so the usual ones wait for nothing.
-        switch (_lifecycle.PrepareReport(_state.Stored))
+        switch (Lifecycle.PrepareReport(_state.Stored))
         {
             case ReportReadiness.AwaitScheduler:
                 return Receipt.Busy;
@@ -260,7 +258,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
                 break;
         }
 
-        switch (_lifecycle.Report(_state.State, slave, epoch, facts, Now, _effects))
+        switch (Lifecycle.Report(_state.State, slave, epoch, facts, Now, Effects))
         {
             case ReportResult.Superseded:
                 LogFenced(_log, Id.Value, slave.Value);
@@ -273,9 +271,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
                 return Receipt.Gone;
         }
 
-        (SlaveId, FrameworkCall)[] overrulings = [.. _effects.Overrulings];
+        (SlaveId, FrameworkCall)[] overrulings = [.. Effects.Overrulings];
         CarryOut();
-        if (overrulings.Length > 0 && !await Overrule(overrulings))
+        if (overrulings.Length > 0 && !await Record.Overrule(overrulings))
         {
             return Receipt.Busy;
         }
@@ -283,13 +281,13 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         if (facts.Items.Any(fact => fact is SlaveFact.TasksListed))
         {
             // It has a session: what it could not take without one, it takes now.
-            _slaves.Find(slave)?.Repeat();
+            _channels.Slaves.Find(slave)?.Repeat();
         }
 
         return Receipt.Taken;
     }
 
-    public Task<FrameworkReport?> ReportToAllocator() => Task.FromResult(_lifecycle.ReportToAllocator(_state.State));
+    public Task<FrameworkReport?> ReportToAllocator() => Task.FromResult(Lifecycle.ReportToAllocator(_state.State));
 
     public Task<FrameworkView?> Describe() => Task.FromResult(_state.State.Info is { } info ? View(info) : null);
 
@@ -303,7 +301,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         }
 
         // The lists are those of this moment and do not change; adding them up is not for the grain's own turn.
-        view = follow is { } mark ? view with { Ended = _machine.Ends.Read(mark) } : _settings.History.Trim(view);
+        view = follow is { } mark ? view with { Ended = Machine.Ends.Read(mark) } : _settings.History.Trim(view);
         var held = await Task.Run(() => FrameworkPages.HeldBy(view));
         foreach (var page in FrameworkPages.Of(view, held))
         {
@@ -313,7 +311,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
 
     public Task<TaskSummary?> FindTask(TaskId task, ITaskGrain? watcher)
     {
-        var found = _machine.Find(task);
+        var found = Machine.Find(task);
         if (watcher is not null && found?.State.IsTerminal() == false)
         {
             _watchers[task] = watcher;
@@ -322,31 +320,23 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         return Task.FromResult(found);
     }
 
-    private FrameworkView View(FrameworkInfo info) => _machine.Describe(info) with
+    private FrameworkView View(FrameworkInfo info) => Machine.Describe(info) with
     {
         RegisteredAt = _state.State.RegisteredAt,
         ReregisteredAt = _state.State.ReregisteredAt,
         InverseOffers = _inverseOffers.Outstanding,
         RefusedCalls = _refused.Latest,
         DriverPid = _state.State.Driver?.Pid,
-        IsDeactivated = _scheduler is not null && !_machine.Active,
+        IsDeactivated = _channels.Scheduler is not null && !Machine.Active,
     };
 
-    private SchedulerLine? Heard(Epoch epoch) => _lifecycle.RecordHeartbeat(epoch) ? _scheduler : null;
+    private SchedulerLine? Heard(Epoch epoch) => Lifecycle.RecordHeartbeat(epoch) ? _channels.Scheduler : null;
 
     private void CloseSession()
     {
-        _scheduler?.Events.Close();
-        _scheduler = null;
+        _channels.CloseScheduler();
         _driver?.Close(_state.State.Ending ? SubscribeAnswer.Removed : DriverSession.Disconnected);
         _state.State.Driver = null;
-        _lifecycle.CloseSession();
-    }
-
-    private sealed record SchedulerLine(Epoch Epoch, ISchedulerObserver Observer, Outbox<SchedulerEvent> Events, bool SpeaksHttp)
-    {
-        public Inbox Calls { get; } = new();
-
-        public bool TakesInverseOffers { get; set; }
+        Lifecycle.CloseSession();
     }
 }

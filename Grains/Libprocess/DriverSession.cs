@@ -65,7 +65,7 @@ internal sealed partial class DriverSession(
         refused.Add($"The driver at {driver.Pid} was disconnected: {reason}");
         var epoch = _current?.Epoch;
         Close(reason);
-        await (epoch is null ? grain.Persist(state => state.Driver = null) : grain.Disconnected(epoch.Value));
+        await (epoch is null ? grain.Record.Persist(state => state.Driver = null) : grain.Disconnected(epoch.Value));
     }
 
     public async Task Tick(FrameworkEffects effects)
@@ -272,7 +272,7 @@ internal sealed partial class DriverSession(
         if (stored.IsAborted == machine.Active || !stored.SuppressedRoles.All(suppressed.Contains)
             || (!isUrgentOnly && stored.SuppressedRoles.Length != suppressed.Length))
         {
-            await grain.Persist(state => state.Driver = stored with { IsAborted = !machine.Active, SuppressedRoles = suppressed });
+            await grain.Record.Persist(state => state.Driver = stored with { IsAborted = !machine.Active, SuppressedRoles = suppressed });
         }
     }
 

@@ -12,7 +12,7 @@ public sealed partial class SlaveGrain : IExecAccessGrain
 
     Task<string?> IExecAccessGrain.IssueTicket(string principal)
     {
-        var ticket = _agent is null ? null : RandomNumberGenerator.GetHexString(64);
+        var ticket = _channels.Agent is null ? null : RandomNumberGenerator.GetHexString(64);
         if (ticket is not null) Tickets.Add(ticket, principal, _time.GetUtcNow());
         return Task.FromResult(ticket);
     }

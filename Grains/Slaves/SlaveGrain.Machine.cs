@@ -9,7 +9,7 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
 
     Task<MachineWatch?> IMachineAgentGrain.ReportMachine(Epoch epoch, MachineReport report)
     {
-        if (_agent?.Epoch != epoch)
+        if (_channels.Agent?.Epoch != epoch)
         {
             return Task.FromResult<MachineWatch?>(null);
         }
@@ -28,14 +28,14 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
 
     Task IMachineAgentGrain.Evict(Eviction eviction)
     {
-        Machine?.Evict(eviction, _effects);
+        Machine?.Work.Evict(eviction, Effects);
         CarryOut();
         return Task.CompletedTask;
     }
 
     private void ReportFailures()
     {
-        if (Machine!.Outcomes is { HasNewFailure: true } outcomes)
+        if (Machine!.Work.Outcomes is { HasNewFailure: true } outcomes)
         {
             outcomes.Stamp(_time.GetUtcNow());
             if (outcomes.IsSuspicious)

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Failover;
-using MesosOrleans.Frameworks;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
@@ -11,6 +10,7 @@ using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using static MesosOrleans.Slaves.SlaveLog;
 
 namespace MesosOrleans.Slaves;
 
@@ -27,29 +27,16 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     private readonly TimeProvider _time;
     private readonly ILogger<SlaveGrain> _log;
     private readonly MasterIdentity _identity;
-    private readonly PoolClient _pool;
     private readonly PartitionSupport _partitions;
     private readonly MasterDowntime _downtime;
-    private readonly Guid _activation = Unique.Next();
-    private readonly SlaveEffects _effects = new();
-    private readonly SlaveGauges _gauges;
-    private readonly Outboxes<FrameworkId, SlaveFact> _frameworks;
-    private readonly Pump _allocatorPump;
-    private readonly Pump _removal;
-    private readonly OfferDeadlines _deadlines;
-    private ImmutableArray<FrameworkId> _heldFor = [];
+    private readonly SlaveChannels _channels;
+    private readonly LedgerReporter _ledger;
+    private readonly SlaveRegistryClient _registry;
     private SlaveId? _id;
-    private IGrainTimer? _offerTimer;
-    private Pump? _retentionPump;
-    private SlaveLifecycle _lifecycle = null!;
-    private AgentLine? _agent;
     private OperationWaiters? _operators;
     private DateTimeOffset? _registeredAt;
     private DateTimeOffset? _reregisteredAt;
     private string? _owner;
-    private Task _awaiting = Task.CompletedTask;
-    private Task _reporting = Task.CompletedTask;
-    private Guid? _removalId;
     private TimeSpan _downtimeSeen;
 
     public SlaveGrain(
@@ -58,31 +45,37 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     {
         _settings = settings;
         _identity = identity;
-        _pool = pool;
         _partitions = partitions;
         (_downtime, _downtimeSeen) = (downtime, downtime.Total);
         _instruments = instruments;
         _time = time;
         _log = log;
-        _deadlines = new OfferDeadlines(settings.OfferTimeout);
-        _frameworks = new(MakeOutbox);
-        _gauges = new SlaveGauges(instruments);
-        _allocatorPump = new Pump(ReportToAllocator, time, e => LogFailed(log, Id.Value, "report to the allocator", e));
-        _removal = new Pump(Remove, time, e => LogFailed(log, Id.Value, "removal", e));
+        Gauges = new(instruments);
+        _channels = new(this, GrainFactory, instruments, time, log);
+        _ledger = new(this, _channels, pool, new(settings.OfferTimeout), time, log);
+        _registry = new(this, _channels, _ledger, GrainFactory, pool, partitions, settings, instruments, time, log);
     }
 
     string? IOwned.Owner => _owner;
 
-    private SlaveId Id => _id ??= new(this.GetPrimaryKeyString());
+    internal Guid Activation { get; } = Unique.Next();
 
-    private SlaveMachine? Machine => _lifecycle.Machine;
+    internal SlaveEffects Effects { get; } = new();
+
+    internal SlaveGauges Gauges { get; }
+
+    internal SlaveLifecycle Lifecycle { get; private set; } = null!;
+
+    internal SlaveId Id => _id ??= new(this.GetPrimaryKeyString());
+
+    internal SlaveMachine? Machine => Lifecycle.Machine;
 
     private double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         var health = new HealthProbe(_settings.MaxSlavePingTimeouts, this.GetGrainId().GetUniformHashCode());
-        _lifecycle = new SlaveLifecycle(Id, _activation, health, _identity.NewOfferId, Guid.NewGuid)
+        Lifecycle = new SlaveLifecycle(Id, Activation, health, _identity.NewOfferId, Guid.NewGuid)
         {
             IsRateLimited = _settings.Partitions.RemovalInterval is not null,
         };
@@ -93,12 +86,11 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        _gauges.Clear();
-        _allocatorPump.Stop();
-        _removal.Stop();
-        _retentionPump?.Stop();
-        _agent?.Commands.Close();
-        _frameworks.Close();
+        Gauges.Clear();
+        _ledger.Reports.Stop();
+        _registry.Stop();
+        _channels.Agent?.Commands.Close();
+        _channels.Frameworks.Close();
         return Task.CompletedTask;
     }
 
@@ -117,15 +109,16 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             _instruments.ReregisterSlave.Add(1);
         }
 
-        var admitted = _lifecycle.BeginRegistration() ? (await Readmit(registration.Info, registration.Number)).UnlessForbidden() : null;
+        var admitted =
+            Lifecycle.BeginRegistration() ? (await _registry.Readmit(registration.Info, registration.Number)).UnlessForbidden() : null;
         ApplyMaintenance(registration.Info, admitted?.Maintenance);
-        switch (_lifecycle.JudgeRegistration(registration, admitted))
+        switch (Lifecycle.JudgeRegistration(registration, admitted))
         {
             case RegistrationVerdict.Removed:
-                LogRefused(_log, Id.Value, _lifecycle.RemovalMessage!);
-                return new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage };
+                LogRefused(_log, Id.Value, Lifecycle.RemovalMessage!);
+                return new RegisterAnswer { Shutdown = Lifecycle.RemovalMessage };
             case RegistrationVerdict.Rebooted:
-                BeginRemoval(_lifecycle.RemoveRebooted(registration.Info).Reason);
+                _registry.Monitor.Remove(Lifecycle.RemoveRebooted(registration.Info));
                 return new RegisterAnswer { Shutdown = $"Slave {Id} holds nothing that outlasts a reboot" };
             case RegistrationVerdict.RemovalPending:
                 throw new InvalidOperationException($"slave {Id} is being removed; its registration waits for the outcome");
@@ -135,8 +128,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
         _owner = registration.Info.Principal;
         var epoch = new Epoch(Guid.NewGuid(), registration.Number);
-        _agent?.Commands.Close();
-        _agent = new AgentLine(epoch, agent, AgentOutbox(epoch, agent));
+        _channels.OpenAgent(epoch, agent);
         if (registration.Again && _registeredAt is null)
         {
             _instruments.SlaveReregistrations.Add(1);
@@ -144,9 +136,9 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
         _reregisteredAt = _registeredAt is null ? null : _time.GetUtcNow();
         _registeredAt ??= _time.GetUtcNow();
-        _lifecycle.ListsToAll = !registration.IsFirst && !_partitions.IsComplete;
-        _lifecycle.OpenSession(registration, epoch, admitted!, _effects);
-        if (_lifecycle.ListsToAll) Machine!.EvictUnbudgeted(_effects);
+        Lifecycle.ListsToAll = !registration.IsFirst && !_partitions.IsComplete;
+        Lifecycle.OpenSession(registration, epoch, admitted!, Effects);
+        if (Lifecycle.ListsToAll) Machine!.Work.EvictUnbudgeted(Effects);
         LogRegistered(_log, Id.Value, registration.Info.Hostname, epoch.ToString(), registration.Tasks.Length);
         CarryOut();
         return new RegisterAnswer
@@ -160,7 +152,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public Task<Receipt> Report(Epoch epoch, Batch<AgentFact> facts)
     {
-        if (Heard(epoch) is not { } agent)
+        if (_channels.Heard(epoch) is not { } agent)
         {
             _instruments.Count(facts.Items.AsSpan(), null);
             _instruments.Dropped.Add(facts.Items.Length);
@@ -169,7 +161,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
         var fresh = agent.Facts.Take(facts);
         _instruments.Count(fresh, Machine!);
-        _lifecycle.Report(fresh, _effects);
+        Lifecycle.Report(fresh, Effects);
         ReportFailures();
         // What the ends have freed is offered in a moment, mostly to whom they are told: both travel in one call.
         CarryOut(untilOffered: !Machine!.IsLedgerTold);
@@ -178,7 +170,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public Task<Receipt> Confirm(Epoch epoch)
     {
-        if (Heard(epoch) is not { } agent)
+        if (_channels.Heard(epoch) is not { } agent)
         {
             return Task.FromResult(Receipt.UnknownSession);
         }
@@ -186,7 +178,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         if (!Machine!.Questions.IsEmpty)
         {
             // The ping may have been lost with the silo that the agent was connected to.
-            _ = Ping(agent);
+            _ = _channels.Ping(agent);
         }
 
         return Task.FromResult(Receipt.Taken);
@@ -194,31 +186,31 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public async Task<Receipt> Submit(FrameworkSubmission submission)
     {
-        if (_lifecycle.NeedsLookup)
+        if (Lifecycle.NeedsLookup)
         {
             await LookUp();
         }
 
-        var factsWaiting = _frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;
-        var judgement = _lifecycle.JudgeCalls(submission.Calls, _agent?.Commands.Count ?? 0, factsWaiting);
+        var factsWaiting = _channels.Frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;
+        var judgement = Lifecycle.JudgeCalls(submission.Calls, _channels.Agent?.Commands.Count ?? 0, factsWaiting);
         switch (judgement.Verdict)
         {
             case CallsVerdict.Superseded:
                 DeactivateOnIdle();
                 break;
             case CallsVerdict.AskAgent:
-                _ = Ping(_agent!);
+                _ = _channels.Ping(_channels.Agent!);
                 break;
         }
 
-        var result = _lifecycle.Submit(submission, judgement, Now, _effects);
+        var result = Lifecycle.Submit(submission, judgement, Now, Effects);
         switch (result)
         {
             case { Receipt: Receipt.UnknownSession }:
                 _instruments.Dropped.Add(submission.Calls.Items.Length);
                 break;
             case { Receipt: Receipt.Gone }:
-                CountLost(submission.Calls.Items);
+                _channels.CountLost(submission.Calls.Items);
                 break;
             case { HasEffects: true }:
                 _instruments.InvalidMessages.AddAny(result.LostMessages);
@@ -236,22 +228,22 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             return CensusAnswer.AskDirectly;
         }
 
-        if (_lifecycle.NeedsLookup)
+        if (Lifecycle.NeedsLookup)
         {
             await LookUp();
         }
 
-        var answer = _lifecycle.AnswerCensus(round, out var needsPing);
+        var answer = Lifecycle.AnswerCensus(round, out var needsPing);
         if (!needsPing)
         {
             return answer;
         }
 
-        await Ping(_agent!).WaitAsync(CensusPingTimeout, _time)
+        await _channels.Ping(_channels.Agent!).WaitAsync(CensusPingTimeout, _time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        answer = _lifecycle.AnswerCensus(round, out needsPing);
+        answer = Lifecycle.AnswerCensus(round, out needsPing);
         // Another session may have begun meanwhile.
-        _ = needsPing ? Ping(_agent!) : null;
+        _ = needsPing ? _channels.Ping(_channels.Agent!) : null;
         return answer;
     }
 
@@ -262,8 +254,8 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             return Task.FromResult(latest);
         }
 
-        Machine?.Offer(requests.AsSpan(), _effects);
-        WatchNewOffers();
+        Machine?.Offer(requests.AsSpan(), Effects);
+        _ledger.WatchNewOffers();
         // Before the rest is carried out: the allocator needs no call for what this answer tells.
         var report = ReportLedger();
         CarryOut();
@@ -273,14 +265,14 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     public Task<OperationRefusal?> Apply(OfferOperation operation)
     {
         var record = new OperationRecord(Guid.NewGuid(), null, operation);
-        var refusal = _lifecycle.Apply(record, Now, _effects);
+        var refusal = Lifecycle.Apply(record, Now, Effects);
         CarryOut();
         return refusal is null ? (_operators ??= new(_time)).Wait(record.Uuid) : Task.FromResult<OperationRefusal?>(refusal);
     }
 
     public Task RescindOffers()
     {
-        Machine?.RescindAll(_effects);
+        Machine?.RescindAll(Effects);
         CarryOut();
         return Task.CompletedTask;
     }
@@ -293,13 +285,13 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public Task Drain(SlaveDrain? drain)
     {
-        Machine?.Drain(drain, _effects);
-        if (!_partitions.IsComplete) Machine?.EvictUnbudgeted(_effects);
+        Machine?.Drain(drain, Effects);
+        if (!_partitions.IsComplete) Machine?.Work.EvictUnbudgeted(Effects);
         CarryOut();
         return drain is { IsDone: true, MarksGone: true } && Machine is not null ? MarkGone(Machine.Info) : Task.CompletedTask;
     }
 
-    public Task<LedgerReport> ReportLedger() => Task.FromResult(_lifecycle.ReportLedger());
+    public Task<LedgerReport> ReportLedger() => Task.FromResult(Lifecycle.ReportLedger());
 
     public Task<SlaveView> Describe() => Task.FromResult(
         Machine?.Describe(_registeredAt, _reregisteredAt)
@@ -309,37 +301,88 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         Machine?.Summarize(_registeredAt, _reregisteredAt)
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
-    private async Task LookUp()
+    public Task<bool> Wake(SlaveInfo info)
     {
-        var found = await GrainFactory.Registrar().Find(Id);
-        // The census interleaves with other calls.
-        if (_lifecycle.NeedsLookup)
-        {
-            _lifecycle.RecordLookup(found);
-            // Only this answer says whether the slave is unreachable.
-            _awaiting = Machine is null ? _awaiting : Await();
-        }
+        var isSettled = Lifecycle.Wake(info);
+        _registry.WakeMesosAgent();
+        // The allocator may have heard last of an activation that another silo was lost with.
+        _ledger.Reports.Raise();
+        return Task.FromResult(isSettled);
     }
 
-    private void ApplyMaintenance(SlaveInfo info, MaintenanceNotice? notice)
+    public Task<bool> ConfirmRemoval(Guid activation) => Task.FromResult(Lifecycle.ConfirmsRemoval(activation));
+
+    public Task Expire(SlaveInfo info) => TimeOut(Lifecycle.Expire(info), wasQueued: false);
+
+    public Task<bool> TimeOut() => TimeOut(Lifecycle.TimeOut(), wasQueued: true);
+
+    public Task Prune(SlaveInfo info) => Task.FromResult(_registry.Monitor.Remove(Lifecycle.Prune(info)));
+
+    public Task MarkGone(SlaveInfo info) => Task.FromResult(_registry.Monitor.Remove(Lifecycle.MarkGone(info)));
+
+    public Task<Receipt> Unregister(Epoch epoch)
     {
-        if (notice is null)
+        _instruments.UnregisterSlave.Add(1);
+        var (receipt, order) = Lifecycle.Unregister(epoch);
+        if (_registry.Monitor.Remove(order)) _registry.RemovalCounter = _instruments.UnregisteredRemovals;
+        return Task.FromResult(receipt);
+    }
+
+    /// <param name="untilOffered">Facts are held until the allocator has answered, and no longer than an outbox holds anything.</param>
+    internal void CarryOut(bool untilOffered = false)
+    {
+        Lifecycle.AnnounceMaintenance(Effects);
+        _channels.Send(untilOffered);
+        _instruments.Operations.CountEnded(Effects.EndedOperations);
+        _operators?.Complete(Effects.EndedOperations);
+        Effects.Clear();
+        if (Machine is null)
         {
             return;
         }
 
-        if (_lifecycle.SetMaintenance(info, notice, _effects) is { } removal)
+        Machine.Operations.ObserveUse(_time.GetUtcNow());
+        Gauges.ShowOperations(Machine.Operations.Records);
+        if (!Lifecycle.HasSession) _channels.CloseAgent();
+        _registry.UpdateIfDue();
+        Gauges.Show(
+            _registeredAt is not null && Lifecycle.RemovalMessage is null && !Lifecycle.IsUnreachable,
+            Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used, Machine.Offered);
+        _ledger.ReportIfDue();
+    }
+
+    private Task<bool> TimeOut(RemovalOrder? order, bool wasQueued)
+    {
+        if (order is not null) _registry.CountTimeout(wasQueued);
+        return Task.FromResult(_registry.Monitor.Remove(order));
+    }
+
+    private Task Probe(CancellationToken cancel)
+    {
+        var plan = _registry.Monitor.Probe(_downtime.HasGrown(ref _downtimeSeen));
+        if (plan.Disconnected) LogSilent(_log, Id.Value);
+        if (plan.Action == ProbeAction.AwaitAgent) _registry.WakeMesosAgent();
+        if (plan.Action == ProbeAction.Remove) _registry.CountTimeout(wasQueued: false);
+        return Task.CompletedTask;
+    }
+
+    private async Task LookUp()
+    {
+        var found = await GrainFactory.Registrar().Find(Id);
+        // The census interleaves with other calls.
+        if (Lifecycle.NeedsLookup)
         {
-            BeginRemoval(removal.Reason);
-        }
-        else if (_agent is not null)
-        {
-            CarryOut();
+            Lifecycle.RecordLookup(found);
+            // Only this answer says whether the slave is unreachable.
+            if (Machine is not null) _registry.Monitor.AwaitAgent();
         }
     }
 
-    private sealed record AgentLine(Epoch Epoch, IAgentObserver Observer, Outbox<AgentCommand> Commands)
+    internal void ApplyMaintenance(SlaveInfo info, MaintenanceNotice? notice)
     {
-        public Inbox Facts { get; } = new();
+        if (notice is not null && !_registry.Monitor.Remove(Lifecycle.SetMaintenance(info, notice, Effects)) && _channels.Agent is not null)
+        {
+            CarryOut();
+        }
     }
 }

@@ -27,7 +27,7 @@ internal sealed class SessionAudit(FrameworkMachine machine, InverseOfferBook? i
         if (_sweep.Count == 0)
         {
             _sweeps++;
-            foreach (var slave in machine.SlavesInUse.Union(machine.UnreachableSlaves).Union(inverseOffers?.Slaves ?? []))
+            foreach (var slave in machine.Reconciler.SlavesInUse.Union(machine.UnreachableSlaves).Union(inverseOffers?.Slaves ?? []))
             {
                 _sweep.Enqueue(slave);
             }
@@ -45,7 +45,7 @@ internal sealed class SessionAudit(FrameworkMachine machine, InverseOfferBook? i
     {
         foreach (var (slave, newest) in batch.Zip(sessions))
         {
-            var oldest = Math.Min(machine.OldestSession(slave), inverseOffers?.SessionOf(slave) ?? long.MaxValue);
+            var oldest = Math.Min(machine.Reconciler.OldestSession(slave), inverseOffers?.SessionOf(slave) ?? long.MaxValue);
             if (oldest < newest && (oldest > 0 || _sweeps % SweepsPerRepeat == 0) && !hasCallsWaiting(slave))
             {
                 effects.Calls.Add((slave, new FrameworkCall.ListTasks(KeepsOffers: true)));

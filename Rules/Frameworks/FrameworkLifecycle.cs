@@ -23,7 +23,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
     internal InverseOfferBook? InverseOffers { get; init; }
 
     /// <summary>False until a scheduler has subscribed here and the census has found the slaves of previous activations.</summary>
-    public bool KnowsItsSlaves => _hasSubscribed && !machine.IsSearching;
+    public bool KnowsItsSlaves => _hasSubscribed && !machine.Reconciler.IsSearching;
 
     /// <summary>Set this before a subscription if every silo knows the census. Otherwise a new activation asks all slaves.</summary>
     public bool UsesCensus { get; set; }
@@ -54,7 +54,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         (_session, _scheduler, _lastEpochNumber, _missedPings) = (epoch, subscription.Scheduler, epoch.Number, 0);
         if (plan.AsksAllSlaves && UsesCensus)
         {
-            machine.BeginSearch(subscription.Unfinished.Select(task => task.SlaveId).Where(admitted.Contains), effects);
+            machine.Reconciler.BeginSearch(subscription.Unfinished.Select(task => task.SlaveId).Where(admitted.Contains), effects);
         }
         else if (plan.AsksAllSlaves)
         {

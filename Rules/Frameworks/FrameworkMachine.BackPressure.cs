@@ -15,7 +15,7 @@ public sealed partial class FrameworkMachine
     /// </summary>
     /// <param name="events">That wait for the scheduler.</param>
     /// <param name="calls">That wait for slaves.</param>
-    public bool IsCrowded(int events, int calls) => events >= WaitingMax || calls + QuestionCount >= WaitingMax + _tasks.Count;
+    public bool IsCrowded(int events, int calls) => events >= WaitingMax || calls + QuestionCount >= WaitingMax + _tasks.Live.Count;
 
     /// <summary>Judges <see cref="IsBehind"/>, which lasts until half is done: each change makes the allocator look at all slaves. True: it has changed.</summary>
     /// <param name="events">That wait for the scheduler.</param>

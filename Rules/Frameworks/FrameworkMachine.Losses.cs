@@ -2,28 +2,20 @@ using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
-using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Frameworks;
 
 /// <summary>How tasks are lost: with their slave, or since it does not know them.</summary>
 public sealed partial class FrameworkMachine
 {
-    /// <summary>The slaves that the registrar has confirmed as unreachable, and since when.</summary>
-    private readonly Dictionary<SlaveId, DateTimeOffset> _outages = [];
-
-    /// <summary>Reports of outages that the registrar has yet to confirm.</summary>
-    private readonly Dictionary<SlaveId, SlaveFact.SlaveLost> _reportedOutages = [];
-    private bool _isPartitionAware = true;
-
     /// <summary>Call this before a subscription. A scheduler that does not understand unreachable tasks loses them.</summary>
     public void SetPartitionAware(bool isAware, double now, FrameworkEffects effects)
     {
-        _isPartitionAware = isAware;
-        foreach (var entry in isAware ? [] : _outages.Keys.SelectMany(_tasks.Of))
+        _outages.IsPartitionAware = isAware;
+        foreach (var entry in isAware ? [] : _outages.Confirmed.Keys.SelectMany(_tasks.Live.Of))
         {
-            _unacknowledged.Remove(entry.Newest?.Update.Uuid ?? Guid.Empty);
-            Lose(entry, $"Slave {entry.Task.SlaveId} is unreachable", TaskStatusReason.SlaveRemoved, now, effects);
+            _tasks.Waiting.Remove(entry.Newest?.Update.Uuid ?? Guid.Empty);
+            _tasks.Lose(entry, $"Slave {entry.Task.SlaveId} is unreachable", TaskStatusReason.SlaveRemoved, now, effects);
         }
     }
 
@@ -40,29 +32,29 @@ public sealed partial class FrameworkMachine
             return Receipt.Busy;
         }
 
-        var report = _reportedOutages.Remove(slave, out var reported) && reported.UnreachableSince == since ? reported : null;
-        var isNews = !_outages.ContainsKey(slave);
-        _outages[slave] = since;
-        if (!_listed.Remove(slave) && isNews && report?.Last is { } last)
+        var report = _outages.Reported.Remove(slave, out var reported) && reported.UnreachableSince == since ? reported : null;
+        var isNews = !_outages.Confirmed.ContainsKey(slave);
+        _outages.Confirmed[slave] = since;
+        if (!Reconciler.ForgetList(slave) && isNews && report?.Last is { } last)
         {
             Inherit(last, effects);
         }
 
-        RescindOf(slave, Epoch.None, effects);
+        _offers.RescindOf(slave, Epoch.None, effects);
         var message = $"Slave {report?.Hostname ?? slave.Value} is unreachable";
-        foreach (var entry in _tasks.Of(slave))
+        foreach (var entry in _tasks.Live.Of(slave))
         {
-            var state = _isPartitionAware && record.Frameworks.Contains(id) ? TaskState.Unreachable : TaskState.Lost;
+            var state = _outages.IsPartitionAware && record.Frameworks.Contains(_id) ? TaskState.Unreachable : TaskState.Lost;
             if (entry.Task.State != state)
             {
-                var update = Lost(entry.Task.TaskId, slave, message, TaskStatusReason.SlaveRemoved, now);
-                var status = update.Status with { State = state, UnreachableTime = UnreachableTimeOf(slave) };
-                Enter(update with { Status = status }, false, effects);
+                var update = _tasks.Lost(entry.Task.TaskId, slave, message, TaskStatusReason.SlaveRemoved, now);
+                var status = update.Status with { State = state, UnreachableTime = _outages.UnreachableTimeOf(slave) };
+                _tasks.Enter(update with { Status = status }, false, effects);
             }
         }
 
         Operations.SlaveUnreachable(slave, effects);
-        AnswerAsked(slave, ("Reconciliation: Task is unreachable", TaskStatusReason.Reconciliation), now, effects);
+        Reconciler.AnswerAsked(slave, ("Reconciliation: Task is unreachable", TaskStatusReason.Reconciliation), now, effects);
         if (isNews)
         {
             _slaveSessions.Suspend(slave);
@@ -75,31 +67,31 @@ public sealed partial class FrameworkMachine
     /// <summary>A slave is no part of the cluster: its tasks are lost, its offers gone.</summary>
     public void SlaveLost(SlaveId slave, string message, double now, FrameworkEffects effects)
     {
-        EndOutage(slave);
+        _outages.End(slave);
         _slaveSessions.Lost(slave);
-        _listed.Remove(slave);
-        RescindOf(slave, Epoch.None, effects);
-        foreach (var entry in _tasks.Of(slave))
+        Reconciler.ForgetList(slave);
+        _offers.RescindOf(slave, Epoch.None, effects);
+        foreach (var entry in _tasks.Live.Of(slave))
         {
-            Lose(entry, message, RemovalOf(entry.Task), now, effects);
+            _tasks.Lose(entry, message, _outages.RemovalOf(entry.Task), now, effects);
         }
 
-        Operations.SlaveLost(slave, _removedByOperator.Contains(slave), effects);
-        AnswerAsked(slave, ("Reconciliation: Slave is unknown/removed", TaskStatusReason.TaskUnknown), now, effects);
+        Operations.SlaveLost(slave, _outages.RemovedByOperator.Contains(slave), effects);
+        Reconciler.AnswerAsked(slave, ("Reconciliation: Slave is unknown/removed", TaskStatusReason.TaskUnknown), now, effects);
     }
 
     /// <summary>The slave was removed before it listed its tasks, so its grain's last report may be the only record of them.</summary>
     private void Inherit(SlaveFact.TasksListed last, FrameworkEffects effects)
     {
-        foreach (var task in last.Tasks.Where(task => !_tasks.ContainsKey(task.TaskId) && !_ends.ContainsKey(task.TaskId)))
+        foreach (var task in last.Tasks.Where(task => !_tasks.Live.ContainsKey(task.TaskId) && !_tasks.Completed.HasEnd(task.TaskId)))
         {
             if (!task.State.IsTerminal())
             {
-                Add(task, last.SlaveEpoch, effects).HasArrived = true;
+                _tasks.Add(task, last.SlaveEpoch, effects).HasArrived = true;
             }
-            else if (_completed.TryAdd(task.TaskId, task))
+            else
             {
-                Ends.Add(task);
+                _tasks.Completed.Note(task);
             }
         }
 
@@ -109,19 +101,10 @@ public sealed partial class FrameworkMachine
         }
     }
 
-    private bool EndOutage(SlaveId slave)
-    {
-        _reportedOutages.Remove(slave);
-        return _outages.Remove(slave);
-    }
-
-    private TimeSpan? UnreachableTimeOf(SlaveId? slave) =>
-        slave is { } known && _outages.TryGetValue(known, out var since) ? since - DateTimeOffset.UnixEpoch : null;
-
     /// <summary>Tells the present state of a task whose slave is back, and repeats a kill that the outage dropped.</summary>
-    private void Resume(Entry entry, TaskSummary shown, double now, FrameworkEffects effects)
+    private void Resume(TrackedTask entry, TaskSummary shown, double now, FrameworkEffects effects)
     {
-        var status = LatestOf(shown) with
+        var status = FrameworkTasks.LatestOf(shown) with
         {
             Message = "Unreachable agent re-registered",
             Data = [],
@@ -129,22 +112,10 @@ public sealed partial class FrameworkMachine
             Reason = TaskStatusReason.SlaveReregistered,
             Timestamp = now,
         };
-        Enter(new StatusUpdate { FrameworkId = id, SlaveId = shown.SlaveId, Uuid = newUuid(), Status = status }, false, effects);
+        _tasks.Enter(new StatusUpdate { FrameworkId = _id, SlaveId = shown.SlaveId, Uuid = _newUuid(), Status = status }, false, effects);
         if (entry.Kill is { } kill)
         {
             effects.Calls.Add((shown.SlaveId, kill));
         }
     }
-
-    /// <summary>With the reason SlaveRemoved, a scheduler of Mesos 1.x would only hear TASK_UNREACHABLE a second time.</summary>
-    private TaskStatusReason RemovalOf(TaskSummary task) =>
-        _removedByOperator.Contains(task.SlaveId) ? TaskStatusReason.SlaveRemovedByOperator
-        : task.State == TaskState.Unreachable ? TaskStatusReason.SlaveUnknown
-        : TaskStatusReason.SlaveRemoved;
-
-    private void Lose(Entry entry, string message, TaskStatusReason reason, double now, FrameworkEffects effects) =>
-        Enter(Lost(entry.Task.TaskId, entry.Task.SlaveId, message, reason, now), false, effects);
-
-    private StatusUpdate Lost(TaskId task, SlaveId? slave, string message, TaskStatusReason reason, double now) =>
-        LostTask.Told(id, slave, task, (message, reason), newUuid(), now);
 }

@@ -3,7 +3,6 @@ using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
-using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Slaves;
 
@@ -17,13 +16,13 @@ public sealed partial class SlaveMachine
         switch (call)
         {
             case FrameworkCall.Accept accept:
-                Accept(framework, accept, now, effects);
+                new SlaveLaunches(this, _ledger, _enforcesLimits).Accept(framework, accept, now, effects);
                 break;
             case FrameworkCall.Kill kill:
-                Kill(id, kill, now, effects);
+                Work.Kill(id, kill, Epoch != Epoch.None, now, effects);
                 break;
             case FrameworkCall.Acknowledge acknowledge:
-                Acknowledge(id, acknowledge, effects);
+                Work.Acknowledge(id, acknowledge, effects);
                 break;
             case FrameworkCall.AcknowledgeOperation heard:
                 Operations.Acknowledge(id, heard.Uuid, effects);
@@ -62,7 +61,7 @@ public sealed partial class SlaveMachine
     }
 
     /// <summary>Kills that wait for the agent's registration.</summary>
-    public int EarlyKillCount => _earlyKills.Count;
+    public int EarlyKillCount => Work.EarlyKillCount;
 
     /// <summary>Questions that wait for the agent's word.</summary>
     public ImmutableDictionary<Guid, long> Questions => _witness.Open;
@@ -119,47 +118,4 @@ public sealed partial class SlaveMachine
         var isConfirmed = _witness.Ready(new(round.Activation, round.Number, [new FrameworkCall.ListTasks()]), out needsPing) > 0;
         return new(isConfirmed ? CensusState.Confirmed : CensusState.Pending, [.. Users]);
     }
-
-    private void Kill(FrameworkId framework, FrameworkCall.Kill call, double now, SlaveEffects effects)
-    {
-        var task = call.TaskId;
-        if (_tasks.TryGet(framework, task, out var entry))
-        {
-            if (!entry.Task.State.IsTerminal())
-            {
-                entry.AskKill(call.Policy);
-                effects.Commands.Add(new AgentCommand.Kill(framework, task, call.Policy));
-            }
-        }
-        else if (Epoch == Epoch.None)
-        {
-            _earlyKills[(framework, task)] = call.Policy;
-        }
-        else
-        {
-            // An answer, not an end: a launch under the same ID may be on its way.
-            var answer = Lost(framework, task, "Attempted to kill an unknown task", TaskStatusReason.Reconciliation, now);
-            effects.Facts.Add((framework, new SlaveFact.TaskUpdated(
-                answer with { Status = answer.Status with { IsReconciliation = true } })));
-        }
-    }
-
-    private void Acknowledge(FrameworkId framework, FrameworkCall.Acknowledge call, SlaveEffects effects)
-    {
-        if (_tasks.TryGet(framework, call.TaskId, out var entry))
-        {
-            entry.Acknowledge(call.Uuid);
-            if (entry.IsDone)
-            {
-                _tasks.Remove(framework, call.TaskId);
-                ShowIfEmpty();
-            }
-        }
-
-        // Also if the task is forgotten here: the agent may still wait for it.
-        effects.Commands.Add(new AgentCommand.Acknowledge(framework, call.TaskId, call.Uuid));
-    }
-
-    private StatusUpdate Lost(FrameworkId framework, TaskId task, string message, TaskStatusReason reason, double now) =>
-        LostTask.Told(framework, Id, task, (message, reason), newUuid(), now);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
@@ -18,10 +19,7 @@ namespace MesosOrleans.Slaves;
 public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<OfferId> newOfferId, Func<Guid> newUuid)
 {
     private readonly SlaveLedger _ledger = new();
-    private readonly TaskTable _tasks = new();
-    private readonly ExecutorTable _executors = new();
     private readonly AgentWitness _witness = new();
-    private readonly Dictionary<(FrameworkId, TaskId), KillPolicy?> _earlyKills = [];
     private readonly HashSet<FrameworkId> _offeredTo = [];
 
     // The frameworks that get a list when the agent is next heard for the first time in a session. Null from then on.
@@ -30,6 +28,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private ImmutableArray<TaskSummary> _history = [];
     private ImmutableArray<FrameworkId> _hostedFrameworks = [];
     private long? _firstSession;
+    private bool _enforcesLimits;
 
     public SlaveInfo Info { get; private set; } = info;
 
@@ -46,7 +45,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The allocator need not be told anything since the last report.</summary>
     public bool IsLedgerTold => _ledger.IsTold;
 
-    public ImmutableArray<FrameworkId> FrameworksWithTasks => _tasks.Frameworks();
+    public ImmutableArray<FrameworkId> FrameworksWithTasks => Work.Tasks.Frameworks();
 
     /// <inheritdoc cref="SlaveLedger.HasEndedOffer"/>
     public bool HasEndedOffer => _ledger.HasEndedOffer;
@@ -58,9 +57,10 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     public IEnumerable<FrameworkId> Holders => _ledger.Holders;
 
     /// <summary>The frameworks with tasks, executors, offers or operations here.</summary>
-    public IEnumerable<FrameworkId> Users => Held.Count == 0 && _tasks.IsEmpty && _executors.IsEmpty && Operations.Records.Count == 0
+    public IEnumerable<FrameworkId> Users =>
+        Held.Count == 0 && Work.Tasks.IsEmpty && Work.Executors.IsEmpty && Operations.Records.Count == 0
         ? []
-        : Holders.Union(_tasks.Frameworks()).Union(_executors.Frameworks)
+        : Holders.Union(Work.Tasks.Frameworks()).Union(Work.Executors.Frameworks)
             .Union(Operations.Records.Select(record => record.FrameworkId).OfType<FrameworkId>());
 
     /// <summary>The scheduled maintenance, which each offer shows.</summary>
@@ -76,6 +76,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public SlaveOperations Operations => field ??= new(_ledger);
 
+    internal SlaveWork Work => field ??= new(Id, _ledger, newUuid);
+
     /// <summary>
     /// The agent shows what it holds. Frameworks are told once it is heard in this session (<see cref="Hear"/>): a registration that was long under way, to a silo that stood still, is not its last, and
     /// what it shows is no longer so. A new slave has no tasks to tell of, and is heard at once: if its registration was late, its agent refuses what is launched with its offers.
@@ -90,44 +92,17 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         _untold ??= [];
         _untold.UnionWith(Users);
         RescindAll(effects);
-        var killed = KillsAsked();
         Info = registration.Info;
         Epoch = epoch;
         Connected = false;
         _witness.Clear();
-        _tasks.Clear();
         (_firstSession, _hostedFrameworks) = (registration.FirstNumber, HostedFramework.Among(registration.Frameworks));
         _enforcesLimits = registration.EnforcesLimits;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
-        ShowExecutors(registration.Executors, effects);
-        foreach (var shown in registration.Tasks)
-        {
-            var task = OfThisSlave(shown);
-            var entry = _tasks.Add(task);
-            if (task.State.IsTerminal())
-            {
-                continue;
-            }
-
-            _ledger.Use(HolderOf(task), task.Resources);
-            if (killed.TryGetValue((task.FrameworkId, task.TaskId), out var policy))
-            {
-                entry.AskKill(policy);
-                effects.Commands.Add(new AgentCommand.Kill(task.FrameworkId, task.TaskId, policy));
-            }
-        }
-
-        foreach (var update in registration.Pending)
-        {
-            if (_tasks.TryGet(update.FrameworkId, update.Status.TaskId, out var entry))
-            {
-                entry.Restore(MarkIfGone(OfThisSlave(update)));
-            }
-        }
-
+        Work.Restore(registration, effects);
         _untold.UnionWith(Users);
-        _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(OfThisSlave)];
+        _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(Work.OfThisSlave)];
         if (registration.IsFirst)
         {
             Hear(effects);
@@ -187,15 +162,13 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     private void Leave(ImmutableArray<FrameworkId> frameworks, SlaveFact.SlaveLost lost, SlaveEffects effects)
     {
-        var concerned = _tasks.Frameworks().ToHashSet();
+        var concerned = Work.Tasks.Frameworks().ToHashSet();
         foreach (var framework in frameworks.Union(concerned))
         {
             effects.Facts.Add((framework, lost with { Last = concerned.Contains(framework) ? List(framework) : null }));
         }
 
-        _tasks.Clear();
-        _executors.Clear();
-        _earlyKills.Clear();
+        Work.Clear();
         _ledger.Reset(Resources.Empty);
         Operations.Abandon(lost, effects);
     }
@@ -206,7 +179,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         foreach (var request in IsOutdated(requests) ? [] : requests)
         {
             var (id, framework) = (newOfferId(), request.Holder.FrameworkId);
-            if (!Connected || Removing || _drain is not null || !_ledger.TryOffer(id, request.Holder, request.Resources))
+            if (!Connected || Removing || Work.Drain is not null || !_ledger.TryOffer(id, request.Holder, request.Resources))
             {
                 continue;
             }
@@ -222,7 +195,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
                 Resources = request.Resources,
                 Attributes = Info.Attributes,
                 Unavailability = Unavailability,
-                ExecutorIds = _executors.Of(framework),
+                ExecutorIds = Work.Executors.Of(framework),
                 SlaveEpoch = Epoch,
                 Ip = Info.Ip,
                 Port = Info.Port,
@@ -241,8 +214,70 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Offer(grants, effects);
     }
 
+    /// <summary>Takes in what the agent tells, in order.</summary>
+    public void Report(ReadOnlySpan<AgentFact> facts, SlaveEffects effects)
+    {
+        foreach (var fact in facts)
+        {
+            switch (fact)
+            {
+                case AgentFact.Updated { Update: var update }:
+                    Work.Update(update, effects);
+                    break;
+                case AgentFact.OperationEnded ended:
+                    Operations.End(ended, effects);
+                    break;
+                case AgentFact.Message message:
+                    effects.Facts.Add((message.FrameworkId, new SlaveFact.Message(message.ExecutorId, message.Data)));
+                    break;
+                case AgentFact.ExecutorExited exited:
+                    Work.ExecutorExited(exited, effects);
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Stops offers and launches, or resumes them for null. The planner decides which tasks to evict.</summary>
+    public void Drain(SlaveDrain? drain, SlaveEffects effects)
+    {
+        if (drain != Work.Drain)
+        {
+            Work.Drain = drain;
+            _ledger.Touch();
+            RescindAll(effects);
+        }
+        else
+        {
+            Work.ShowIfEmpty();
+        }
+    }
+
+    /// <summary>Returns null until the agent has been heard in a session.</summary>
+    internal InspectedAgent? Inspect(bool allTasks)
+    {
+        if (Epoch == Sessions.Epoch.None || _untold is not null)
+        {
+            return null;
+        }
+
+        var tasks = Work.Tasks.Frameworks().SelectMany(framework => Work.Tasks.Of(framework)).Where(entry => !entry.Task.State.IsTerminal())
+            .Select(entry => entry.Inspect()).ToList();
+        return new()
+        {
+            Info = Info,
+            Presence = Connected ? AgentPresence.Connected : AgentPresence.Disconnected,
+            TaskCount = tasks.Count,
+            Tasks = [.. tasks.Where(task => allTasks || !task.Labels.IsEmpty)],
+            EmptyFor = Work.Tasks.IsEmpty ? Work.Drain : null,
+            HasOffers = OfferCount > 0,
+            HasVolumes = !Total.Volumes.IsEmpty,
+            Volumes = [.. Total.Volumes.List.Select(one => $"{one.Role}/{one.Disk!.Persistence!.Id}").Order(StringComparer.Ordinal)],
+            Outcomes = Work.Outcomes.With(tasks.Where(task => task.IsHealthy).Select(task => task.Framework)),
+        };
+    }
+
     /// <summary>Whether a task is known here.</summary>
-    public bool Has(FrameworkId framework, TaskId task) => _tasks.TryGet(framework, task, out _);
+    public bool Has(FrameworkId framework, TaskId task) => Work.Tasks.TryGet(framework, task, out _);
 
     /// <summary>An offer has waited too long for its answer. Says nothing if it is answered by now.</summary>
     public void Rescind(OfferId id, SlaveEffects effects)
@@ -276,20 +311,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             _ledger.Take(id);
         }
 
-        foreach (var entry in _tasks.Remove(framework))
-        {
-            if (!entry.Task.State.IsTerminal())
-            {
-                _ledger.Release(HolderOf(entry.Task), entry.Task.Resources);
-            }
-        }
-
-        foreach (var executor in _executors.Remove(framework))
-        {
-            _ledger.Release(HolderOf(executor), executor.Resources);
-        }
-
-        ShowIfEmpty();
+        Work.EndFramework(framework);
         Operations.Acknowledge(framework, null, effects);
         effects.Commands.Add(new AgentCommand.ShutdownFramework(framework));
         effects.Ended.Add(framework);
@@ -298,8 +320,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     public LedgerReport ReportLedger() => _lastReport = _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with
     {
         Hostname = Info.Hostname,
-        Drain = _drain,
-        IsEmpty = _tasks.IsEmpty,
+        Drain = Work.Drain,
+        IsEmpty = Work.Tasks.IsEmpty,
         TakesGrants = true,
     };
 
@@ -311,8 +333,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public SlaveView Describe(DateTimeOffset? registeredAt, DateTimeOffset? reregisteredAt) => Summarize(registeredAt, reregisteredAt) with
     {
-        Tasks = _tasks.All(),
-        Executors = _executors.All,
+        Tasks = Work.Tasks.All(),
+        Executors = Work.Executors.All,
         Session = Epoch.Number,
         FirstSession = _firstSession,
         HostedFrameworks = _hostedFrameworks,
@@ -328,7 +350,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Offered = _ledger.Offered,
         HeldShares = _ledger.HeldShares(),
         OfferedShares = _ledger.OfferedShares(),
-        HasExecutors = !_executors.IsEmpty,
+        HasExecutors = !Work.Executors.IsEmpty,
         ConvertedTotal = Total.HasDetails ? Total : null,
         Reservations = Operations.Usage,
         Operations = [.. Operations.Records],
@@ -349,26 +371,11 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     private SlaveFact.OffersStand OffersOf(FrameworkId framework) => new(Epoch, [.. _ledger.Offers(framework).Select(offer => offer.Id)]);
 
-    private SlaveFact.TasksListed List(FrameworkId framework)
+    internal SlaveFact.TasksListed List(FrameworkId framework)
     {
-        var entries = _tasks.Of(framework);
+        var entries = Work.Tasks.Of(framework);
         return new SlaveFact.TasksListed(
             Epoch, [.. entries.Select(entry => entry.Task)], [.. entries.SelectMany(entry => entry.Pending)])
         { Operations = Operations.Of(framework) };
-    }
-
-    private Dictionary<(FrameworkId, TaskId), KillPolicy?> KillsAsked()
-    {
-        var killed = new Dictionary<(FrameworkId, TaskId), KillPolicy?>(_earlyKills);
-        _earlyKills.Clear();
-        foreach (var framework in _tasks.Frameworks())
-        {
-            foreach (var entry in _tasks.Of(framework).Where(entry => entry.KillAsked))
-            {
-                killed[(framework, entry.Task.TaskId)] = entry.KillPolicy;
-            }
-        }
-
-        return killed;
     }
 }

@@ -34,7 +34,8 @@ internal sealed class CopyAdoption(
     public void Adopt(TaskSummary task, SlaveView agent)
     {
         if (task.State.IsTerminal() || task.TaskId.Value.Split("._app.") is not [var instance, var launch]
-            || !int.TryParse(launch, CultureInfo.InvariantCulture, out var incarnation) || Label(task, DisruptionLabels.GroupKey) is not { } id
+            || !int.TryParse(launch, CultureInfo.InvariantCulture, out var incarnation)
+            || Label(task, DisruptionLabels.GroupKey) is not { } id
             || releases.Destroys(instance))
         {
             return;

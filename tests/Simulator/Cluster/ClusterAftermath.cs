@@ -37,7 +37,7 @@ internal static class ClusterAftermath
 
         foreach (var framework in silos.Frameworks)
         {
-            if (framework.Machine is { Active: true } and ({ IsSearching: true } or { QuestionCount: > 0 }))
+            if (framework.Machine is { Active: true } and ({ Reconciler.IsSearching: true } or { QuestionCount: > 0 }))
                 return $"invariant 7: {framework.Id} in {framework.Silo.Name} has not answered every question about its tasks";
             if (!framework.HasTold || framework.Machine.Unfinished().Any())
                 return $"invariant 7: {framework.Id} in {framework.Silo.Name} has something to say or to wait for{string.Concat(framework.Machine.Unfinished().Select(task => $": launch {task.Name} {task.State}"))}";

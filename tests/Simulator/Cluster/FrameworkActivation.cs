@@ -173,7 +173,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
 
     private void ReadCensus()
     {
-        if (Machine.Search is not { IsComplete: false, Cursor: var cursor } search)
+        if (Machine.Reconciler.Search is not { IsComplete: false, Cursor: var cursor } search)
             return;
         Ask(
             () => Cluster.Silos.Census().Answers(census => census.Read(Id, cursor)),
@@ -181,7 +181,7 @@ internal sealed partial class FrameworkActivation : SimulatedActivation
             {
                 if (FrameworkTenure.HasEnded(_state))
                     return;
-                Machine.ContinueSearch(Cluster.Machinery.CensusPage(page), Cluster.Now, _effects);
+                Machine.Reconciler.ContinueSearch(Cluster.Machinery.CensusPage(page), Cluster.Now, _effects);
                 CarryOut();
                 After(search.NextPause(), ReadCensus);
             },

@@ -6,67 +6,67 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>How a slave is found silent, and removed.</summary>
-internal sealed partial class SlaveActivation
+internal sealed partial class SlaveActivation : ISlaveMonitorHost
 {
+    private SlaveMonitor Monitor => field ??= new(_lifecycle, _effects, this);
+
+    void ISlaveMonitorHost.Call(MonitorCall call, Action<AdmitAnswer?> answered)
+    {
+        var holdings = call == MonitorCall.MarkUnreachable ? _lifecycle.Holdings : null;
+        if (call == MonitorCall.Reaffirm)
+            Readmit(Machine!.Info, Machine.Epoch.Number, answered, Fail);
+        else if (call == MonitorCall.QueueRemoval)
+            Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Removals.Enqueue(Id)), _ => answered(new()), Fail);
+        else if (call == MonitorCall.LeaveAllocator)
+            Ask(() => Cluster.Silos.Allocator().Answers(allocator => allocator.RemoveSlave(Id)), _ => answered(new()), Fail);
+        else
+            Ask(() => Cluster.Silos.Registrar().Hears<RegistrarActivation, AdmitAnswer>(Serve), answer => answered(answer), Fail);
+
+        void Fail() => answered(null);
+
+        void Serve(RegistrarActivation registrar, Action<AdmitAnswer> reply)
+        {
+            if (call == MonitorCall.Await) reply(registrar.Await(Id));
+            else if (call == MonitorCall.MarkUnreachable) registrar.MarkUnreachable(Id, _activation, holdings, reply);
+            else registrar.Remove(new RegistryOperation.Remove(_removalId, Id), _activation, reply);
+        }
+    }
+
+    void ISlaveMonitorHost.Retry(Action again) => After(TimeSpan.FromSeconds(1), again);
+
+    void ISlaveMonitorHost.CarryOut() => CarryOut();
+
+    void ISlaveMonitorHost.ReportLedger() => Raise();
+
+    void ISlaveMonitorHost.Record(RemovalOutcome outcome) => Cluster.Trace?.Invoke($"{Id} in {Silo.Name} is {outcome}");
+
+    void ISlaveMonitorHost.BeginRemoval(string reason)
+    {
+        Cluster.Trace?.Invoke($"{Id} is to be removed, says {Silo.Name}");
+        Cluster.Machinery.BeginRemoval(Machine!, _effects);
+    }
+
+    void ISlaveMonitorHost.Forget()
+    {
+        CarryOut();
+        _agent?.Commands.Close();
+    }
+
     private void Probe()
     {
         while (_deadlines.TryTake(World.GetUtcNow(), out var offer))
             Machine?.Rescind(offer, _effects);
-        var mastersWereDown = Cluster.Machinery.MastersWereDown(Cluster.Downtime.HasGrown(ref _downtimeSeen));
-        var plan = _lifecycle.Probe(mastersWereDown, _isAskingRegistrar, _effects);
         CarryOut();
-        if (plan.Reminded)
-            Raise();
-        switch (plan.Action)
-        {
-            case ProbeAction.Ping:
-                Ping();
-                break;
-            case ProbeAction.PingAndReaffirm:
-                Ping();
-                _isAskingRegistrar = true;
-                Readmit(Machine!.Info, Machine.Epoch.Number, Reaffirmed, () => _isAskingRegistrar = false);
-                break;
-            case ProbeAction.AwaitAgent:
-                Await();
-                break;
-            case ProbeAction.QueueRemoval:
-                if (_agent is not null)
-                    Ping();
-                Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Removals.Enqueue(Id)), _ => { });
-                break;
-            case ProbeAction.Remove:
-                if (Cluster.Records.IsStalled && World.Now > Cluster.Records.Stall.From + Cluster.Settings.SlavePingTimeout)
-                    Cluster.Model.Violate(8, $"{Id} times out while the registry cannot answer");
-                BeginRemoval();
-                break;
-            case ProbeAction.Deactivate:
-                Deactivate();
-                break;
-        }
+        var plan = Monitor.Probe(Cluster.Machinery.MastersWereDown(Cluster.Downtime.HasGrown(ref _downtimeSeen)));
+        if (plan.Action == ProbeAction.Remove
+            && Cluster.Records.IsStalled && World.Now > Cluster.Records.Stall.From + Cluster.Settings.SlavePingTimeout)
+            Cluster.Model.Violate(8, $"{Id} times out while the registry cannot answer");
     }
 
-    private void Await()
+    public void Ping()
     {
-        _isAskingRegistrar = true;
-        Ask(() => Cluster.Silos.Registrar().Answers(registrar => registrar.Await(Id)), Awaited, () => _isAskingRegistrar = false);
-    }
-
-    private void Awaited(AdmitAnswer answer)
-    {
-        _isAskingRegistrar = false;
-        var result = _lifecycle.RecordAwaitAnswer(answer, _effects);
-        if (result == AwaitResult.Removed)
-            Forget();
-        else if (result == AwaitResult.UnknownSlave)
-            Deactivate();
-        else if (_lifecycle.IsUnreachable)
-            CarryOut();
-    }
-
-    private void Ping()
-    {
-        var (agent, questions) = (_agent!.Value, Machine!.Questions);
+        if (_agent is not { } agent) return;
+        var questions = Machine!.Questions;
         Ask<Receipt>(
             () => new Route<Receipt>(agent.Agent.Process, reply => reply(agent.Agent.Ping(agent.Epoch))),
             receipt =>
@@ -89,14 +89,6 @@ internal sealed partial class SlaveActivation
             failed);
     }
 
-    private void Reaffirmed(AdmitAnswer answer)
-    {
-        _isAskingRegistrar = false;
-        if (_lifecycle.JudgeReaffirmation(answer, _effects) is not null)
-            BeginRemoval();
-        CarryOut();
-    }
-
     private void UpdateRetention()
     {
         if (_isUpdatingRetention || _lifecycle.DueUpdate is not { } update)
@@ -113,8 +105,7 @@ internal sealed partial class SlaveActivation
                 registrar.UpdateRetention(Id, update, reply)),
             answer =>
             {
-                if (_lifecycle.CompleteUpdate(update, answer, _effects) is not null)
-                    BeginRemoval();
+                Monitor.Remove(_lifecycle.CompleteUpdate(update, answer, _effects));
                 Finish();
             },
             Finish);
@@ -125,58 +116,4 @@ internal sealed partial class SlaveActivation
             CarryOut();
         }
     }
-
-    private void BeginRemoval()
-    {
-        Cluster.Trace?.Invoke($"{Id} is to be removed, says {Silo.Name}");
-        Cluster.Machinery.BeginRemoval(Machine!, _effects);
-        CarryOut();
-        if (_lifecycle.HasTimedOut)
-            MarkUnreachable(_lifecycle.Holdings);
-        else
-            Remove();
-    }
-
-    private void MarkUnreachable(SlaveRetention? holdings) => Ask(
-        () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) =>
-            registrar.MarkUnreachable(Id, _activation, holdings, reply)),
-        answer =>
-        {
-            if (_lifecycle.CompleteTimeout(answer, _effects))
-                CarryOut();
-            else if (answer.Superseded)
-                Deactivate();
-            else
-                Remove();
-        },
-        () => After(TimeSpan.FromSeconds(1), () => MarkUnreachable(holdings)));
-
-    private void Remove() => Ask(
-        () => Cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) =>
-            registrar.Remove(new RegistryOperation.Remove(_removalId, Id), _activation, reply)),
-        answer =>
-        {
-            if (answer.Superseded)
-            {
-                Cluster.Trace?.Invoke($"{Id} in {Silo.Name} learns that it was taken over from");
-                Deactivate();
-                return;
-            }
-
-            _lifecycle.CompleteRemoval(answer.Frameworks, _effects);
-            Forget();
-            TellAllocator();
-        },
-        () => After(TimeSpan.FromSeconds(1), Remove));
-
-    private void Forget()
-    {
-        CarryOut();
-        _agent?.Commands.Close();
-    }
-
-    private void TellAllocator() => Ask(
-        () => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<bool> reply) => reply(allocator.RemoveSlave(Id))),
-        _ => { },
-        () => After(TimeSpan.FromSeconds(1), TellAllocator));
 }

@@ -24,7 +24,6 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     private readonly Guid _removalId;
     private (Epoch Epoch, AgentProcess Agent, SimulatedLine<AgentCommand> Commands, Inbox Facts)? _agent;
     private TimeSpan _downtimeSeen;
-    private bool _isAskingRegistrar;
     private bool _isUpdatingRetention;
     private bool _reporting;
     private bool _changed;
@@ -72,8 +71,9 @@ internal sealed partial class SlaveActivation : SimulatedActivation
                 answer(new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage });
             if (verdict == RegistrationVerdict.Rebooted)
             {
-                answer(new RegisterAnswer { Shutdown = _lifecycle.RemoveRebooted(registration.Info).Reason });
-                BeginRemoval();
+                var removal = _lifecycle.RemoveRebooted(registration.Info);
+                answer(new RegisterAnswer { Shutdown = removal.Reason });
+                Monitor.Remove(removal);
             }
 
             done();
@@ -131,15 +131,13 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public void Evict(Eviction eviction)
     {
-        Machine?.Evict(eviction, _effects);
+        Machine?.Work.Evict(eviction, _effects);
         CarryOut();
     }
 
     public void SetMaintenance(SlaveInfo info, MaintenanceNotice notice)
     {
-        if (_lifecycle.SetMaintenance(info, notice, _effects) is not null)
-            BeginRemoval();
-        else
+        if (!Monitor.Remove(_lifecycle.SetMaintenance(info, notice, _effects)))
             CarryOut();
     }
 
@@ -167,25 +165,11 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public bool ConfirmRemoval(Guid activation) => _lifecycle.ConfirmsRemoval(activation);
 
-    public void Expire(SlaveInfo info)
-    {
-        if (_lifecycle.Expire(info) is not null)
-            BeginRemoval();
-    }
+    public void Expire(SlaveInfo info) => Monitor.Remove(_lifecycle.Expire(info));
 
-    public bool TimeOut()
-    {
-        var isOverdue = _lifecycle.TimeOut() is not null;
-        if (isOverdue)
-            BeginRemoval();
-        return isOverdue;
-    }
+    public bool TimeOut() => Monitor.Remove(_lifecycle.TimeOut());
 
-    public void Prune(SlaveInfo info)
-    {
-        if (_lifecycle.Prune(info) is not null)
-            BeginRemoval();
-    }
+    public void Prune(SlaveInfo info) => Monitor.Remove(_lifecycle.Prune(info));
 
     protected override void Closed()
     {
@@ -210,7 +194,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
                 {
                     _lifecycle.RecordLookup(found);
                     if (Machine is not null)
-                        Await();
+                        Monitor.AwaitAgent();
                 }
 
                 next();

@@ -105,8 +105,8 @@ public sealed class FrameworkFailoverTests
         Assert.Equal(SessionAudit.BatchSize, audit.NextBatch().Length);
     }
 
-    private AFramework Search() => _framework.Step(effects => _framework.Machine.BeginSearch([], effects)).Subscribe();
+    private AFramework Search() => _framework.Step(effects => _framework.Machine.Reconciler.BeginSearch([], effects)).Subscribe();
 
     private AFramework Complete(params SlaveId[] found) =>
-        _framework.Step(effects => _framework.Machine.ContinueSearch(new(default, [.. found], true), AFramework.Now, effects));
+        _framework.Step(effects => _framework.Machine.Reconciler.ContinueSearch(new(default, [.. found], true), AFramework.Now, effects));
 }

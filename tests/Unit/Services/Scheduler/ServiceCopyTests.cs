@@ -168,7 +168,8 @@ public sealed class ServiceCopyTests
     public void A_drain_without_room_stops_only_what_the_budget_allows(int count, string? budget, int left)
     {
         var app = App("v1", count);
-        _world.Deploy(app with { Task = app.Task with { Labels = budget is null ? [] : [new(DisruptionLabels.MaxUnavailableKey, budget)] } });
+        _world.Deploy(
+            app with { Task = app.Task with { Labels = budget is null ? [] : [new(DisruptionLabels.MaxUnavailableKey, budget)] } });
 
         _world.Draining.UnionWith(_world.Agents.Keys);
         _world.Pass(25);

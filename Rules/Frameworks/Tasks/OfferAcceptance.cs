@@ -5,73 +5,19 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Frameworks;
 
-/// <summary>What the scheduler wants: accept and decline (rules 8.2 to 8.5), messages (9.8), deactivation (5.5).</summary>
-public sealed partial class FrameworkMachine
+/// <summary>Validates a scheduler's ACCEPT, and records its tasks before their slave gets them (rules 8.2 to 8.5).</summary>
+internal sealed class OfferAcceptance(
+    FrameworkId id, FrameworkTasks tasks, FrameworkOffers held, FrameworkOperations conversions, Func<TaskInfo, string?>? forbids)
 {
-    /// <summary>Carries out one call.</summary>
-    public void Submit(SchedulerCall call, double now, FrameworkEffects effects)
+    public void Accept(SchedulerCall.Accept accept, long revives, double now, FrameworkEffects effects)
     {
-        switch (call)
-        {
-            case SchedulerCall.Accept accept:
-                Accept(accept, now, effects);
-                break;
-            case SchedulerCall.Kill kill:
-                Kill(kill.TaskId, kill.SlaveId, kill.Policy, now, effects);
-                break;
-            case SchedulerCall.Acknowledge acknowledge:
-                Acknowledge(acknowledge, effects);
-                break;
-            case SchedulerCall.Revive revive:
-                _wishes.Revive(revive.Roles, ++Revives);
-                break;
-            case SchedulerCall.Suppress suppress:
-                _wishes.Suppress(suppress.Roles);
-                break;
-            case SchedulerCall.Reconcile reconcile:
-                Reconcile(reconcile.Tasks, now, effects);
-                break;
-            case SchedulerCall.ReconcileOperations reconcile:
-                foreach (var slave in IsSearching ? reconcile.Operations.Select(asked => asked.SlaveId).OfType<SlaveId>() : [])
-                {
-                    AskOnce(slave, effects);
-                }
-
-                Operations.Reconcile(reconcile.Operations, StateOfUnknownOperation, effects);
-                break;
-            case SchedulerCall.AcknowledgeOperation heard:
-                Operations.Acknowledge(heard, effects);
-                break;
-            case SchedulerCall.Deactivate:
-                Deactivate(effects);
-                break;
-            case SchedulerCall.Message message:
-                effects.Calls.Add((message.SlaveId, new FrameworkCall.Message(message.ExecutorId, message.Data)));
-                break;
-            case SchedulerCall.ShutdownExecutor shutdown:
-                effects.Calls.Add((shutdown.SlaveId, new FrameworkCall.ShutdownExecutor(shutdown.ExecutorId)));
-                break;
-        }
-    }
-
-    private OperationState StateOfUnknownOperation(SlaveId? named) => named switch
-    {
-        { } slave when _removedByOperator.Contains(slave) => OperationState.GoneByOperator,
-        { } slave when _outages.ContainsKey(slave) => OperationState.Unreachable,
-        { } slave when _unlisted.Contains(slave) => OperationState.Recovering,
-        null when !KnowsAllTasks => OperationState.Recovering,
-        _ => OperationState.Unknown,
-    };
-
-    private void Accept(SchedulerCall.Accept accept, double now, FrameworkEffects effects)
-    {
-        Hear(accept.FormerEnds, effects);
+        tasks.Hear(accept.FormerEnds, effects);
         var offers = ImmutableArray.CreateBuilder<Offer>(accept.OfferIds.Length);
         var error = accept.OfferIds.IsEmpty ? "Task launched without offers" : null;
         foreach (var offerId in accept.OfferIds)
         {
             var isTwice = offers.Any(former => former.Id == offerId);
-            var known = _offers.Remove(offerId, out var offer);
+            var known = held.Open.Remove(offerId, out var offer);
             if (known)
             {
                 offers.Add(offer!);
@@ -92,10 +38,10 @@ public sealed partial class FrameworkMachine
         {
             foreach (var offer in offers)
             {
-                Return(offer, effects);
+                FrameworkOffers.Return(offer, effects);
             }
 
-            Operations.Accept(accept.Operations, offers, error.Replace("Task launched", "Sent", StringComparison.Ordinal), effects);
+            conversions.Accept(accept.Operations, offers, error.Replace("Task launched", "Sent", StringComparison.Ordinal), effects);
             foreach (var task in accept.Tasks)
             {
                 Refuse(task, error, TaskStatusReason.InvalidOffers, now, effects);
@@ -104,16 +50,17 @@ public sealed partial class FrameworkMachine
             return;
         }
 
-        Launch(accept, offers, now, effects);
+        Launch(accept, offers, revives, now, effects);
     }
 
-    private void Launch(SchedulerCall.Accept accept, ImmutableArray<Offer>.Builder offers, double now, FrameworkEffects effects)
+    private void Launch(
+        SchedulerCall.Accept accept, ImmutableArray<Offer>.Builder offers, long revives, double now, FrameworkEffects effects)
     {
         var (slave, role) = (offers[0].SlaveId, offers[0].Role);
         var sound = ImmutableArray.CreateBuilder<TaskInfo>(accept.Tasks.Length);
         var formerEnds = ImmutableArray.CreateBuilder<FormerEnd>();
         (TaskId? Group, (string Message, TaskStatusReason Reason)? Refusal) last = default;
-        var operations = Operations.Accept(accept.Operations, offers, null, effects);
+        var operations = conversions.Accept(accept.Operations, offers, null, effects);
         List<int>? kept = operations.IsEmpty ? null : [];
         for (var index = 0; index < accept.Tasks.Length; index++)
         {
@@ -137,33 +84,34 @@ public sealed partial class FrameworkMachine
                 continue;
             }
 
-            if (_ends.TryGetValue(task.TaskId, out var formerEnd) && formerEnd != Guid.Empty)
+            var formerEnd = tasks.Completed.EndOf(task.TaskId) ?? Guid.Empty;
+            if (formerEnd != Guid.Empty)
             {
                 formerEnds.Add(new FormerEnd(task.TaskId, formerEnd));
             }
 
             // Recorded before the slave gets it (design, "Offers and launches").
-            Add(TaskSummary.Of(id, task), offers[0].SlaveEpoch, effects).ReusesId = formerEnd != Guid.Empty;
+            tasks.Add(TaskSummary.Of(id, task), offers[0].SlaveEpoch, effects).ReusesId = formerEnd != Guid.Empty;
             sound.Add(task);
             kept?.Add(index);
         }
 
         effects.Calls.Add((slave, new FrameworkCall.Accept(
-            offers[0].SlaveEpoch, [.. offers.Select(offer => offer.Id)], sound.ToImmutable(), accept.Filters, Revives)
+            offers[0].SlaveEpoch, [.. offers.Select(offer => offer.Id)], sound.ToImmutable(), accept.Filters, revives)
         { FormerEnds = formerEnds.ToImmutable(), Operations = PlacedOperation.Among(operations, kept) }));
     }
 
     private (string Message, TaskStatusReason Reason)? RefusalOf(TaskInfo task, SlaveId slave, string role) =>
-        TaskValidation.Judge(task, id, slave, _tasks.ContainsKey(task.TaskId)) is { } refusal ? (refusal, TaskStatusReason.TaskInvalid)
+        TaskValidation.Judge(task, id, slave, tasks.Live.ContainsKey(task.TaskId)) is { } refusal ? (refusal, TaskStatusReason.TaskInvalid)
         : TaskValidation.ValidateAllocation(task, role) is { } mismatch ? (mismatch, TaskStatusReason.TaskInvalid)
         : forbids?.Invoke(task) is { } forbidden ? (forbidden, TaskStatusReason.TaskUnauthorized)
         : null;
 
     /// <summary>A group is refused for any of its tasks.</summary>
-    private (string Message, TaskStatusReason Reason)? RefusalOf(TaskId group, ImmutableArray<TaskInfo> tasks, SlaveId slave, string role)
+    private (string Message, TaskStatusReason Reason)? RefusalOf(TaskId group, ImmutableArray<TaskInfo> all, SlaveId slave, string role)
     {
         var known = new HashSet<TaskId>();
-        foreach (var task in tasks.Where(task => task.Group == group))
+        foreach (var task in all.Where(task => task.Group == group))
         {
             if (!known.Add(task.TaskId))
             {
@@ -173,7 +121,9 @@ public sealed partial class FrameworkMachine
             if (RefusalOf(task, slave, role) is { } refusal)
             {
                 return ($"Task '{task.TaskId}' is invalid: {refusal.Message}",
-                    refusal.Reason is TaskStatusReason.TaskUnauthorized ? TaskStatusReason.TaskGroupUnauthorized : TaskStatusReason.TaskGroupInvalid);
+                    refusal.Reason is TaskStatusReason.TaskUnauthorized
+                        ? TaskStatusReason.TaskGroupUnauthorized
+                        : TaskStatusReason.TaskGroupInvalid);
             }
         }
 
@@ -183,15 +133,15 @@ public sealed partial class FrameworkMachine
     /// <summary>Tells a refusal without touching the task that has the same ID already.</summary>
     private void Refuse(TaskInfo task, string refusal, TaskStatusReason reason, double now, FrameworkEffects effects)
     {
-        var update = Lost(task.TaskId, task.SlaveId, refusal, reason, now);
-        if (_tasks.ContainsKey(task.TaskId))
+        var update = tasks.Lost(task.TaskId, task.SlaveId, refusal, reason, now);
+        if (tasks.Live.ContainsKey(task.TaskId))
         {
             effects.Ends.Add(update.Status);
             effects.Events.Add(new SchedulerEvent.TaskUpdated(update with { Status = update.Status with { IsReconciliation = true } }));
         }
         else
         {
-            Enter(update, false, effects);
+            tasks.Enter(update, false, effects);
         }
     }
 }

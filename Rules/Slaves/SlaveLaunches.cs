@@ -5,12 +5,10 @@ using MesosOrleans.Values;
 
 namespace MesosOrleans.Slaves;
 
-/// <summary>How offers are used up, and tasks launched with them (rules 8.3 to 8.9).</summary>
-public sealed partial class SlaveMachine
+/// <summary>Uses up the offers of one ACCEPT, and launches its tasks (rules 8.3 to 8.9).</summary>
+internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, bool enforcesLimits)
 {
-    private bool _enforcesLimits;
-
-    private void Accept(FrameworkInfo framework, FrameworkCall.Accept accept, double now, SlaveEffects effects)
+    public void Accept(FrameworkInfo framework, FrameworkCall.Accept accept, double now, SlaveEffects effects)
     {
         var id = framework.Id!.Value;
         var error = OffersError(id, accept);
@@ -19,10 +17,10 @@ public sealed partial class SlaveMachine
         foreach (var offer in accept.OfferIds)
         {
             // An offer of somebody else is not touched (better on purpose than rule 8.4).
-            if (_ledger.HolderOf(offer) is { } its && its.FrameworkId == id)
+            if (ledger.HolderOf(offer) is { } its && its.FrameworkId == id)
             {
                 holder = its;
-                left += _ledger.Take(offer);
+                left += ledger.Take(offer);
             }
         }
 
@@ -33,7 +31,7 @@ public sealed partial class SlaveMachine
         {
             if (operations is [var next, ..] && (tasks.IsEmpty || next.TasksBefore <= accept.Tasks.Length - tasks.Length))
             {
-                converted += Operations.Accept(new(next.Uuid, id, next.Operation), error, ref left, now, effects);
+                converted += slave.Operations.Accept(new(next.Uuid, id, next.Operation), error, ref left, now, effects);
                 operations = operations[1..];
                 continue;
             }
@@ -51,35 +49,38 @@ public sealed partial class SlaveMachine
         if (error is null && holder is { } refusing && accept.Filters is { } filters)
         {
             // What an operation has made comes back without a filter.
-            _ledger.Refuse(refusing, converted.IsEmpty ? left : left - left.Intersect(converted), filters.RefuseSeconds, accept.Revives);
+            ledger.Refuse(refusing, converted.IsEmpty ? left : left - left.Intersect(converted), filters.RefuseSeconds, accept.Revives);
         }
     }
 
     /// <summary>Launches one task, or a group: all of it or nothing.</summary>
     private void Launch(
-        FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, FrameworkCall.Accept accept, string? error, ref Resources left, double now, SlaveEffects effects)
+        FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, FrameworkCall.Accept accept, string? error, ref Resources left,
+        double now, SlaveEffects effects)
     {
         var id = framework.Id!.Value;
         var twin = TwinOf(id, tasks);
         if (twin?.State.IsTerminal() == false)
         {
             // A framework grain that does not know its tasks yet. The one that has the ID goes on, and is what is told of.
-            effects.Facts.Add((id, List(id)));
+            effects.Facts.Add((id, slave.List(id)));
             return;
         }
 
         var (first, running) = (tasks[0], RunningExecutor(id, tasks[0]));
         var refusal = error is not null ? $"Task launched with invalid offers: {error}"
             : twin is not null ? $"Task has duplicate ID: {twin.TaskId}; the end of the task that had it is not acknowledged"
-            : !_enforcesLimits && LaunchValidation.RefuseLimits(tasks) is { } unsupported ? unsupported
-            : first.Group is null ? LaunchValidation.Judge(new LaunchRequest(framework, first, left, Info, running))
-            : GroupValidation.Judge(framework, tasks, left, Info, running);
+            : !enforcesLimits && LaunchValidation.RefuseLimits(tasks) is { } unsupported ? unsupported
+            : first.Group is null ? LaunchValidation.Judge(new LaunchRequest(framework, first, left, slave.Info, running))
+            : GroupValidation.Judge(framework, tasks, left, slave.Info, running);
         if (refusal is not null)
         {
-            var reason = error is not null ? TaskStatusReason.InvalidOffers : first.Group is null ? TaskStatusReason.TaskInvalid : TaskStatusReason.TaskGroupInvalid;
+            var reason = error is not null ? TaskStatusReason.InvalidOffers
+                : first.Group is null ? TaskStatusReason.TaskInvalid : TaskStatusReason.TaskGroupInvalid;
             foreach (var task in tasks)
             {
-                effects.Facts.Add((id, new SlaveFact.LaunchRefused(accept.SlaveEpoch, Lost(id, task.TaskId, refusal, reason, now))));
+                var update = slave.Work.Lost(id, task.TaskId, refusal, reason, now);
+                effects.Facts.Add((id, new SlaveFact.LaunchRefused(accept.SlaveEpoch, update)));
             }
 
             return;
@@ -88,28 +89,30 @@ public sealed partial class SlaveMachine
         foreach (var task in tasks)
         {
             left -= task.Resources.NonShared;
-            _ledger.Use(FrameworkRole.Of(id, task.Role), task.Resources);
-            _tasks.Add(TaskSummary.Of(id, task), FormerEndOf(accept, task.TaskId));
+            ledger.Use(FrameworkRole.Of(id, task.Role), task.Resources);
+            slave.Work.Tasks.Add(TaskSummary.Of(id, task), FormerEndOf(accept, task.TaskId));
         }
 
         var startsExecutor = first.Executor is not null && running is null;
         if (startsExecutor)
         {
             left -= first.Executor!.Resources.NonShared;
-            _ledger.Use(FrameworkRole.Of(id, first.Executor.Role), first.Executor.Resources);
-            _executors.Add(first.Executor);
+            ledger.Use(FrameworkRole.Of(id, first.Executor.Role), first.Executor.Resources);
+            slave.Work.Executors.Add(first.Executor);
         }
 
         effects.Commands.Add(new AgentCommand.Launch(framework, first, startsExecutor) { Others = [.. tasks[1..]] });
     }
 
-    /// <summary>What is here already with the ID of one of the tasks: one that runs, if there is any, since that must not be told to be lost.</summary>
+    /// <summary>
+    /// What is here already with the ID of one of the tasks: one that runs, if there is any, since that must not be told to be lost.
+    /// </summary>
     private TaskSummary? TwinOf(FrameworkId framework, ReadOnlySpan<TaskInfo> tasks)
     {
         TaskSummary? twin = null;
         foreach (var task in tasks)
         {
-            if (_tasks.TryGet(framework, task.TaskId, out var known) && twin?.State.IsTerminal() != false)
+            if (slave.Work.Tasks.TryGet(framework, task.TaskId, out var known) && twin?.State.IsTerminal() != false)
             {
                 twin = known.Task;
             }
@@ -133,7 +136,7 @@ public sealed partial class SlaveMachine
 
     private string? OffersError(FrameworkId framework, FrameworkCall.Accept accept)
     {
-        if (Removing || !Connected || accept.SlaveEpoch != Epoch)
+        if (slave.Removing || !slave.Connected || accept.SlaveEpoch != slave.Epoch)
         {
             return $"Offer {accept.OfferIds[0]} is no longer valid";
         }
@@ -141,7 +144,7 @@ public sealed partial class SlaveMachine
         for (var i = 0; i < accept.OfferIds.Length; i++)
         {
             var offer = accept.OfferIds[i];
-            if (_ledger.HolderOf(offer)?.FrameworkId is not { } owner)
+            if (ledger.HolderOf(offer)?.FrameworkId is not { } owner)
             {
                 return $"Offer {offer} is no longer valid";
             }
@@ -161,5 +164,5 @@ public sealed partial class SlaveMachine
     }
 
     private ExecutorInfo? RunningExecutor(FrameworkId framework, TaskInfo task) =>
-        task.Executor is not null && _executors.TryGet(framework, task.Executor.ExecutorId, out var running) ? running : null;
+        task.Executor is not null && slave.Work.Executors.TryGet(framework, task.Executor.ExecutorId, out var running) ? running : null;
 }

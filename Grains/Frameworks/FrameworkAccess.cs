@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using MesosOrleans.Authentication;
+using MesosOrleans.Authorization;
+using MesosOrleans.Protocol;
+using Microsoft.Extensions.Logging;
+using static MesosOrleans.Frameworks.FrameworkLog;
+
+namespace MesosOrleans.Frameworks;
+
+/// <summary>What the framework's principal may do, and what others may do to the framework (rule 19.12).</summary>
+internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, AuthorizationService acls, MasterSettings settings, ILogger log)
+{
+    public bool IsHosted => store.State.Principal == HostedFramework.Principal;
+
+    /// <summary>As whom the scheduler was authenticated; without authentication, as whom it says it is.</summary>
+    private string? Principal => store.State.Principal ?? store.State.Info?.Principal;
+
+    /// <summary>
+    /// A scheduler that speaks HTTP was authenticated by the silo that subscribes for it; a session, where the call has one, says more than
+    /// its sender.
+    /// </summary>
+    public static string? PrincipalOf(SchedulerSubscription subscription) =>
+        HostedFramework.IsClaimedBy(subscription) ? HostedFramework.Principal : Caller.Principal ?? subscription.Http?.Principal;
+
+    public string? HiddenBy(TaskSummary task, string principal) => store.State.Info is { } info
+        ? acls.ViewOf(principal).Rights.HiddenBy(info, WorkOwner.Of(info, task))
+        : acls.AllowsAll(AclAction.ViewTasks, principal) ? null : AclAction.ViewTasks.Name;
+
+    public void DemandKill(TaskSummary? task, string? asker)
+    {
+        if (asker is not null && acls.Refuse(KillDenial(task, acls.WorkOf(asker))) is { } denial)
+        {
+            throw new NotAuthorizedException($"principal {asker} may not kill tasks of framework {id}: {denial}");
+        }
+    }
+
+    public void DemandShutdown(string? asker)
+    {
+        var rights = acls.WorkOf(asker);
+        if (asker is not null
+            && acls.Refuse(IsHosted ? rights.ToShutDown() : rights.Check(AclAction.ShutdownFrameworks, Principal)) is { } denial)
+        {
+            throw new NotAuthorizedException($"principal {asker} may not end framework {id}: {denial}");
+        }
+    }
+
+    public bool Allows(AclAction action, string? target) => IsHosted || acls.Allows(action, Principal, target);
+
+    public string? Forbids(SchedulerSubscription subscription, string? principal, string? owner) =>
+        HostedFramework.IsClaimedBy(subscription) ? null
+        : new[] { principal, owner, subscription.Info.Principal }.Contains(HostedFramework.Principal) ? HostedFramework.Refusal
+        : Forbids(subscription.Info, principal, owner);
+
+    public string? Forbids(FrameworkInfo info, string? principal, string? owner) =>
+        FrameworkValidation.JudgePrincipal(info, principal, owner)
+        ?? (info.AllRoles().FirstOrDefault(role => !acls.Allows(AclAction.RegisterFrameworks, principal ?? info.Principal, role))
+            is { } role ? $"Not authorized to use role '{role}'" : null);
+
+    public string? Forbids(TaskInfo task)
+    {
+        var user = TaskValidation.UserOf(task, store.State.Info!);
+        if (!settings.RootSubmissions && user == FrameworkValidation.Root)
+        {
+            LogRootRefused(log, Principal ?? "(nobody)", AclAction.RunTasks.Name, user);
+        }
+        else if (Allows(AclAction.RunTasks, user))
+        {
+            return null;
+        }
+
+        return $"Not authorized to launch as user '{user}'";
+    }
+
+    private AclDenial? KillDenial(TaskSummary? task, WorkRights rights) => !IsHosted ? rights.Check(AclAction.KillTasks, Principal)
+        : task is not null
+            ? rights.ToActOn(store.State.Info is { } info ? WorkOwner.Of(info, task) : null, AclAction.KillTasks)
+        : null;
+}
