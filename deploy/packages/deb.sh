@@ -11,18 +11,13 @@ scratch="$(mktemp -d)"
 trap 'rm -rf "$scratch"' EXIT
 root="$scratch/root"
 
-mkdir -p "$output" "$root"/{DEBIAN,opt,usr/bin}
+mkdir -p "$output" "$root"/{DEBIAN,etc/mesos-orleans,opt,usr/bin}
 cp -a "$release/." "$root/opt/mesos-orleans"
 rm "$root/opt/mesos-orleans/install.sh"
 ln -s ../../opt/mesos-orleans/bin/mesos "$root/usr/bin/mesos"
 install -D -m 644 "$release/LICENSE" "$root/usr/share/doc/mesos-orleans/copyright"
 ln -s ../../../../opt/mesos-orleans/docs "$root/usr/share/doc/mesos-orleans/docs"
 install -D -m 644 -t "$root/usr/lib/systemd/system" "$release"/systemd/*.service
-for program in silo agent; do
-    # The flags may hold a password.
-    install -D -m 600 "$release/systemd/$program.env" "$root/etc/mesos-orleans/$program"
-    echo "/etc/mesos-orleans/$program" >> "$root/DEBIAN/conffiles"
-done
 install -m 755 -t "$root/DEBIAN" "$(dirname "${BASH_SOURCE[0]}")"/deb/*
 
 # Debian has no package of .NET, and many machines get it from an archive, so the runtime is only recommended.
