@@ -135,7 +135,6 @@ internal static class AgentHosting
         app.UseRequestsPerPrincipal(flags.Get(ProcessFlags.MaxOpenPerClient));
         app.MapHealth();
         var (agent, executors) = (app.Services.GetRequiredService<AgentService>(), app.Services.GetRequiredService<ExecutorService>());
-        var later = app.Services.GetRequiredService<LaterAgentMetrics>();
         var files = new AttachedFiles("/slave/log", ProcessLog.FileOf(flags, "agent"), workDirectory, () => SandboxStore.All(workDirectory))
         {
             CurrentSlave = () => agent.Identity.Info.Id?.Value,
@@ -144,7 +143,7 @@ internal static class AgentHosting
         app.MapBrowse(files);
         app.Services.GetRequiredService<ExecutorEndpoint>().Map(app);
         app.MapState(agent, executors);
-        app.MapMetrics(agent, executors, later);
+        app.MapMetrics(executors);
         app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
         app.MapTaskCommand(executors);
         app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>());
@@ -153,7 +152,7 @@ internal static class AgentHosting
         app.MapAbout(MesosPath.Slave, about);
         app.MapOperators(new ProcessCalls(
             about, app.Services.GetRequiredService<Verbosity>(), files,
-            _ => Task.FromResult(MetricsEndpoint.Read(agent, executors, later))));
+            _ => Task.FromResult(MetricsEndpoint.Read(app.Services))));
         app.MapProcess(MesosPath.Slave);
         return app;
     }

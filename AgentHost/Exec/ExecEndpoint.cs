@@ -154,7 +154,8 @@ internal sealed class ExecEndpoint(
     private async Task<TaskExit?> AwaitExit(HttpContext http, NestedContainerId id, CancellationToken cancel)
     {
         if (FindTaskContainer(id) is { } container
-            && executors.Read(machine => machine.Find(container.Id) is { } executor ? ExecAuthorizer.About(executor) : null) is { } about)
+            && executors.Read(machine => machine.Table.Find(container.Id) is { } executor ? ExecAuthorizer.About(executor) : null)
+                is { } about)
         {
             if (await authorizer.Authorize(http, ExecActions.Wait, id, about) is null) return null;
             return (await container.Ended.WaitAsync(cancel)).Exit;

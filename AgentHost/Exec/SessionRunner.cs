@@ -25,7 +25,7 @@ internal sealed partial class SessionRunner(
             return;
         }
 
-        var target = executors.Read(machine => machine.Find(id.Parent!.Value) is { } executor ? TargetOf(executor, call) : null);
+        var target = executors.Read(machine => machine.Table.Find(id.Parent!.Value) is { } executor ? TargetOf(executor, call) : null);
         if (target is null || await containers.WhenRunning(id.Parent!.Value).WaitAsync(cancel) is not { } parent)
         {
             await Refuse(http, $"Parent container {id.Parent} does not exist, or runs no task");

@@ -21,7 +21,7 @@ internal sealed class ExecutorPeerCheck(ExecutorService executors, ExecutorSecre
     public async Task<bool> Admits(Socket? socket, FrameworkId framework, ExecutorId id, CancellationToken cancel)
     {
         if (socket is null
-            || executors.Read(machine => machine.Find(framework, id)) is not { State: not ExecutorState.Terminated } executor)
+            || executors.Read(machine => machine.Table.Find(framework, id)) is not { State: not ExecutorState.Terminated } executor)
         {
             return false;
         }

@@ -124,20 +124,21 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     void IAgentWork.Drain(FrameworkId framework, TaskId task, TimeSpan? atMost) =>
         Step((machine, now, effects) => machine.Drain(framework, task, atMost, now, effects));
 
-    void IAgentWork.Forget(FrameworkId framework, TaskId task) => Step((machine, _, effects) => machine.Forget(framework, task, effects));
+    void IAgentWork.Forget(FrameworkId framework, TaskId task) =>
+        Step((machine, _, effects) => machine.Table.Forget(framework, task, effects));
 
     void IAgentWork.Acknowledge(FrameworkId framework, TaskId task, Guid uuid) =>
-        Step((machine, _, effects) => machine.Acknowledge(framework, task, uuid, effects));
+        Step((machine, _, effects) => machine.Table.Acknowledge(framework, task, uuid, effects));
 
     void IAgentWork.Message(FrameworkId framework, ExecutorId executor, ImmutableArray<byte> data) =>
-        Step((machine, _, effects) => machine.Tell(framework, executor, data, effects));
+        Step((machine, _, effects) => machine.Sessions.Tell(framework, executor, data, effects));
 
     void IAgentWork.ShutdownExecutor(FrameworkId framework, ExecutorId executor) =>
         Step((machine, now, effects) => machine.ShutdownExecutor(framework, executor, now, effects));
 
     void IAgentWork.ShutdownFramework(FrameworkId framework) => Step((machine, now, effects) => machine.ShutdownFramework(framework, now, effects));
 
-    ImmutableArray<TaskSummary> IAgentWork.History() => Read(machine => machine.History(AgentRegistration.HistoryMax));
+    ImmutableArray<TaskSummary> IAgentWork.History() => Read(machine => machine.Table.History(AgentRegistration.HistoryMax));
 
     void IContainerEvents.Starting(ContainerId container) => Step((machine, now, _) => machine.Starting(container, now));
 
@@ -159,13 +160,13 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     ExecutorAnswer IExecutorCalls.Subscribe(
         FrameworkId framework, ExecutorId executor, ImmutableArray<TaskInfo> unacknowledgedTasks, ImmutableArray<StatusUpdate> unacknowledgedUpdates,
         IExecutorConnection connection) => Step((machine, now, effects) => _slave is { } slave
-            ? machine.Subscribe(slave(), framework, executor, unacknowledgedTasks, unacknowledgedUpdates, connection, now, effects)
+            ? machine.Sessions.Subscribe(slave(), framework, executor, unacknowledgedTasks, unacknowledgedUpdates, connection, now, effects)
             : ExecutorAnswer.NotReady);
 
     async Task<ExecutorAnswer> IExecutorCalls.Update(FrameworkId framework, ExecutorId executor, StatusUpdate update)
     {
         var (answer, durable) = Step((machine, now, effects) => _slave is not null
-            ? (machine.Update(framework, executor, update, now, effects), _pending.Durable.Task)
+            ? (machine.Sessions.Update(framework, executor, update, now, effects), _pending.Durable.Task)
             : (ExecutorAnswer.NotReady, Task.CompletedTask));
         if (answer == ExecutorAnswer.Accepted)
         {
@@ -176,10 +177,10 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     }
 
     ExecutorAnswer IExecutorCalls.Message(FrameworkId framework, ExecutorId executor, ImmutableArray<byte> data) => Step((machine, _, effects) =>
-        _slave is not null ? machine.Message(framework, executor, data, effects) : ExecutorAnswer.NotReady);
+        _slave is not null ? machine.Sessions.Message(framework, executor, data, effects) : ExecutorAnswer.NotReady);
 
     void IExecutorCalls.Disconnected(FrameworkId framework, ExecutorId executor, IExecutorConnection connection) =>
-        Step((machine, _, _) => machine.Disconnected(framework, executor, connection));
+        Step((machine, _, _) => machine.Sessions.Disconnected(framework, executor, connection));
 
     /// <summary>Ends executors, and waits until their containers have ended.</summary>
     /// <param name="all">False: those of checkpointing frameworks go on.</param>
@@ -198,7 +199,7 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     }
 
     // A task that arrives during the shutdown never starts, so the agent does not wait for it.
-    private ContainerId[] Terminating() => Read(machine => machine.LiveExecutors
+    private ContainerId[] Terminating() => Read(machine => machine.Table.LiveExecutors
         .Where(executor => executor.State == ExecutorState.Terminating).Select(executor => executor.Container)
         .Where(container => _containers.Find(container) is not null).ToArray());
 

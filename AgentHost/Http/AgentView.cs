@@ -10,9 +10,9 @@ internal sealed record ShownFramework(FrameworkInfo Info, AgentExecutor[] Execut
 /// <summary>The agent's work as one reader may see it. Nothing may change the machine while this is read.</summary>
 internal sealed class AgentView(AgentMachine machine, ViewRights rights)
 {
-    public IEnumerable<ShownFramework> Frameworks => Filter(machine.Frameworks);
+    public IEnumerable<ShownFramework> Frameworks => Filter(machine.Table.Frameworks);
 
-    public IEnumerable<ShownFramework> CompletedFrameworks => Filter(machine.CompletedFrameworks);
+    public IEnumerable<ShownFramework> CompletedFrameworks => Filter(machine.Table.CompletedFrameworks);
 
     /// <summary>Only a pass restricts a reader.</summary>
     public static ViewRights RightsOf(HttpContext http) => http.Features.Get<ViewRights>() ?? ViewRights.All;
@@ -29,11 +29,11 @@ internal sealed class AgentView(AgentMachine machine, ViewRights rights)
             .Select(task => WorkOwner.Of(executor.Framework.Info, task.Summary))
             .DefaultIfEmpty(WorkOwner.Of(executor.Framework.Info, executor.Info.Command.User, executor.Info.Role));
 
-    public bool Shows(ContainerId container) => !rights.HidesAny || (machine.Find(container) is { } executor && Shows(executor));
+    public bool Shows(ContainerId container) => !rights.HidesAny || (machine.Table.Find(container) is { } executor && Shows(executor));
 
     /// <summary>The action that hides a sandbox, or null. Only the user is known of one that outlives its executor's record.</summary>
     public string? HiddenBy(SandboxAddress sandbox, string user) =>
-        machine.Frameworks.Concat(machine.CompletedFrameworks).SelectMany(one => one.Executors.Values.Concat(one.Completed))
+        machine.Table.Frameworks.Concat(machine.Table.CompletedFrameworks).SelectMany(one => one.Executors.Values.Concat(one.Completed))
             .Where(executor => executor.Sandbox.Runs == sandbox.Runs).Select(HiddenBy)
             .DefaultIfEmpty(rights.HiddenBy(new WorkOwner(user, Resource.AnyRole))).FirstOrDefault(action => action is not null);
 

@@ -25,10 +25,12 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent,
         ("killed_tasks", TaskState.Killed), ("failed_tasks", TaskState.Failed), ("lost_tasks", TaskState.Lost),
     ];
 
-    private readonly (string Name, long Count)[] _counts = [.. Counters.Select(counter => (counter.Name, machine.Count(counter.State)))];
+    private readonly (string Name, long Count)[] _counts =
+        [.. Counters.Select(counter => (counter.Name, machine.Counters.Count(counter.State)))];
     private readonly FrameworkCopy[] _frameworks = [.. new AgentView(machine, rights).Frameworks.Select(CopyFramework)];
     private readonly FrameworkCopy[] _completed = [.. new AgentView(machine, rights).CompletedFrameworks.Select(CopyFramework)];
-    private readonly Resources _allocated = machine.LiveExecutors.Aggregate(Resources.Empty, (sum, executor) => sum + executor.Resources);
+    private readonly Resources _allocated =
+        machine.Table.LiveExecutors.Aggregate(Resources.Empty, (sum, executor) => sum + executor.Resources);
 
     public void Write(Utf8JsonWriter json, SlaveDrain? drain = null)
     {

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Telemetry;
-using MesosOrleans.Hosting;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -10,20 +9,21 @@ namespace MesosOrleans.AgentHost.Http;
 internal static class MetricsEndpoint
 {
     /// <summary>The agent's numbers and its machine's, by Mesos's names.</summary>
-    public static SortedDictionary<string, double> Read(AgentService agent, ExecutorService executors, LaterAgentMetrics later)
+    public static SortedDictionary<string, double> Read(IServiceProvider services)
     {
-        // Files are read for the machine's, so not while the agent's machine is held.
-        var snapshot = MachineReadings.Metrics();
-        foreach (var (key, value) in executors.Read(machine => MetricsView.Snapshot(machine, agent.Standing)))
+        // The first request creates the reader. It misses nothing, because all these instruments are observable.
+        var values = services.GetRequiredService<SnapshotReader>().Read().ToDictionary(value => value.Key, value => value.Value);
+        var snapshot = new SortedDictionary<string, double>(values, StringComparer.Ordinal);
+        foreach (var name in LaterAgentMetrics.Scalars)
         {
-            snapshot[key] = value;
+            var total = values[$"slave/{name}_total"];
+            snapshot[$"slave/{name}_percent"] = total > 0 ? values[$"slave/{name}_used"] / total : 0;
         }
 
-        later.AddTo(snapshot);
         return snapshot;
     }
 
-    public static void MapMetrics(this IEndpointRouteBuilder app, AgentService agent, ExecutorService executors, LaterAgentMetrics later)
+    public static void MapMetrics(this IEndpointRouteBuilder app, ExecutorService executors)
     {
         app.Map("/metrics/snapshot", Snapshot).WithHelp("/metrics/snapshot", "The metrics of this agent and its machine as one JSON object of numbers.", SnapshotQuery.Help);
         app.Map("/slave(1)/stats.json", Stats).WithHelp(
@@ -36,7 +36,7 @@ internal static class MetricsEndpoint
                 return problem;
             }
 
-            return JsonResult.Of(Read(agent, executors, later), NumbersJson.Default.SortedDictionaryStringDouble, jsonp);
+            return JsonResult.Of(Read(app.ServiceProvider), NumbersJson.Default.SortedDictionaryStringDouble, jsonp);
         }
 
         IResult Stats(string? jsonp)
@@ -46,7 +46,7 @@ internal static class MetricsEndpoint
                 return problem;
             }
 
-            var snapshot = Read(agent, executors, later);
+            var snapshot = Read(app.ServiceProvider);
             var stats = executors.Read(machine => MetricsView.Stats(machine, snapshot));
             return JsonResult.Of(stats, StatsJson.Default.SortedDictionaryStringObject, jsonp);
         }

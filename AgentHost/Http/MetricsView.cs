@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -13,57 +15,40 @@ internal sealed record AgentStanding(TimeSpan Uptime, bool IsRegistered, int Rec
 /// <summary>The agent's numbers under Mesos's names (facts: metrics, sections 3 and 8; Mesos 0.19 <c>src/slave/http.cpp</c>).</summary>
 internal static class MetricsView
 {
+    public delegate double Reading(AgentMachine machine, AgentStanding agent);
+
     /// <summary>Every key, without its <c>slave/</c>: whether it only rises, and what it says.</summary>
-    public static readonly ImmutableArray<(string Name, bool IsCounter, string What)> Metrics =
+    public static readonly ImmutableArray<(string Name, bool IsCounter, string What, Reading Read)> Metrics =
     [
-        ("uptime_secs", false, "Since the start of this agent."),
-        ("registered", false, "1 as soon as masters are found, registered or not."),
-        ("recovery_errors", true, "What was passed over when the last state was read."),
-        ("frameworks_active", false, "Frameworks with something on this slave."),
-        ("tasks_staging", false, "Tasks that wait for their executor."),
-        ("tasks_starting", false, "Tasks that are being started."),
-        ("tasks_running", false, "Tasks that run."),
-        ("tasks_finished", true, "Tasks that ended so."),
-        ("tasks_failed", true, "Tasks that ended so."),
-        ("tasks_killed", true, "Tasks that ended so."),
-        ("tasks_lost", true, "Tasks that ended so."),
-        ("valid_status_updates", true, "Updates that were taken."),
-        ("invalid_status_updates", true, "Updates for frameworks that are unknown or end."),
-        ("valid_framework_messages", true, "Messages between schedulers and executors that went on."),
-        ("invalid_framework_messages", true, "Messages for whom nobody is there."),
+        ("uptime_secs", false, "Since the start of this agent.", (_, agent) => agent.Uptime.TotalSeconds),
+        ("registered", false, "1 as soon as masters are found, registered or not.", (_, agent) => agent.IsRegistered ? 1 : 0),
+        ("recovery_errors", true, "What was passed over when the last state was read.", (_, agent) => agent.RecoveryErrors),
+        ("frameworks_active", false, "Frameworks with something on this slave.", (machine, _) => machine.Table.Frameworks.Count()),
+        ("tasks_staging", false, "Tasks that wait for their executor.",
+            (machine, _) => Executors(machine).Sum(executor => executor.Queued.Count)),
+        ("tasks_starting", false, "Tasks that are being started.", (machine, _) => Launched(machine, TaskState.Starting)),
+        ("tasks_running", false, "Tasks that run.",
+            (machine, _) => Launched(machine, TaskState.Running) + Launched(machine, TaskState.Killing)),
+        ("tasks_finished", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Finished)),
+        ("tasks_failed", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Failed)),
+        ("tasks_killed", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Killed)),
+        ("tasks_lost", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Lost)),
+        ("valid_status_updates", true, "Updates that were taken.", (machine, _) => machine.Sessions.Traffic.ValidUpdates),
+        ("invalid_status_updates", true, "Updates for frameworks that are unknown or end.",
+            (machine, _) => machine.Sessions.Traffic.InvalidUpdates),
+        ("valid_framework_messages", true, "Messages between schedulers and executors that went on.",
+            (machine, _) => machine.Sessions.Traffic.ValidMessages),
+        ("invalid_framework_messages", true, "Messages for whom nobody is there.",
+            (machine, _) => machine.Sessions.Traffic.InvalidMessages),
     ];
 
-    /// <summary>The keys <c>slave/*</c> of <c>/metrics/snapshot</c>, all of them.</summary>
-    /// <param name="machine">Nothing may change it meanwhile.</param>
-    /// <param name="agent">What the machine does not know.</param>
-    public static SortedDictionary<string, double> Snapshot(AgentMachine machine, AgentStanding agent)
+    /// <summary>Creates the instruments. <paramref name="take"/> takes a reading while nothing changes the machine.</summary>
+    public static void AddTo(Meter meter, Func<Reading, double> take)
     {
-        var (queued, starting, running) = (0, 0, 0);
-        foreach (var executor in machine.Frameworks.SelectMany(framework => framework.Executors.Values))
+        foreach (var (name, isCounter, what, read) in Metrics)
         {
-            queued += executor.Queued.Count;
-            starting += executor.Launched.Values.Count(task => task.State == TaskState.Starting);
-            running += executor.Launched.Values.Count(task => task.State is TaskState.Running or TaskState.Killing);
+            AgentInstruments.Observe(meter, "slave/" + name, isCounter, what, () => take(read));
         }
-
-        return new SortedDictionary<string, double>(StringComparer.Ordinal)
-        {
-            ["slave/uptime_secs"] = agent.Uptime.TotalSeconds,
-            ["slave/registered"] = agent.IsRegistered ? 1 : 0,
-            ["slave/recovery_errors"] = agent.RecoveryErrors,
-            ["slave/frameworks_active"] = machine.Frameworks.Count(),
-            ["slave/tasks_staging"] = queued,
-            ["slave/tasks_starting"] = starting,
-            ["slave/tasks_running"] = running,
-            ["slave/tasks_finished"] = machine.Count(TaskState.Finished),
-            ["slave/tasks_failed"] = machine.Count(TaskState.Failed),
-            ["slave/tasks_killed"] = machine.Count(TaskState.Killed),
-            ["slave/tasks_lost"] = machine.Count(TaskState.Lost),
-            ["slave/valid_status_updates"] = machine.Traffic.ValidUpdates,
-            ["slave/invalid_status_updates"] = machine.Traffic.InvalidUpdates,
-            ["slave/valid_framework_messages"] = machine.Traffic.ValidMessages,
-            ["slave/invalid_framework_messages"] = machine.Traffic.InvalidMessages,
-        };
     }
 
     /// <summary>What <c>/slave(1)/stats.json</c> has beside the keys of the snapshot. All are numbers but <c>registered</c>, which is a string here.</summary>
@@ -77,8 +62,8 @@ internal static class MetricsView
             ["total_frameworks"] = snapshot["slave/frameworks_active"],
             ["registered"] = snapshot["slave/registered"] > 0 ? "1" : "0",
             ["recovery_errors"] = snapshot["slave/recovery_errors"],
-            ["staged_tasks"] = (double)machine.Count(TaskState.Staging),
-            ["started_tasks"] = (double)machine.Count(TaskState.Starting),
+            ["staged_tasks"] = (double)machine.Counters.Count(TaskState.Staging),
+            ["started_tasks"] = (double)machine.Counters.Count(TaskState.Starting),
             ["finished_tasks"] = snapshot["slave/tasks_finished"],
             ["killed_tasks"] = snapshot["slave/tasks_killed"],
             ["failed_tasks"] = snapshot["slave/tasks_failed"],
@@ -86,7 +71,7 @@ internal static class MetricsView
             ["valid_status_updates"] = snapshot["slave/valid_status_updates"],
             ["invalid_status_updates"] = snapshot["slave/invalid_status_updates"],
             ["queued_tasks_gauge"] = snapshot["slave/tasks_staging"],
-            ["launched_tasks_gauge"] = (double)machine.Frameworks.SelectMany(framework => framework.Executors.Values).Sum(executor => executor.Launched.Count),
+            ["launched_tasks_gauge"] = (double)Executors(machine).Sum(executor => executor.Launched.Count),
         };
         foreach (var (key, value) in snapshot)
         {
@@ -95,4 +80,10 @@ internal static class MetricsView
 
         return stats;
     }
+
+    private static IEnumerable<AgentExecutor> Executors(AgentMachine machine) =>
+        machine.Table.Frameworks.SelectMany(framework => framework.Executors.Values);
+
+    private static int Launched(AgentMachine machine, TaskState state) =>
+        Executors(machine).Sum(executor => executor.Launched.Values.Count(task => task.State == state));
 }

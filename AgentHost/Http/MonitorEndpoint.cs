@@ -12,7 +12,7 @@ internal static class MonitorEndpoint
         Map("/monitor/statistics.json", MonitorDocument.Of);
         Map("/monitor/statistics", MonitorDocument.Of);
         Map("/slave(1)/containers", usage =>
-            MonitorDocument.WithContainer(usage, executors.Read(machine => machine.Find(usage.Spec.Id)?.ContainerStatus)));
+            MonitorDocument.WithContainer(usage, executors.Read(machine => machine.Table.Find(usage.Spec.Id)?.ContainerStatus)));
 
         void Map(string path, Func<ContainerUsage, MonitorDocument> document) =>
             app.Map(path, async Task<IResult> (HttpRequest request, string? jsonp) => JsonResult.ProblemOf(jsonp)

@@ -43,7 +43,7 @@ internal sealed class ExecutorDriverEndpoint(
     public void Open(Func<SlaveInfo> slave)
     {
         _recovered.SetResult(slave);
-        foreach (var executor in executors.Read(machine => machine.LiveExecutors.ToArray()))
+        foreach (var executor in executors.Read(machine => machine.Table.LiveExecutors.ToArray()))
         {
             if (slave().Id is { } id && pids.Read(id, executor) is { } pid)
             {
@@ -116,7 +116,7 @@ internal sealed class ExecutorDriverEndpoint(
     private async ValueTask<AgentExecutor> Admit(Sender sender, FrameworkId framework, ExecutorId id)
     {
         await _recovered.Task;
-        var executor = executors.Read(machine => machine.Find(framework, id))
+        var executor = executors.Read(machine => machine.Table.Find(framework, id))
             ?? throw new MessageException($"executor {id} of framework {framework} is not running here");
         return peers is null || await peers.Admits(sender.Socket, framework, id, CancellationToken.None)
             ? executor

@@ -154,7 +154,8 @@ internal sealed partial class RecoveryService(
         {
             foreach (var executor in framework.Executors)
             {
-                machine.Restore(slave, framework.Info, executor, found.GetValueOrDefault(executor.Container) is { Pid: not 0 }, now, effects);
+                machine.Recovery.Restore(
+                    slave, framework.Info, executor, found.GetValueOrDefault(executor.Container) is { Pid: not 0 }, now, effects);
             }
 
             // The former process has ended between the end of its last executor and its own.

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
@@ -46,6 +47,8 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     public SandboxPath Sandbox { get; } = sandbox;
 
     public ContainerId Container => Sandbox.Container;
+
+    public RunKey Key => new(Framework.Id, Id, Container);
 
     /// <summary>What its tasks' statuses say of where they run.</summary>
     public ContainerStatus ContainerStatus { get; private set; } = new() { ContainerId = sandbox.Container, NetworkInfos = networks };
@@ -105,4 +108,47 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
 
     /// <summary>A task of it that is not history.</summary>
     public AgentTask? Find(TaskId task) => Launched.GetValueOrDefault(task) ?? Queued.GetValueOrDefault(task) ?? Ended.GetValueOrDefault(task);
+
+    /// <summary>Adds a task whose end was acknowledged to the history.</summary>
+    public void Complete(AgentTask task)
+    {
+        Completed.Enqueue(task);
+        if (Completed.Count > CompletedTasksMax)
+        {
+            Completed.Dequeue();
+        }
+    }
+
+    /// <summary>Sends the queued tasks, if the executor can take them.</summary>
+    public void Deliver(AgentEffects effects)
+    {
+        if (this is not { State: ExecutorState.Running, Connection: { } connection })
+        {
+            return;
+        }
+
+        AgentTask[] tasks = [.. Queued.Values.Where(task => !task.AwaitsVolumes)];
+        for (var (i, next) = (0, 0); i < tasks.Length; i = next)
+        {
+            var group = tasks[i].Info.Group;
+            do
+            {
+                Queued.Remove(tasks[next].Id);
+                Launched.Add(tasks[next].Id, tasks[next]);
+                next++;
+            }
+            while (next < tasks.Length && group is not null && tasks[next].Info.Group == group);
+
+            ExecutorEvent launch = group is null
+                ? new ExecutorEvent.Launch(tasks[i].Info)
+                : new ExecutorEvent.LaunchGroup([.. tasks[i..next].Select(task => task.Info)]);
+            effects.Actions.Add(new AgentAction.Send(connection, launch));
+        }
+    }
+
+    public void Destroy(string reason, AgentEffects effects)
+    {
+        (State, Deadline, EndReason) = (ExecutorState.Terminating, null, reason);
+        effects.Actions.Add(new AgentAction.Kill(Container, TimeSpan.Zero));
+    }
 }

@@ -1,74 +1,57 @@
 using System.Collections.Immutable;
-using MesosOrleans.AgentHost.Checkpoints;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Executors;
+using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Executors;
 
 /// <summary>
-/// What runs on this agent: frameworks, their executors, the executors' tasks (semantics, section 11; Mesos 0.19 <c>src/slave/slave.cpp</c>). It decides; what it decided is in the effects.
-/// <para>Invariants: a task has at most one terminal state. What a checkpointing framework has here is on disk before anybody else knows it. An executor that was started is known until its
-/// container has ended.</para>
-/// <para>Deviations. A command task has no executor process: the agent plays it, and the executor that people see is made up. An update of a task that nobody here knows is dropped, and a second
-/// terminal one too: Mesos forwards both, and the framework may hear two ends. A task for an executor that is cut off waits, instead of being lost on the way.</para>
-/// Not safe for several threads.
+/// Decides how the agent launches and ends tasks and executors (semantics, section 11; Mesos 0.19 <c>src/slave/slave.cpp</c>).
+/// The decisions go into <see cref="AgentEffects"/>. Only one thread at a time may use the machine and its parts.
+/// <para>Invariants: a task has at most one terminal state. The state of a checkpointing framework is on disk before anybody else
+/// learns it. An executor that was started is known until its container has ended.</para>
+/// <para>Deviations: the agent itself acts as the executor of a command task. It drops an update of an unknown task and a second
+/// terminal update, both of which Mesos forwards. A task for a disconnected executor waits instead of being lost.</para>
 /// </summary>
-internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> newContainer, Func<Guid> newUuid)
+internal sealed class AgentMachine
 {
-    /// <summary>Mesos 0.19 <c>src/slave/constants.hpp</c>.</summary>
-    public const int CompletedFrameworksMax = 50;
+    private const string NothingFound = "Nothing of its container was found after the restart of the agent";
 
-    // In the order of arrival. Invariant: a framework is in one of them; those in the second have no executors.
-    private readonly OrderedDictionary<FrameworkId, AgentFramework> _frameworks = [];
-    private readonly OrderedDictionary<FrameworkId, AgentFramework> _completed = [];
-    private readonly Dictionary<ContainerId, AgentExecutor> _containers = [];
-    private readonly PriorityQueue<ContainerId, DateTimeOffset> _deadlines = new();
-    private readonly Dictionary<TaskState, long> _counts = [];
+    private readonly AgentRules _rules;
+    private readonly ExecutorDeadlines _deadlines = new();
+    private readonly TaskUpdates _updates;
 
-    /// <summary>Frameworks that have executors here.</summary>
-    public IEnumerable<AgentFramework> Frameworks => _frameworks.Values;
+    public AgentMachine(AgentRules rules, Func<ContainerId> newContainer, Func<Guid> newUuid)
+    {
+        _rules = rules;
+        _updates = new TaskUpdates(rules, Counters, _deadlines, newUuid);
+        Table = new AgentTable(rules, newContainer);
+        Sessions = new ExecutorSessions(rules, Table, _updates);
+        Recovery = new ExecutorRecovery(rules, Table, _updates, _deadlines);
+    }
 
-    /// <summary>Frameworks that had executors here, the newest last.</summary>
-    public IEnumerable<AgentFramework> CompletedFrameworks => _completed.Values;
+    public AgentTable Table { get; }
 
-    /// <summary>The newest tasks of the past, oldest first, without those whose end nobody told as their framework was gone.</summary>
-    public ImmutableArray<TaskSummary> History(int max) =>
-        [.. _frameworks.Values.Concat(_completed.Values)
-            .SelectMany(framework => framework.Completed.Concat(framework.Executors.Values))
-            .SelectMany(executor => executor.Completed)
-            .Select(task => task.Summary)
-            .Where(task => task.State.IsTerminal())
-            .OrderBy(task => task.Statuses[^1].Timestamp)
-            .TakeLast(max)];
+    public ExecutorSessions Sessions { get; }
 
-    /// <summary>Containers that have not ended.</summary>
-    public IEnumerable<AgentExecutor> LiveExecutors => _containers.Values.Where(executor => executor.State != ExecutorState.Terminated);
+    public ExecutorRecovery Recovery { get; }
 
-    /// <summary>How many tasks have come into a state since the agent was started.</summary>
-    public long Count(TaskState state) => _counts.GetValueOrDefault(state);
+    public AgentCounters Counters { get; } = new();
 
-    /// <summary>The lost tasks that Mesos 1.x calls TASK_GONE.</summary>
-    public long GoneTasks { get; private set; }
+    /// <summary>When <see cref="Tick"/> has something to do; null if never. May be too early.</summary>
+    public DateTimeOffset? NextDeadline => _deadlines.Next;
 
-    public long TerminatedExecutors { get; private set; }
-
-    /// <summary>Containers that could not be started.</summary>
-    public long LaunchErrors { get; private set; }
-
-    /// <summary>What was said since the agent was started.</summary>
-    public AgentTraffic Traffic { get; } = new();
-
-    public AgentExecutor? Find(FrameworkId framework, ExecutorId executor) => _frameworks.GetValueOrDefault(framework)?.Executors.GetValueOrDefault(executor);
-
-    public AgentExecutor? Find(ContainerId container) => _containers.GetValueOrDefault(container);
+    private VolumeLayout Layout => new(_rules.WorkDirectory);
 
     /// <summary>Tasks that fit come together: one, or those of a group, which one executor gets at once.</summary>
     public void Launch(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
     {
-        if (rules.Limits.Validate(tasks) is { } refusal)
+        if (_rules.Limits.Validate(tasks) is { } refusal)
         {
             RefuseAll(info, tasks, refusal, now, effects);
             return;
@@ -80,7 +63,7 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
             volumes = volumes.AddRange(Layout.UsesOf(task));
         }
 
-        var existing = !volumes.IsEmpty && tasks[0].Executor is { } named ? Find(info.Id!.Value, named.ExecutorId) : null;
+        var existing = !volumes.IsEmpty && tasks[0].Executor is { } named ? Table.Find(info.Id!.Value, named.ExecutorId) : null;
         foreach (var task in tasks)
         {
             Launch(info, task, volumes, now, effects);
@@ -93,9 +76,9 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
             effects.Actions.Add(new AgentAction.Attach(existing, waiting, volumes));
         }
 
-        if (tasks[0].Executor is { } executor && Find(info.Id!.Value, executor.ExecutorId) is { } holder)
+        if (tasks[0].Executor is { } executor && Table.Find(info.Id!.Value, executor.ExecutorId) is { } holder)
         {
-            Deliver(holder, effects);
+            holder.Deliver(effects);
         }
     }
 
@@ -112,25 +95,25 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
             task.AwaitsVolumes = false;
             if (failure is not null)
             {
-                Change(attach.Executor, task, TaskState.Failed, failure, TaskStatusReason.ContainerLaunchFailed, now, effects);
+                _updates.Change(attach.Executor, task, TaskState.Failed, failure, TaskStatusReason.ContainerLaunchFailed, now, effects);
             }
         }
 
-        Deliver(attach.Executor, effects);
+        attach.Executor.Deliver(effects);
     }
 
     private void RefuseAll(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)
     {
-        if (_frameworks.GetValueOrDefault(info.Id!.Value) is { IsTerminating: true })
+        if (Table.Find(info.Id!.Value) is { IsTerminating: true })
         {
             return;
         }
 
-        var framework = FrameworkOf(info, effects);
+        var framework = Table.FrameworkOf(info, effects);
         foreach (var task in tasks)
         {
-            Counted(TaskState.Staging);
-            Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.TaskInvalid, now, effects);
+            Counters.Record(TaskState.Staging);
+            _updates.Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.TaskInvalid, now, effects);
         }
 
         // The ledgers have counted the resources of an executor that now never starts.
@@ -139,68 +122,63 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
             effects.Actions.Add(new AgentAction.Exited(framework.Id, executor.ExecutorId, -1));
         }
 
-        RemoveIfDone(framework, effects);
+        Table.RemoveIfDone(framework, effects);
     }
-
-    private ResourceLimits LimitsOf(AgentExecutor executor) => executor.HasLimits
-        ? rules.Limits.Sum(executor.Resources, executor.Queued.Values.Concat(executor.Launched.Values).Select(task => task.Info))
-        : default;
-
-    private VolumeLayout Layout => new(rules.WorkDirectory);
 
     /// <summary>A task that fits comes (rules 11.2, 11.3).</summary>
     private void Launch(FrameworkInfo info, TaskInfo task, ImmutableArray<VolumeUse> volumes, DateTimeOffset now, AgentEffects effects)
     {
-        if (_frameworks.GetValueOrDefault(info.Id!.Value) is { IsTerminating: true })
+        if (Table.Find(info.Id!.Value) is { IsTerminating: true })
         {
             return;
         }
 
-        var framework = FrameworkOf(info, effects);
-        Counted(TaskState.Staging);
+        var framework = Table.FrameworkOf(info, effects);
+        Counters.Record(TaskState.Staging);
         var id = task.Executor?.ExecutorId ?? new ExecutorId(task.TaskId.Value);
         if (!framework.Executors.TryGetValue(id, out var executor))
         {
             if (TaskRefusal.Of(task) is { } refusal)
             {
-                Refuse(framework, task, TaskState.Failed, refusal, TaskStatusReason.TaskInvalid, now, effects);
-                RemoveIfDone(framework, effects);
+                _updates.Refuse(framework, task, TaskState.Failed, refusal, TaskStatusReason.TaskInvalid, now, effects);
+                Table.RemoveIfDone(framework, effects);
                 return;
             }
 
-            executor = Add(framework, task, effects);
-            Enqueue(executor, task, effects);
+            executor = Table.Add(framework, task, effects);
+            Table.Enqueue(executor, task, effects);
             volumes = volumes.AddRange(Layout.UsesOf(executor.Info));
             effects.Actions.Add(
-                new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes, Limits = LimitsOf(executor) });
+                new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes, Limits = _rules.LimitsOf(executor) });
         }
         else if (executor.IsCommand)
         {
-            Refuse(framework, task, TaskState.Failed, CommandExecutor.SecondTask, TaskStatusReason.TaskInvalid, now, effects);
+            _updates.Refuse(framework, task, TaskState.Failed, CommandExecutor.SecondTask, TaskStatusReason.TaskInvalid, now, effects);
         }
         else if (!executor.TakesTasks)
         {
-            Refuse(framework, task, TaskState.Lost, "Executor terminating/terminated", TaskStatusReason.ExecutorTerminated, now, effects);
+            _updates.Refuse(framework, task, TaskState.Lost, "Executor terminating/terminated",
+                TaskStatusReason.ExecutorTerminated, now, effects);
         }
         else
         {
-            Enqueue(executor, task, effects);
-            Resize(executor, effects);
+            Table.Enqueue(executor, task, effects);
+            _updates.Resize(executor, effects);
         }
     }
 
     /// <summary>Fails tasks instead of giving them to their executor. Returns false, and does nothing, if it does not exist.</summary>
     public bool RefuseIfExecutorExists(FrameworkId id, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)
     {
-        if (tasks[0].Executor is not { } info || Find(id, info.ExecutorId) is not { Framework: { IsTerminating: false } framework })
+        if (tasks[0].Executor is not { } info || Table.Find(id, info.ExecutorId) is not { Framework: { IsTerminating: false } framework })
         {
             return false;
         }
 
         foreach (var task in tasks)
         {
-            Counted(TaskState.Staging);
-            Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.ContainerLaunchFailed, now, effects);
+            Counters.Record(TaskState.Staging);
+            _updates.Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.ContainerLaunchFailed, now, effects);
         }
 
         return true;
@@ -209,7 +187,7 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
     /// <summary>A task is to end (rule 11.10); a policy counts in place of its own.</summary>
     public void Kill(FrameworkId id, TaskId task, KillPolicy? policy, DateTimeOffset now, AgentEffects effects)
     {
-        if (!_frameworks.TryGetValue(id, out var framework) || framework.IsTerminating || !framework.Holders.TryGetValue(task, out var executor)
+        if (Table.Find(id) is not { } framework || framework.IsTerminating || !framework.Holders.TryGetValue(task, out var executor)
             || !executor.TakesTasks)
         {
             return;
@@ -217,46 +195,79 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
 
         if (executor.Queued.TryGetValue(task, out var queued))
         {
-            Change(executor, queued, TaskState.Killed, executor.IsCommand ? "Killed before it was started" : "Unregistered executor",
+            _updates.Change(executor, queued, TaskState.Killed,
+                executor.IsCommand ? "Killed before it was started" : "Unregistered executor",
                 executor.IsCommand ? TaskStatusReason.TaskKilledDuringLaunch : TaskStatusReason.ExecutorUnregistered, now, effects);
             if (executor is { State: ExecutorState.Registering, Queued.Count: 0, Launched.Count: 0 })
             {
-                Destroy(executor, "All its tasks were killed before it subscribed", effects);
+                executor.Destroy("All its tasks were killed before it subscribed", effects);
             }
         }
         else if (executor.Launched.TryGetValue(task, out var launched))
         {
             launched.KillPolicy = policy ?? launched.KillPolicy;
-            Kill(executor, launched, now, effects);
+            _updates.Kill(executor, launched, now, effects);
         }
     }
 
-    /// <summary>The end of a task is acknowledged: it is history.</summary>
-    public void Forget(FrameworkId id, TaskId task, AgentEffects effects)
+    /// <summary>A task is to end, within its own time for that, but at most this.</summary>
+    public void Drain(FrameworkId id, TaskId task, TimeSpan? atMost, DateTimeOffset now, AgentEffects effects)
     {
-        if (!_frameworks.TryGetValue(id, out var framework) || !framework.Holders.TryGetValue(task, out var executor)
-            || !executor.Ended.Remove(task, out var ended))
+        if (Table.Find(id)?.Holders.GetValueOrDefault(task)?.Find(task) is not { HasEnded: false } found)
         {
             return;
         }
 
-        framework.Holders.Remove(task);
-        Enqueue(executor.Completed, ended, AgentExecutor.CompletedTasksMax);
-        if (Keeps(framework))
+        found.IsDrained = true;
+        var longestDefault = _rules.ExternalGrace > MesosContainer.Grace ? _rules.ExternalGrace : MesosContainer.Grace;
+        var own = found.GracePeriod ?? longestDefault;
+        Kill(id, task, atMost < own ? new KillPolicy { GracePeriod = atMost } : null, now, effects);
+    }
+
+    /// <summary>A health check has ended. <paramref name="problem"/> is null if it passed.</summary>
+    public void Checked(AgentTask task, string? problem, DateTimeOffset now, AgentEffects effects)
+    {
+        if (Runs(task) is not { } executor || task.Health?.Checked(problem, now) is not { } verdict)
         {
-            effects.Checkpoints.Add(new CheckpointChange.TaskDone(KeyOf(executor), task));
+            return;
         }
 
-        RemoveIfDone(executor, effects);
+        var update = _updates.Made(executor.Framework.Id, task.Info, executor, TaskState.Running, verdict.Message,
+            TaskStatusReason.TaskHealthCheckStatusUpdated, now);
+        _updates.Enter(executor, task, update with { Status = update.Status with { Healthy = verdict.IsHealthy } }, now, effects);
+        if (verdict.IsKill)
+        {
+            _updates.Kill(executor, task, now, effects);
+        }
     }
+
+    /// <summary>A check of a task has ended. What is new is told; each status of the task tells it, too.</summary>
+    public void Found(AgentTask task, CheckFinding finding, DateTimeOffset now, AgentEffects effects)
+    {
+        if (Runs(task) is { } executor && task.Found(finding))
+        {
+            // The newest status counts, for what it says of health as well.
+            var update = _updates.Made(executor.Framework.Id, task.Info, executor, TaskState.Running, null,
+                TaskStatusReason.TaskCheckStatusUpdated, now);
+            var status = update.Status with { Healthy = task.Summary.Statuses[^1].Healthy };
+            _updates.Enter(executor, task, update with { Status = status }, now, effects);
+        }
+    }
+
+    /// <summary>The executor of a task that runs on; null: what is found of it is of no interest any more.</summary>
+    private AgentExecutor? Runs(AgentTask task) =>
+        Table.Find(task.Summary.FrameworkId) is { IsTerminating: false } framework
+            && framework.Holders.TryGetValue(task.Id, out var executor)
+            && executor.Launched.GetValueOrDefault(task.Id) == task && executor.TakesTasks && !task.KillWanted
+            ? executor
+            : null;
 
     /// <summary>What is due by now.</summary>
     public void Tick(DateTimeOffset now, AgentEffects effects)
     {
-        while (_deadlines.TryPeek(out var container, out var due) && due <= now)
+        while (_deadlines.TryTakeDue(now, out var container))
         {
-            _deadlines.Dequeue();
-            if (!_containers.TryGetValue(container, out var executor))
+            if (Table.Find(container) is not { } executor)
             {
                 continue;
             }
@@ -270,16 +281,13 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         }
     }
 
-    /// <summary>When <see cref="Tick"/> has something to do; null if never. May be too early.</summary>
-    public DateTimeOffset? NextDeadline => _deadlines.TryPeek(out _, out var due) ? due : null;
-
     private static void Expire(AgentExecutor executor, AgentEffects effects)
     {
         executor.Deadline = null;
         if (executor.State == ExecutorState.Registering)
         {
             // Rule 11.7, 13.8: its tasks become LOST or FAILED when its container has ended.
-            Destroy(executor, executor.EndReason ?? "Executor did not register in time", effects);
+            executor.Destroy(executor.EndReason ?? "Executor did not register in time", effects);
         }
         else if (executor.State == ExecutorState.Terminating)
         {
@@ -287,116 +295,178 @@ internal sealed partial class AgentMachine(AgentRules rules, Func<ContainerId> n
         }
     }
 
-    private AgentFramework FrameworkOf(FrameworkInfo info, AgentEffects effects)
+    /// <summary>Ends what took too long, at once and by force.</summary>
+    private void EndLate(AgentExecutor executor, DateTimeOffset now, AgentEffects effects)
     {
-        var id = info.Id!.Value;
-        var known = _frameworks.TryGetValue(id, out var framework);
-        if (!known)
+        foreach (var task in executor.Launched.Values.Where(task => !task.KillWanted && task.CompleteBy <= now).ToArray())
         {
-            framework = _completed.Remove(id, out var before) ? before : new AgentFramework(info);
-            _frameworks.Add(id, framework);
-        }
-
-        if ((!known || framework!.Info != info) && rules.Checkpoint && info.Checkpoint)
-        {
-            effects.Checkpoints.Add(new CheckpointChange.Framework(info));
-        }
-
-        framework!.Info = info;
-        return framework;
-    }
-
-    private AgentExecutor Add(AgentFramework framework, TaskInfo task, AgentEffects effects)
-    {
-        var info = task.Executor is { Type: ExecutorType.Default } own ? own with { Command = rules.DefaultExecutor } : task.Executor ?? CommandExecutor.Of(framework.Id, task);
-        var sandbox = SandboxPath.Of(rules.WorkDirectory, task.SlaveId, framework.Id, info.ExecutorId, newContainer());
-        var executor = new AgentExecutor(framework, info with { FrameworkId = framework.Id }, task.Executor is null, sandbox, rules.Networks);
-        framework.Executors.Add(executor.Id, executor);
-        _containers.Add(executor.Container, executor);
-        if (Keeps(framework))
-        {
-            effects.Checkpoints.Add(new CheckpointChange.Executor(KeyOf(executor), executor.Info, executor.IsCommand));
-        }
-
-        return executor;
-    }
-
-    private void Enqueue(AgentExecutor executor, TaskInfo info, AgentEffects effects)
-    {
-        var task = new AgentTask(executor.Framework.Id, info);
-        executor.Queued.Add(task.Id, task);
-        executor.Framework.Holders[task.Id] = executor;
-        executor.TaskResources += info.Resources;
-        executor.HasLimits |= !info.Limits.IsEmpty;
-        if (Keeps(executor.Framework))
-        {
-            effects.Checkpoints.Add(new CheckpointChange.Task(KeyOf(executor), info));
+            (task.IsLate, task.KillPolicy) = (true, new KillPolicy { GracePeriod = TimeSpan.Zero });
+            _updates.Kill(executor, task, now, effects);
         }
     }
 
-    /// <summary>Gives an executor that can take them all tasks that wait for it.</summary>
-    private static void Deliver(AgentExecutor executor, AgentEffects effects)
+    /// <summary>Starts the registration timeout when the container's launch begins, so the timeout includes fetching.</summary>
+    public void Starting(ContainerId container, DateTimeOffset now)
     {
-        if (executor is not { State: ExecutorState.Running, Connection: { } connection })
+        if (Table.Find(container) is { } executor && executor.State == ExecutorState.Registering)
+        {
+            executor.EndReason = $"Executor did not register within {DurationText.Format(_rules.RegistrationTimeout)}";
+            _deadlines.Set(executor, now + _rules.RegistrationTimeout);
+        }
+    }
+
+    /// <summary>A container was started or recovered. A command task now runs; an executor must still subscribe.</summary>
+    public void Started(ContainerId container, DateTimeOffset now, AgentEffects effects, int? pid = null)
+    {
+        if (Table.Find(container) is not { } executor)
         {
             return;
         }
 
-        AgentTask[] tasks = [.. executor.Queued.Values.Where(task => !task.AwaitsVolumes)];
-        for (var (i, next) = (0, 0); i < tasks.Length; i = next)
+        executor.Runs(pid);
+        if (executor is not { IsCommand: true, State: ExecutorState.Registering })
         {
-            var group = tasks[i].Info.Group;
-            do
-            {
-                executor.Queued.Remove(tasks[next].Id);
-                executor.Launched.Add(tasks[next].Id, tasks[next]);
-                next++;
-            }
-            while (next < tasks.Length && group is not null && tasks[next].Info.Group == group);
+            return;
+        }
 
-            ExecutorEvent launch = group is null ? new ExecutorEvent.Launch(tasks[i].Info) : new ExecutorEvent.LaunchGroup([.. tasks[i..next].Select(task => task.Info)]);
-            effects.Actions.Add(new AgentAction.Send(connection, launch));
+        (executor.State, executor.Deadline, executor.EndReason) = (ExecutorState.Running, null, null);
+        foreach (var task in executor.Queued.Values.ToArray())
+        {
+            executor.Queued.Remove(task.Id);
+            executor.Launched.Add(task.Id, task);
+            _updates.Change(executor, task, TaskState.Running, null, null, now, effects);
         }
     }
 
-    private void Kill(AgentExecutor executor, AgentTask task, DateTimeOffset now, AgentEffects effects)
+    /// <summary>
+    /// A container has ended or failed to start (rule 11.13). <paramref name="errors"/> is the end of its standard error, if
+    /// <see cref="TaskOutcome.WantsReason"/> asks for it.
+    /// </summary>
+    public void Ended(ContainerId container, ContainerTermination end, string? errors, DateTimeOffset now, AgentEffects effects)
     {
-        task.KillWanted = true;
-        EndChecks(task, effects);
-        if (executor is { IsCommand: true, Framework.Info: var framework } && task.State == TaskState.Running && framework.Has(FrameworkCapabilityType.TaskKillingState))
+        if (Table.Find(container) is not { } executor || executor.State == ExecutorState.Terminated)
         {
-            // A restarted agent learns from the reason why the task is to end.
-            Change(executor, task, TaskState.Killing, null, task.IsLate ? TaskStatusReason.MaxCompletionTimeReached : null, now, effects);
+            return;
         }
 
+        if (executor.State == ExecutorState.Registering)
+        {
+            // It was not ended for its lateness.
+            executor.EndReason = null;
+            Counters.LaunchErrors += executor.IsCommand || end.IsLimitation ? 1 : 0;
+        }
+
+        Counters.TerminatedExecutors++;
+        (executor.State, executor.Deadline) = (ExecutorState.Terminated, null);
         if (executor.Connection is { } connection)
         {
-            effects.Actions.Add(new AgentAction.Send(connection, new ExecutorEvent.Kill(task.Id, task.KillPolicy)));
+            executor.Connection = null;
+            effects.Actions.Add(new AgentAction.Close(connection));
         }
-        else if (executor.IsCommand)
+
+        if (!executor.Framework.IsTerminating)
         {
-            effects.Actions.Add(new AgentAction.Kill(executor.Container, task.KillPolicy?.GracePeriod ?? task.Info.KillPolicy?.GracePeriod));
+            foreach (var task in executor.Launched.Values.Concat(executor.Queued.Values).ToArray())
+            {
+                _updates.End(executor, task, end, errors, now, effects);
+            }
         }
-    }
-
-    private bool Keeps(AgentFramework framework) => rules.Checkpoint && framework.Info.Checkpoint;
-
-    private static RunKey KeyOf(AgentExecutor executor) => new(executor.Framework.Id, executor.Id, executor.Container);
-
-    private void Wait(AgentExecutor executor, DateTimeOffset until)
-    {
-        executor.Deadline = until;
-        _deadlines.Enqueue(executor.Container, until);
-    }
-
-    private void Counted(TaskState state) => _counts[state] = Count(state) + 1;
-
-    private static void Enqueue<T>(Queue<T> history, T item, int max)
-    {
-        history.Enqueue(item);
-        if (history.Count > max)
+        else
         {
-            history.Dequeue();
+            TaskChecks.End(executor, effects);
+            _updates.RecordKilled(executor, now);
+        }
+
+        if (!executor.IsCommand)
+        {
+            effects.Actions.Add(new AgentAction.Exited(executor.Framework.Id, executor.Id, StatusOf(end.Exit)));
+        }
+
+        Table.RemoveIfDone(executor, effects);
+    }
+
+    /// <summary>
+    /// After a restart: whoever ran a container does not know it any more, so nobody can say how it ended. Its tasks are lost.
+    /// </summary>
+    public void Vanished(ContainerId container, DateTimeOffset now, AgentEffects effects)
+    {
+        if (Table.Find(container) is { IsCommand: true, State: not ExecutorState.Terminated, Framework.IsTerminating: false } executor)
+        {
+            foreach (var task in executor.Launched.Values.Concat(executor.Queued.Values).ToArray())
+            {
+                _updates.Change(executor, task, TaskState.Lost, NothingFound, TaskStatusReason.SlaveRestarted, now, effects);
+            }
+        }
+
+        Ended(container, ContainerTermination.Of(TaskExit.Lost(NothingFound)), null, now, effects);
+    }
+
+    /// <summary>An executor is to end, and so its tasks.</summary>
+    public void ShutdownExecutor(FrameworkId id, ExecutorId executorId, DateTimeOffset now, AgentEffects effects)
+    {
+        if (Table.Find(id, executorId) is { } executor)
+        {
+            Shutdown(executor, "Executor was shut down", now, effects);
         }
     }
+
+    /// <summary>A framework is gone for ever (rule 11.11): nothing of it is told to anybody.</summary>
+    public void ShutdownFramework(FrameworkId id, DateTimeOffset now, AgentEffects effects)
+    {
+        if (Table.Find(id) is not { } framework || framework.IsTerminating)
+        {
+            return;
+        }
+
+        framework.IsTerminating = true;
+        foreach (var executor in framework.Executors.Values.ToArray())
+        {
+            Shutdown(executor, "Framework was shut down", now, effects);
+            Table.RemoveIfDone(executor, effects);
+        }
+
+        Table.RemoveIfDone(framework, effects);
+    }
+
+    /// <summary>Ends executors as the agent stops. Checkpointed ones keep running unless <paramref name="all"/> is set.</summary>
+    public void ShutdownAll(bool all, DateTimeOffset now, AgentEffects effects)
+    {
+        foreach (var executor in Table.LiveExecutors.Where(executor => all || !_rules.Checkpoints(executor.Framework)).ToArray())
+        {
+            Shutdown(executor, "The agent was shut down", now, effects);
+        }
+    }
+
+    private void Shutdown(AgentExecutor executor, string reason, DateTimeOffset now, AgentEffects effects)
+    {
+        if (!executor.TakesTasks)
+        {
+            return;
+        }
+
+        TaskChecks.End(executor, effects);
+        foreach (var task in executor.Launched.Values)
+        {
+            task.KillWanted |= executor.IsCommand;
+        }
+
+        if (executor is { IsCommand: true, Connection: null })
+        {
+            (executor.State, executor.EndReason) = (ExecutorState.Terminating, reason);
+            effects.Actions.Add(new AgentAction.Kill(executor.Container, null));
+        }
+        else if (executor.Connection is { } connection)
+        {
+            (executor.State, executor.EndReason) = (ExecutorState.Terminating, reason);
+            effects.Actions.Add(new AgentAction.Send(connection, new ExecutorEvent.Shutdown()));
+            _deadlines.Set(executor, now + (executor.Info.ShutdownGracePeriod ?? _rules.ShutdownGracePeriod));
+        }
+        else
+        {
+            executor.Destroy(reason, effects);
+        }
+    }
+
+    /// <summary>As waitpid gives it; -1 if nobody knows.</summary>
+    private static int StatusOf(TaskExit exit) => exit.ExitCode is { } code ? code << 8 : exit.Signal ?? -1;
 }

@@ -37,4 +37,10 @@ internal sealed record AgentRules
 
     /// <summary>The grace period of an external container without a kill policy, which a drain may have to shorten.</summary>
     public TimeSpan ExternalGrace { get; init; }
+
+    public bool Checkpoints(AgentFramework framework) => Checkpoint && framework.Info.Checkpoint;
+
+    public ResourceLimits LimitsOf(AgentExecutor executor) => executor.HasLimits
+        ? Limits.Sum(executor.Resources, executor.Queued.Values.Concat(executor.Launched.Values).Select(task => task.Info))
+        : default;
 }

@@ -34,6 +34,8 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
     /// <summary>How, if its framework said so with the kill.</summary>
     public KillPolicy? KillPolicy { get; set; }
 
+    public TimeSpan? GracePeriod => KillPolicy?.GracePeriod ?? Info.KillPolicy?.GracePeriod;
+
     /// <summary>An operator wants it to end, with all others here.</summary>
     public bool IsDrained { get; set; }
 

@@ -12,21 +12,21 @@ internal sealed class LaterAgentMetrics(
 {
     private const double BytesPerMegabyte = 1 << 20;
 
-    private static readonly string[] Scalars = ["cpus", "gpus", "mem", "disk"];
+    public static readonly string[] Scalars = ["cpus", "gpus", "mem", "disk"];
 
     private static readonly Metric[] All =
     [
         new("slave/tasks_killing", "Running tasks that are being killed.", source => source.OfMachine(machine =>
-            machine.LiveExecutors.Sum(executor => executor.Launched.Values.Count(task => task.State == TaskState.Killing)))),
+            machine.Table.LiveExecutors.Sum(executor => executor.Launched.Values.Count(task => task.State == TaskState.Killing)))),
         new("slave/tasks_gone", "Partition-aware tasks that are known not to run.",
-            source => source.OfMachine(machine => machine.GoneTasks), IsCounter: true),
+            source => source.OfMachine(machine => machine.Counters.GoneTasks), IsCounter: true),
         new("slave/executors_registering", "Executors that are starting.", source => source.Count(ExecutorState.Registering)),
         new("slave/executors_running", "Executors that run.", source => source.Count(ExecutorState.Running)),
         new("slave/executors_terminating", "Executors that were told to end.", source => source.Count(ExecutorState.Terminating)),
         new("slave/executors_terminated", "Executors that have ended.",
-            source => source.OfMachine(machine => machine.TerminatedExecutors), IsCounter: true),
+            source => source.OfMachine(machine => machine.Counters.TerminatedExecutors), IsCounter: true),
         new("slave/container_launch_errors", "Containers that could not be started.",
-            source => source.OfMachine(machine => machine.LaunchErrors), IsCounter: true),
+            source => source.OfMachine(machine => machine.Counters.LaunchErrors), IsCounter: true),
         new("slave/recovery_time_secs", "Time from the agent's start to the end of its recovery.", source => source.RecoverySeconds),
         new("slave/executor_directory_max_allowed_age_secs", "The age at which sandboxes are deleted, given the disk's usage.",
             source => source.Collector.AllowedAge.TotalSeconds),
@@ -52,10 +52,7 @@ internal sealed class LaterAgentMetrics(
     {
         foreach (var (key, description, read, isCounter) in All)
         {
-            if (isCounter)
-                meter.CreateObservableCounter(key.Replace('/', '.'), () => read(source()), null, description);
-            else
-                meter.CreateObservableGauge(key.Replace('/', '.'), () => read(source()), null, description);
+            AgentInstruments.Observe(meter, key, isCounter, description, () => read(source()));
         }
 
         foreach (var name in Scalars)
@@ -68,31 +65,13 @@ internal sealed class LaterAgentMetrics(
         }
     }
 
-    public void AddTo(IDictionary<string, double> snapshot)
-    {
-        foreach (var metric in All)
-        {
-            if (metric.Read(this) is var value && double.IsFinite(value))
-            {
-                snapshot[metric.Key] = value;
-            }
-        }
-
-        foreach (var name in Scalars)
-        {
-            var (total, used) = (Total(name), Used(name));
-            snapshot[$"slave/{name}_total"] = total;
-            snapshot[$"slave/{name}_used"] = used;
-            snapshot[$"slave/{name}_percent"] = total > 0 ? used / total : 0;
-        }
-    }
-
     private double Total(string name) => agent.Identity.Info.Resources.Milli(name) / 1000.0;
 
     private double Used(string name) =>
-        OfMachine(machine => machine.LiveExecutors.Sum(executor => executor.Resources.Milli(name)) / 1000.0);
+        OfMachine(machine => machine.Table.LiveExecutors.Sum(executor => executor.Resources.Milli(name)) / 1000.0);
 
-    private double Count(ExecutorState state) => OfMachine(machine => machine.LiveExecutors.Count(executor => executor.State == state));
+    private double Count(ExecutorState state) =>
+        OfMachine(machine => machine.Table.LiveExecutors.Count(executor => executor.State == state));
 
     private double OfMachine(Func<AgentMachine, double> read) => executors.Read(read);
 

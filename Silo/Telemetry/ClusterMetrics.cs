@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
+using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Telemetry;
 
@@ -26,7 +27,7 @@ internal sealed partial class ClusterMetrics(
     {
         var began = time.GetTimestamp();
         await leadership.Refresh(longest);
-        var values = own.Read();
+        var values = ReadOwn();
         var left = longest - time.GetElapsedTime(began);
         await Push(values, left > TimeSpan.Zero ? left : TimeSpan.Zero);
         var all = values.Where(value => !IsOfCluster(value.Key)).Concat(_known);
@@ -34,7 +35,9 @@ internal sealed partial class ClusterMetrics(
     }
 
     /// <summary>Says what this silo counts and holds.</summary>
-    public Task Push() => Push(own.Read(), Patience);
+    public Task Push() => Push(ReadOwn(), Patience);
+
+    private MetricValue[] ReadOwn() => [.. own.Read().Select(value => new MetricValue(value.Key, value.Value, value.IsCounter))];
 
     private async Task Push(IReadOnlyCollection<MetricValue> values, TimeSpan longest)
     {

@@ -31,13 +31,11 @@ internal sealed class InstrumentPrimer(IServiceProvider services) : IHostedServi
         },
     };
 
-    private MeterProvider? _snapshots;
-
     public Task StartAsync(CancellationToken cancellationToken)
     {
         // The providers first, so that they hear the zeros; the instruments now, and not with the first grain.
         services.GetRequiredService<MeterProvider>();
-        _snapshots = TelemetryHosting.BuildSnapshots(services);
+        services.GetRequiredService<SnapshotReader>();
         services.GetRequiredService<MasterInstruments>();
         services.GetRequiredService<RegistrarInstruments>();
         services.GetRequiredService<ProcessInstruments>();
@@ -48,9 +46,5 @@ internal sealed class InstrumentPrimer(IServiceProvider services) : IHostedServi
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public void Dispose()
-    {
-        _listener.Dispose();
-        _snapshots?.Dispose();
-    }
+    public void Dispose() => _listener.Dispose();
 }

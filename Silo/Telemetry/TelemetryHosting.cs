@@ -3,7 +3,6 @@ using MesosOrleans.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Web;
-using OpenTelemetry;
 using OpenTelemetry.Metrics;
 
 namespace MesosOrleans.Silo.Telemetry;
@@ -20,7 +19,8 @@ internal static class TelemetryHosting
     public static IServiceCollection AddMesosTelemetry(this IServiceCollection services)
     {
         services.AddMetrics();
-        services.AddSingleton<SnapshotReader>();
+        services.AddSingleton(_ =>
+            new SnapshotReader(KeyOf, MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName));
         services.AddSingleton<ClusterMetrics>();
         services.AddSingleton(Instruments);
         services.AddHostedService<InstrumentPrimer>();
@@ -33,14 +33,10 @@ internal static class TelemetryHosting
         return services;
     }
 
-    /// <summary>
-    /// The instruments that have a name of Mesos, collected apart: it happens every second, and some of Orleans's instruments walk through all grains of the silo when they are asked.
-    /// </summary>
-    public static MeterProvider BuildSnapshots(IServiceProvider services) => Sdk.CreateMeterProviderBuilder()
-        .AddMeter(MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName)
-        .LimitSeries()
-        .AddReader(services.GetRequiredService<SnapshotReader>())
-        .Build();
+    private static string KeyOf(string instrument, IReadOnlyDictionary<string, object?>? tags) =>
+        tags is null ? MetricNames.KeyOf(instrument)
+        : tags.GetValueOrDefault("resource") is string resource ? $"{MetricNames.KeyOf(instrument)}/{resource}"
+        : LaterMetricNames.KeyOf(instrument, tags) ?? MetricNames.KeyOf(instrument);
 
     private static ProcessInstruments Instruments(IServiceProvider services)
     {

@@ -14,6 +14,8 @@ public sealed class LaterViewsTests
     [Fact]
     public async Task Documents_and_metrics_follow_a_framework_from_its_launches_to_its_teardown()
     {
+        // The snapshots must work even if the operator turns OpenTelemetry off.
+        TestProgram.Variables.Value = new Dictionary<string, string> { ["OTEL_SDK_DISABLED"] = "true" };
         await using var cluster = await TestCluster.Start(0, "--allocation_interval=200ms");
         var program = await cluster.StartAgent(
             "--executor_registration_timeout=1hrs", "--resources=cpus:4;mem:1024;disk:100;disk(ads):50;gpus:2");

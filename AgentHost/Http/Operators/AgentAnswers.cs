@@ -48,7 +48,7 @@ internal static class AgentAnswers
         FrameworkId = usage.Spec.FrameworkId,
         ExecutorId = usage.Spec.ExecutorId,
         ExecutorName = usage.Spec.ExecutorName,
-        ContainerStatus = machine.Find(usage.Spec.Id)?.ContainerStatus ?? new ContainerStatus { ContainerId = usage.Spec.Id },
+        ContainerStatus = machine.Table.Find(usage.Spec.Id)?.ContainerStatus ?? new ContainerStatus { ContainerId = usage.Spec.Id },
         ResourceStatistics = usage.Statistics,
     };
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -12,6 +11,6 @@ internal static class Meters
 
     public static AgentInstruments Agent() => new(
         Factory(),
-        () => MetricsView.Metrics.ToDictionary(metric => "slave/" + metric.Name, _ => 0.0),
+        _ => 0,
         () => throw new InvalidOperationException("These instruments are not collected."));
 }

@@ -62,10 +62,10 @@ public sealed class AgentMachineCheckTests
     {
         _agent.Launch(ATask.With() with { Check = Check });
         Found(_agent, _agent.Started(1).Actions.OfType<AgentAction.Check>().Single().Task, 3);
-        var executor = _agent.Machine.LiveExecutors.Single();
+        var executor = _agent.Machine.Table.LiveExecutors.Single();
         var kept = new RecoveredTask(executor.Launched.Values.Single().Info, [.. _agent.Reports], []);
         var next = new AnAgent(checkpoint: true, uuids: 100) { Now = _agent.Now };
-        next.Step((machine, now, effects) => machine.Restore(
+        next.Step((machine, now, effects) => machine.Recovery.Restore(
             AnAgent.Slave.Id!.Value, _agent.Framework, new RecoveredExecutor(executor.Info, IsCommand: true, executor.Container, "/run", [kept]), runs: true, now, effects));
         var task = Assert.Single(next.Effects.Actions.OfType<AgentAction.Check>()).Task;
 

@@ -23,13 +23,13 @@ public sealed class AgentMachineCheckpointTests
         var task = ATask.With();
         ImmutableArray<RecoveredTask> tasks = isAcknowledged ? [] : [new RecoveredTask(task, [AnAgent.UpdateOf("t1", TaskState.Killed, 1)], [])];
         var agent = new AnAgent(checkpoint: true);
-        agent.Step((machine, now, effects) => machine.Restore(
+        agent.Step((machine, now, effects) => machine.Recovery.Restore(
             AnAgent.Slave.Id!.Value, agent.Framework, new RecoveredExecutor(CommandExecutor.Of(AnAgent.F, task), IsCommand: true, AnAgent.Container(1), "/run", tasks), runs: true, now, effects));
 
         Assert.Equal(new AgentAction.Kill(AnAgent.Container(1), TimeSpan.Zero), Assert.Single(agent.Effects.Actions));
         agent.Exited(1);
         Assert.Empty(agent.Reports);
-        Assert.Equal(isAcknowledged, !agent.Machine.Frameworks.Any());
+        Assert.Equal(isAcknowledged, !agent.Machine.Table.Frameworks.Any());
     }
 
     [Fact]
@@ -112,8 +112,8 @@ public sealed class AgentMachineCheckpointTests
         agent.Exited(1, 5);
 
         Assert.Empty(agent.Reports);
-        agent.Step((machine, _, effects) => machine.Forget(AnAgent.F, new TaskId("t1"), effects));
-        Assert.Empty(agent.Machine.Frameworks);
+        agent.Step((machine, _, effects) => machine.Table.Forget(AnAgent.F, new TaskId("t1"), effects));
+        Assert.Empty(agent.Machine.Table.Frameworks);
         Assert.Contains(agent.Effects.Checkpoints, change => change is CheckpointChange.ExecutorDone);
     }
 
@@ -121,7 +121,7 @@ public sealed class AgentMachineCheckpointTests
     public void An_executor_has_some_time_to_come_back_and_its_updates_are_taken()
     {
         var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
-        agent.Machine.AwaitExecutors(agent.Now);
+        agent.Machine.Recovery.AwaitExecutors(agent.Now);
         var connection = new AConnection();
         Assert.Equal(
             ExecutorAnswer.Accepted,
@@ -149,7 +149,7 @@ public sealed class AgentMachineCheckpointTests
     {
         var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
         agent.Subscribe(new AConnection());
-        agent.Machine.AwaitExecutors(agent.Now);
+        agent.Machine.Recovery.AwaitExecutors(agent.Now);
 
         Assert.Null(agent.Machine.NextDeadline);
     }
@@ -160,7 +160,7 @@ public sealed class AgentMachineCheckpointTests
         var agent = Restored(command: false, runs: true, AnAgent.UpdateOf("t1", TaskState.Running, 1));
         agent.Now += TimeSpan.FromMinutes(1);
         Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
-        agent.Machine.AwaitExecutors(agent.Now);
+        agent.Machine.Recovery.AwaitExecutors(agent.Now);
         agent.Now += TimeSpan.FromSeconds(1.9);
         Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
 
@@ -180,7 +180,7 @@ public sealed class AgentMachineCheckpointTests
         agent.Exited(1);
 
         Assert.Empty(agent.Reports);
-        Assert.Empty(agent.Machine.Frameworks);
+        Assert.Empty(agent.Machine.Table.Frameworks);
         Assert.Contains(agent.Effects.Checkpoints, change => change is CheckpointChange.ExecutorDone);
     }
 
@@ -196,7 +196,7 @@ public sealed class AgentMachineCheckpointTests
         Assert.Equal(ExecutorAnswer.SchedulerBehind, agent.Update("t1", TaskState.Running, 10_002));
         Assert.Empty(agent.Effects.Actions);
 
-        agent.Step((machine, _, effects) => machine.Acknowledge(AnAgent.F, new TaskId("t1"), former[1].Uuid, effects));
+        agent.Step((machine, _, effects) => machine.Table.Acknowledge(AnAgent.F, new TaskId("t1"), former[1].Uuid, effects));
         Assert.Equal(ExecutorAnswer.Accepted, agent.Update("t1", TaskState.Running, 10_002));
         Assert.Equal(ExecutorAnswer.SchedulerBehind, agent.Update("t1", TaskState.Running, 10_003));
         Assert.Equal(ExecutorAnswer.Accepted, agent.Update("t1", TaskState.Finished, 10_004));
@@ -211,7 +211,7 @@ public sealed class AgentMachineCheckpointTests
         var task = command ? ATask.With() : AnAgent.TaskOf("t1");
         var info = task.Executor ?? CommandExecutor.Of(AnAgent.F, task);
         var executor = new RecoveredExecutor(info, command, AnAgent.Container(1), "/run", [new RecoveredTask(task, updates, acknowledged)]);
-        agent.Step((machine, now, effects) => machine.Restore(task.SlaveId, agent.Framework, executor, runs, now, effects));
+        agent.Step((machine, now, effects) => machine.Recovery.Restore(task.SlaveId, agent.Framework, executor, runs, now, effects));
         return agent;
     }
 }

@@ -24,11 +24,11 @@ public sealed class AgentMachineCommandTests
         _agent.Exited(1);
 
         Assert.Equal(["a b TASK_RUNNING", "a b TASK_FINISHED: Command exited with status 0"], _agent.Told);
-        Assert.NotEmpty(_agent.Machine.Frameworks);
+        Assert.NotEmpty(_agent.Machine.Table.Frameworks);
         _agent.Acknowledge("a b");
-        Assert.Empty(_agent.Machine.Frameworks);
-        Assert.Equal("a b", _agent.Machine.CompletedFrameworks.Single().Completed.Single().Completed.Single().Id.Value);
-        Assert.Null(_agent.Machine.Find(AnAgent.Container(1)));
+        Assert.Empty(_agent.Machine.Table.Frameworks);
+        Assert.Equal("a b", _agent.Machine.Table.CompletedFrameworks.Single().Completed.Single().Completed.Single().Id.Value);
+        Assert.Null(_agent.Machine.Table.Find(AnAgent.Container(1)));
     }
 
     [Fact]
@@ -47,9 +47,9 @@ public sealed class AgentMachineCommandTests
             _agent.Now += TimeSpan.FromSeconds(1);
         }
 
-        Assert.Equal(["b", "c"], _agent.Machine.History(max: 2).Select(task => task.TaskId.Value));
-        Assert.Equal(TaskState.Finished, _agent.Machine.History(max: 9)[0].State);
-        Assert.Equal(3, _agent.Machine.History(max: 9).Length);
+        Assert.Equal(["b", "c"], _agent.Machine.Table.History(max: 2).Select(task => task.TaskId.Value));
+        Assert.Equal(TaskState.Finished, _agent.Machine.Table.History(max: 9)[0].State);
+        Assert.Equal(3, _agent.Machine.Table.History(max: 9).Length);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class AgentMachineCommandTests
         _agent.Ended(1, ContainerTermination.Of(TaskExit.Lost("ended")));
         Assert.Single(_agent.Reports);
         _agent.Acknowledge("t1");
-        Assert.Empty(_agent.Machine.Frameworks);
+        Assert.Empty(_agent.Machine.Table.Frameworks);
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class AgentMachineCommandTests
         Assert.Empty(_agent.Launch(ATask.With(command: "\0")).Actions.OfType<AgentAction.Start>());
 
         Assert.Equal(TaskState.Failed, Assert.Single(_agent.Reports).Status.State);
-        Assert.Empty(_agent.Machine.Frameworks);
+        Assert.Empty(_agent.Machine.Table.Frameworks);
     }
 
     [Fact]
@@ -191,7 +191,7 @@ public sealed class AgentMachineCommandTests
         _agent.Exited(1, 3);
 
         Assert.Equal(["t1 TASK_RUNNING"], _agent.Told);
-        Assert.Empty(_agent.Machine.Frameworks);
+        Assert.Empty(_agent.Machine.Table.Frameworks);
     }
 
     [Fact]
@@ -201,8 +201,8 @@ public sealed class AgentMachineCommandTests
         _agent.Step((machine, now, effects) => machine.ShutdownFramework(AnAgent.F, now, effects));
         _agent.Ended(1, ContainerTermination.Of(TaskExit.Lost("ended")));
 
-        Assert.Empty(_agent.Machine.Frameworks);
-        Assert.Empty(_agent.Machine.History(max: 9));
+        Assert.Empty(_agent.Machine.Table.Frameworks);
+        Assert.Empty(_agent.Machine.Table.History(max: 9));
     }
 
     [Fact]

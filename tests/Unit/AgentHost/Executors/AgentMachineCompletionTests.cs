@@ -86,10 +86,10 @@ public sealed class AgentMachineCompletionTests
     /// <summary>The next process of the agent, after a pause, with what this one has kept.</summary>
     private AnAgent Restarted(TimeSpan pause)
     {
-        var executor = _agent.Machine.LiveExecutors.Single();
+        var executor = _agent.Machine.Table.LiveExecutors.Single();
         var kept = new RecoveredTask(executor.Launched.Values.Single().Info, [.. _agent.Reports], []);
         var next = new AnAgent(checkpoint: true, uuids: 100) { Now = _agent.Now + pause };
-        next.Step((machine, now, effects) => machine.Restore(
+        next.Step((machine, now, effects) => machine.Recovery.Restore(
             AnAgent.Slave.Id!.Value, _agent.Framework, new RecoveredExecutor(executor.Info, IsCommand: true, executor.Container, "/run", [kept]), runs: true, now, effects));
         return next;
     }

@@ -44,8 +44,8 @@ public sealed class AgentMachineExecutorTests
         agent.Update("t2", TaskState.Finished, 2);
         agent.Acknowledge("t1");
         agent.Acknowledge("t2");
-        Assert.Equal(ExecutorState.Running, agent.Machine.Find(AnAgent.F, AnAgent.E)!.State);
-        Assert.Equal(Resources.Parse("cpus:0.5;mem:16"), agent.Machine.Find(AnAgent.F, AnAgent.E)!.Resources);
+        Assert.Equal(ExecutorState.Running, agent.Machine.Table.Find(AnAgent.F, AnAgent.E)!.State);
+        Assert.Equal(Resources.Parse("cpus:0.5;mem:16"), agent.Machine.Table.Find(AnAgent.F, AnAgent.E)!.Resources);
     }
 
     [Fact]
@@ -103,15 +103,16 @@ public sealed class AgentMachineExecutorTests
     public void Messages_go_both_ways_while_the_executor_listens()
     {
         var agent = AnAgent.WithExecutor(_connection, tasks: "t1");
-        agent.Step((machine, _, effects) => machine.Tell(AnAgent.F, AnAgent.E, [1, 2], effects));
+        agent.Step((machine, _, effects) => machine.Sessions.Tell(AnAgent.F, AnAgent.E, [1, 2], effects));
         agent.Deliver();
         Assert.Equal([1, 2], Assert.Single(_connection.Events.OfType<ExecutorEvent.Message>()).Data);
 
-        agent.Step((machine, _, effects) => Assert.Equal(ExecutorAnswer.Accepted, machine.Message(AnAgent.F, AnAgent.E, [3], effects)));
+        agent.Step((machine, _, effects) =>
+            Assert.Equal(ExecutorAnswer.Accepted, machine.Sessions.Message(AnAgent.F, AnAgent.E, [3], effects)));
         Assert.Equal([3], Assert.Single(agent.Effects.Actions.OfType<AgentAction.Tell>()).Data);
 
-        agent.Step((machine, _, _) => machine.Disconnected(AnAgent.F, AnAgent.E, _connection));
-        agent.Step((machine, _, effects) => machine.Tell(AnAgent.F, AnAgent.E, [4], effects));
+        agent.Step((machine, _, _) => machine.Sessions.Disconnected(AnAgent.F, AnAgent.E, _connection));
+        agent.Step((machine, _, effects) => machine.Sessions.Tell(AnAgent.F, AnAgent.E, [4], effects));
         Assert.Empty(agent.Effects.Actions);
     }
 
@@ -148,9 +149,9 @@ public sealed class AgentMachineExecutorTests
         Assert.Equal(3 << 8, actions.OfType<AgentAction.Exited>().Single().Status);
         Assert.True(_connection.IsClosed || actions.OfType<AgentAction.Close>().Any());
         agent.Acknowledge("t1");
-        Assert.NotNull(agent.Machine.Find(AnAgent.F, AnAgent.E));
+        Assert.NotNull(agent.Machine.Table.Find(AnAgent.F, AnAgent.E));
         agent.Acknowledge("t2");
-        Assert.Null(agent.Machine.Find(AnAgent.F, AnAgent.E));
+        Assert.Null(agent.Machine.Table.Find(AnAgent.F, AnAgent.E));
     }
 
     [Fact]
@@ -167,10 +168,10 @@ public sealed class AgentMachineExecutorTests
         agent.Now += TimeSpan.FromMinutes(1);
         Assert.Empty(agent.Step((machine, now, effects) => machine.Tick(now, effects)).Actions);
         Assert.Equal(ExecutorAnswer.UnknownExecutor, agent.Subscribe(_connection));
-        var sandbox = agent.Machine.Find(AnAgent.F, AnAgent.E)!.Sandbox;
+        var sandbox = agent.Machine.Table.Find(AnAgent.F, AnAgent.E)!.Sandbox;
         agent.Acknowledge("t1");
         Assert.Equal([sandbox.Directory, sandbox.Executor, sandbox.Framework], agent.Effects.Actions.OfType<AgentAction.Discard>().Select(left => left.Directory));
-        Assert.Empty(agent.Machine.Frameworks);
+        Assert.Empty(agent.Machine.Table.Frameworks);
     }
 
     [Fact]
@@ -192,7 +193,7 @@ public sealed class AgentMachineExecutorTests
 
         Assert.Single(agent.Effects.Actions.OfType<AgentAction.Exited>());
         Assert.Single(agent.Reports);
-        Assert.Empty(agent.Machine.Frameworks);
+        Assert.Empty(agent.Machine.Table.Frameworks);
     }
 
     [Fact]
@@ -232,7 +233,7 @@ public sealed class AgentMachineExecutorTests
     {
         var agent = AnAgent.WithExecutor(_connection, tasks: "t1");
         agent.Update("t1", TaskState.Running, 1);
-        agent.Step((machine, _, _) => machine.Disconnected(AnAgent.F, AnAgent.E, _connection));
+        agent.Step((machine, _, _) => machine.Sessions.Disconnected(AnAgent.F, AnAgent.E, _connection));
         agent.Launch(AnAgent.TaskOf("t2"));
         agent.Kill("t1");
         var again = new AConnection();
@@ -258,7 +259,7 @@ public sealed class AgentMachineExecutorTests
         var agent = AnAgent.WithExecutor(_connection, tasks: "t1");
         var again = new AConnection();
         agent.Subscribe(again, [AnAgent.TaskOf("t1")]);
-        agent.Step((machine, _, _) => machine.Disconnected(AnAgent.F, AnAgent.E, _connection));
+        agent.Step((machine, _, _) => machine.Sessions.Disconnected(AnAgent.F, AnAgent.E, _connection));
         agent.Launch(AnAgent.TaskOf("t2"));
         agent.Deliver();
 
@@ -308,7 +309,7 @@ public sealed class AgentMachineExecutorTests
         agent.Exited(1);
 
         Assert.Empty(agent.Reports);
-        Assert.Empty(agent.Machine.Frameworks);
-        Assert.Equal(AnAgent.E, agent.Machine.CompletedFrameworks.Single().Completed.Single().Id);
+        Assert.Empty(agent.Machine.Table.Frameworks);
+        Assert.Equal(AnAgent.E, agent.Machine.Table.CompletedFrameworks.Single().Completed.Single().Id);
     }
 }

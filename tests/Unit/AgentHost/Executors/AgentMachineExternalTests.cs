@@ -113,7 +113,7 @@ public sealed class AgentMachineExternalTests
         Assert.Equal(["e1 TASK_RUNNING", "e1 TASK_LOST: Nothing of its container was found after the restart of the agent"], agent.Told);
         Assert.Equal(TaskStatusReason.SlaveRestarted, agent.Reports[^1].Status.Reason);
         agent.Acknowledge("e1");
-        Assert.Empty(agent.Machine.Frameworks);
+        Assert.Empty(agent.Machine.Table.Frameworks);
     }
 
     private static AnAgent Launched()

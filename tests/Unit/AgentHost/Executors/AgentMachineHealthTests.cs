@@ -158,10 +158,10 @@ public sealed class AgentMachineHealthTests
 
     private static AnAgent Restart(AnAgent former)
     {
-        var executor = former.Machine.LiveExecutors.Single();
+        var executor = former.Machine.Table.LiveExecutors.Single();
         var kept = new RecoveredTask(executor.Launched.Values.Single().Info, [.. former.Reports], []);
         var next = new AnAgent(checkpoint: true, uuids: 100) { Now = former.Now.AddMinutes(1) };
-        next.Step((machine, now, effects) => machine.Restore(
+        next.Step((machine, now, effects) => machine.Recovery.Restore(
             AnAgent.Slave.Id!.Value, former.Framework, new RecoveredExecutor(executor.Info, IsCommand: true, executor.Container, "/run", [kept]), runs: true, now, effects));
         return next;
     }

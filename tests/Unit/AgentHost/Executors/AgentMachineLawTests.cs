@@ -87,7 +87,8 @@ public sealed class AgentMachineLawTests
                     _agent.Subscribe(_connections[^1]);
                     break;
                 case Happening.Disconnect when _connections.Count > 0:
-                    _agent.Step((machine, _, _) => machine.Disconnected(AnAgent.F, AnAgent.E, _connections[which % _connections.Count]));
+                    _agent.Step((machine, _, _) =>
+                        machine.Sessions.Disconnected(AnAgent.F, AnAgent.E, _connections[which % _connections.Count]));
                     break;
                 case Happening.Update:
                     _agent.Update(task, which % 3 == 0 ? TaskState.Running : TaskState.Finished, which % 4 == 0 ? _uuid : ++_uuid);
@@ -145,16 +146,17 @@ public sealed class AgentMachineLawTests
 
             foreach (var container in _alive)
             {
-                Assert.NotNull(_agent.Machine.Find(container));
+                Assert.NotNull(_agent.Machine.Table.Find(container));
             }
 
-            foreach (var executor in _agent.Machine.Frameworks.SelectMany(framework => framework.Executors.Values))
+            foreach (var executor in _agent.Machine.Table.Frameworks.SelectMany(framework => framework.Executors.Values))
             {
                 var expected = executor.Queued.Values.Concat(executor.Launched.Values).Aggregate(Resources.Empty, (sum, task) => sum + task.Info.Resources);
                 Assert.Equal(expected, executor.TaskResources);
             }
 
-            var wanted = _agent.Machine.Frameworks.SelectMany(framework => framework.Executors.Values).Where(executor => executor.TakesTasks)
+            var wanted = _agent.Machine.Table.Frameworks.SelectMany(framework => framework.Executors.Values)
+                .Where(executor => executor.TakesTasks)
                 .SelectMany(executor => executor.Launched.Values).Where(task => task is { State: TaskState.Running, KillWanted: false, Info.HealthCheck: not null });
             Assert.Equal(wanted.ToHashSet(), _checked);
         }
@@ -175,7 +177,7 @@ public sealed class AgentMachineLawTests
                 Check();
             }
 
-            Assert.Empty(_agent.Machine.Frameworks);
+            Assert.Empty(_agent.Machine.Table.Frameworks);
         }
 
         private static TaskInfo Checked(TaskInfo task, int which) =>
@@ -185,7 +187,7 @@ public sealed class AgentMachineLawTests
 
         /// <summary>As in the ledger of the session: an ID is free when its former task is forgotten.</summary>
         private bool IsFree(string task) =>
-            _agent.Machine.Frameworks.All(framework => framework.IsTerminating || !framework.Holders.ContainsKey(new TaskId(task)));
+            _agent.Machine.Table.Frameworks.All(framework => framework.IsTerminating || !framework.Holders.ContainsKey(new TaskId(task)));
 
         private ContainerId? Pick(int which) => _alive.Count == 0 ? null : _alive.ElementAt(which % _alive.Count);
     }

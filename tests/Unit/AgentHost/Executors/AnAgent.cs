@@ -116,10 +116,10 @@ internal sealed class AnAgent
         var id = new TaskId(task);
         foreach (var update in Reports.Where(update => update.Status.TaskId == id).ToArray())
         {
-            machine.Acknowledge(F, id, update.Uuid, effects);
+            machine.Table.Acknowledge(F, id, update.Uuid, effects);
             if (update.Status.State.IsTerminal())
             {
-                machine.Forget(F, id, effects);
+                machine.Table.Forget(F, id, effects);
             }
         }
     });
@@ -127,7 +127,7 @@ internal sealed class AnAgent
     public ExecutorAnswer Subscribe(AConnection connection, ImmutableArray<TaskInfo>? tasks = null, params ImmutableArray<StatusUpdate> updates)
     {
         var answer = ExecutorAnswer.NotReady;
-        Step((machine, now, effects) => answer = machine.Subscribe(Slave, F, E, tasks ?? [], updates, connection, now, effects));
+        Step((machine, now, effects) => answer = machine.Sessions.Subscribe(Slave, F, E, tasks ?? [], updates, connection, now, effects));
         Deliver();
         return answer;
     }
@@ -135,7 +135,8 @@ internal sealed class AnAgent
     public ExecutorAnswer Update(string task, TaskState state, int uuid, ContainerStatus? container = null)
     {
         var (answer, update) = (ExecutorAnswer.NotReady, UpdateOf(task, state, uuid));
-        Step((machine, now, effects) => answer = machine.Update(F, E, update with { Status = update.Status with { ContainerStatus = container } }, now, effects));
+        Step((machine, now, effects) => answer = machine.Sessions.Update(
+            F, E, update with { Status = update.Status with { ContainerStatus = container } }, now, effects));
         Deliver();
         return answer;
     }

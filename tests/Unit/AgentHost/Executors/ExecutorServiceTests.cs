@@ -267,7 +267,8 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
 
     private async Task Ended(int count)
     {
-        while (_executors.Read(machine => machine.Frameworks.SelectMany(framework => framework.Executors.Values).Count(executor => executor.State == ExecutorState.Terminated)) < count)
+        while (_executors.Read(machine => machine.Table.Frameworks.SelectMany(framework => framework.Executors.Values)
+            .Count(executor => executor.State == ExecutorState.Terminated)) < count)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
             await Task.Yield();

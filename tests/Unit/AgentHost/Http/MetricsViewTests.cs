@@ -1,6 +1,9 @@
+using System.Diagnostics.Metrics;
 using MesosOrleans.AgentHost.Http;
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Unit.AgentHost.Executors;
+using MesosOrleans.Web;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Http;
@@ -57,12 +60,13 @@ public sealed class MetricsViewTests
         agent.Update("t1", TaskState.Running, 1);
         agent.Update("unknown", TaskState.Running, 2);
         var stranger = new FrameworkId("another");
-        agent.Step((machine, now, effects) => machine.Update(stranger, AnAgent.E, AnAgent.UpdateOf("t1", TaskState.Running, 3), now, effects));
-        agent.Step((machine, _, effects) => machine.Message(AnAgent.F, AnAgent.E, [1], effects));
-        agent.Step((machine, _, effects) => machine.Tell(AnAgent.F, AnAgent.E, [1], effects));
-        agent.Step((machine, _, effects) => machine.Tell(AnAgent.F, new ExecutorId("unknown"), [1], effects));
-        agent.Step((machine, _, effects) => machine.Message(stranger, AnAgent.E, [1], effects));
-        agent.Step((machine, _, effects) => machine.Tell(stranger, AnAgent.E, [1], effects));
+        agent.Step((machine, now, effects) =>
+            machine.Sessions.Update(stranger, AnAgent.E, AnAgent.UpdateOf("t1", TaskState.Running, 3), now, effects));
+        agent.Step((machine, _, effects) => machine.Sessions.Message(AnAgent.F, AnAgent.E, [1], effects));
+        agent.Step((machine, _, effects) => machine.Sessions.Tell(AnAgent.F, AnAgent.E, [1], effects));
+        agent.Step((machine, _, effects) => machine.Sessions.Tell(AnAgent.F, new ExecutorId("unknown"), [1], effects));
+        agent.Step((machine, _, effects) => machine.Sessions.Message(stranger, AnAgent.E, [1], effects));
+        agent.Step((machine, _, effects) => machine.Sessions.Tell(stranger, AnAgent.E, [1], effects));
 
         var snapshot = Snapshot(agent);
         Assert.Equal((2, 1), (snapshot["slave/valid_status_updates"], snapshot["slave/invalid_status_updates"]));
@@ -85,11 +89,24 @@ public sealed class MetricsViewTests
         Assert.Equal(14, stats.Count - snapshot.Count);
     }
 
+    [Theory]
+    [InlineData("slave.mem", "slave/mem_total")]
+    [InlineData("slave.mem_used", "slave/mem_used")]
+    [InlineData("system.cpus", "system/cpus_total")]
+    [InlineData("containerizer.fetcher.cache_size_used_bytes", "containerizer/fetcher/cache_size_used_bytes")]
+    public void An_instrument_has_the_key_that_mesos_uses(string name, string key) => Assert.Equal(key, AgentInstruments.KeyOf(name));
+
     private static (double Frameworks, double Staging, double Running) Tasks(AnAgent agent)
     {
         var snapshot = Snapshot(agent);
         return (snapshot["slave/frameworks_active"], snapshot["slave/tasks_staging"], snapshot["slave/tasks_running"]);
     }
 
-    private static SortedDictionary<string, double> Snapshot(AnAgent agent) => MetricsView.Snapshot(agent.Machine, Standing);
+    private static SortedDictionary<string, double> Snapshot(AnAgent agent)
+    {
+        using var meter = new Meter(Guid.NewGuid().ToString());
+        MetricsView.AddTo(meter, read => read(agent.Machine, Standing));
+        using var reader = new SnapshotReader((instrument, _) => AgentInstruments.KeyOf(instrument), meter.Name);
+        return new(reader.Read().ToDictionary(value => value.Key, value => value.Value), StringComparer.Ordinal);
+    }
 }

@@ -60,7 +60,7 @@ public sealed class StateViewTests
     {
         var agent = AnAgent.WithExecutor(new AConnection(), tasks: ["t1", "t2"]);
         agent.Update("t1", TaskState.Finished, 1);
-        agent.Step((machine, _, _) => machine.Find(AnAgent.F, AnAgent.E)!.Connection = null);
+        agent.Step((machine, _, _) => machine.Table.Find(AnAgent.F, AnAgent.E)!.Connection = null);
         agent.Launch(AnAgent.TaskOf("t3"));
         var executor = Executor(agent);
 

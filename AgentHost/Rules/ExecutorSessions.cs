@@ -1,14 +1,15 @@
 using System.Collections.Immutable;
-using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
-using MesosOrleans.Tasks;
 
 namespace MesosOrleans.AgentHost.Executors;
 
-/// <summary>What executors and schedulers say to each other, and how tasks change (rules 11.9, 11.12, 11.16, 13.9).</summary>
-internal sealed partial class AgentMachine
+/// <summary>Handles executors' subscriptions, status updates and messages (rules 11.9, 11.12, 11.16, 13.9).</summary>
+internal sealed class ExecutorSessions(AgentRules rules, AgentTable table, TaskUpdates updates)
 {
+    /// <summary>What was said since the agent was started.</summary>
+    public AgentTraffic Traffic { get; } = new();
+
     /// <summary>An executor is there, for the first time or again (rules 11.9, 13.9).</summary>
     public ExecutorAnswer Subscribe(
         SlaveInfo slave, FrameworkId id, ExecutorId executorId, ImmutableArray<TaskInfo> unacknowledgedTasks,
@@ -31,7 +32,8 @@ internal sealed partial class AgentMachine
             effects.Actions.Add(new AgentAction.Close(former));
         }
 
-        (executor.Connection, executor.State, executor.Deadline, executor.EndReason, executor.HasSubscribed) = (connection, ExecutorState.Running, null, null, true);
+        (executor.Connection, executor.State, executor.Deadline, executor.EndReason, executor.HasSubscribed) =
+            (connection, ExecutorState.Running, null, null, true);
         effects.Actions.Add(new AgentAction.Send(
             connection, new ExecutorEvent.Subscribed(executor.Info, executor.Framework.Info, slave, executor.Container)));
         foreach (var update in unacknowledgedUpdates)
@@ -48,20 +50,21 @@ internal sealed partial class AgentMachine
             CatchUp(executor, unacknowledgedTasks, now, effects);
         }
 
-        Deliver(executor, effects);
-        Resize(executor, effects);
+        executor.Deliver(effects);
+        updates.Resize(executor, effects);
         return ExecutorAnswer.Accepted;
     }
 
     /// <summary>An executor's task changed (rule 11.12).</summary>
     public ExecutorAnswer Update(FrameworkId id, ExecutorId executorId, StatusUpdate update, DateTimeOffset now, AgentEffects effects)
     {
-        if (Find(id, executorId) is { Framework.IsTerminating: false } sender && sender.Launched.TryGetValue(update.Status.TaskId, out var task) && !task.HasRoomFor(update))
+        if (table.Find(id, executorId) is { Framework.IsTerminating: false } sender
+            && sender.Launched.TryGetValue(update.Status.TaskId, out var task) && !task.HasRoomFor(update))
         {
             return ExecutorAnswer.SchedulerBehind;
         }
 
-        Traffic.Update(_frameworks.GetValueOrDefault(id) is { IsTerminating: false });
+        Traffic.Update(table.Find(id) is { IsTerminating: false });
         if (Locate(id, executorId, out var executor) is var answer and not ExecutorAnswer.Accepted)
         {
             return answer;
@@ -78,21 +81,6 @@ internal sealed partial class AgentMachine
         }
 
         return ExecutorAnswer.Accepted;
-    }
-
-    /// <summary>The framework has an update, and so those before it.</summary>
-    public void Acknowledge(FrameworkId id, TaskId task, Guid uuid, AgentEffects effects)
-    {
-        if (!_frameworks.TryGetValue(id, out var framework) || !framework.Holders.TryGetValue(task, out var executor))
-        {
-            return;
-        }
-
-        executor.Launched.GetValueOrDefault(task)?.Acknowledge(uuid);
-        if (Keeps(framework))
-        {
-            effects.Checkpoints.Add(new CheckpointChange.Acknowledged(KeyOf(executor), task, uuid));
-        }
     }
 
     /// <summary>An executor says something to its scheduler.</summary>
@@ -131,31 +119,30 @@ internal sealed partial class AgentMachine
     /// <summary>A connection has ended. The executor may come back until its container ends.</summary>
     public void Disconnected(FrameworkId id, ExecutorId executorId, IExecutorConnection connection)
     {
-        if (Find(id, executorId) is { } executor && executor.Connection == connection)
+        if (table.Find(id, executorId) is { } executor && executor.Connection == connection)
         {
             executor.Connection = null;
         }
     }
 
     private IExecutorConnection? Listens(FrameworkId id, ExecutorId executor) =>
-        Find(id, executor) is { State: ExecutorState.Running, Framework.IsTerminating: false } found ? found.Connection : null;
+        table.Find(id, executor) is { State: ExecutorState.Running, Framework.IsTerminating: false } found ? found.Connection : null;
 
     private ExecutorAnswer Locate(FrameworkId id, ExecutorId executorId, out AgentExecutor executor)
     {
         executor = null!;
-        if (!_frameworks.TryGetValue(id, out var framework))
+        if (table.Find(id) is not { } framework)
         {
             return ExecutorAnswer.UnknownFramework;
         }
 
-        return framework.Executors.TryGetValue(executorId, out executor!) && (!executor.IsCommand || rules.HasExternal) && executor.State != ExecutorState.Terminated
+        return framework.Executors.TryGetValue(executorId, out executor!) && (!executor.IsCommand || rules.HasExternal)
+            && executor.State != ExecutorState.Terminated
             ? ExecutorAnswer.Accepted
             : ExecutorAnswer.UnknownExecutor;
     }
 
-    /// <summary>
-    /// After a (re-)subscription: tasks that were on their way when the connection or the agent ended are lost unless the executor shows them (rule 13.9); kills that could not be said are said.
-    /// </summary>
+    /// <summary>Repeats kills after a subscription. A staging task is lost unless the executor lists it (rule 13.9).</summary>
     private void CatchUp(AgentExecutor executor, ImmutableArray<TaskInfo> shown, DateTimeOffset now, AgentEffects effects)
     {
         var known = shown.Select(task => task.TaskId).ToHashSet();
@@ -163,18 +150,17 @@ internal sealed partial class AgentMachine
         {
             if (task.State == TaskState.Staging && !known.Contains(task.Id))
             {
-                Change(executor, task, TaskState.Lost, "Task launched during slave restart", TaskStatusReason.SlaveRestarted, now, effects);
+                updates.Change(executor, task, TaskState.Lost, "Task launched during slave restart",
+                    TaskStatusReason.SlaveRestarted, now, effects);
             }
             else if (task.KillWanted)
             {
-                Kill(executor, task, now, effects);
+                updates.Kill(executor, task, now, effects);
             }
         }
     }
 
-    /// <summary>
-    /// The executor of a command task hears of its task each time it subscribes, and starts it once. That its container was launched may have been told as TASK_RUNNING before.
-    /// </summary>
+    /// <summary>Sends a command's task on each subscription, even if it is RUNNING. The executor starts it only once.</summary>
     private void Repeat(AgentExecutor executor, DateTimeOffset now, AgentEffects effects)
     {
         foreach (var task in executor.Launched.Values)
@@ -182,7 +168,7 @@ internal sealed partial class AgentMachine
             effects.Actions.Add(new AgentAction.Send(executor.Connection!, new ExecutorEvent.Launch(task.Info)));
             if (task.KillWanted)
             {
-                Kill(executor, task, now, effects);
+                updates.Kill(executor, task, now, effects);
             }
         }
     }
@@ -192,7 +178,7 @@ internal sealed partial class AgentMachine
         var id = update.Status.TaskId;
         if (IsNews(executor, update.Status) && executor.Launched.TryGetValue(id, out var task))
         {
-            Enter(executor, task, Judged(task, Completed(executor, update)), now, effects);
+            updates.Enter(executor, task, TaskChecks.Judged(task, Completed(executor, update)), now, effects);
         }
 
         // Also what is dropped: the executor need not keep it.
@@ -202,10 +188,11 @@ internal sealed partial class AgentMachine
         }
     }
 
-    /// <summary>False for what the agent itself has told of the task of a command, and for a state that the framework does not understand.</summary>
+    /// <summary>False for a state that the agent has already reported for a command, or that the framework does not know.</summary>
     private static bool IsNews(AgentExecutor executor, TaskStatus status) => status.State switch
     {
-        TaskState.Running => !executor.IsCommand || executor.Launched.GetValueOrDefault(status.TaskId) is not { State: TaskState.Running or TaskState.Killing },
+        TaskState.Running => !executor.IsCommand
+            || executor.Launched.GetValueOrDefault(status.TaskId) is not { State: TaskState.Running or TaskState.Killing },
         TaskState.Killing => !executor.IsCommand && executor.Framework.Info.Has(FrameworkCapabilityType.TaskKillingState),
         _ => true,
     };
@@ -228,87 +215,5 @@ internal sealed partial class AgentMachine
                     : executor.ContainerStatus,
             },
         };
-    }
-
-    /// <summary>The agent itself says what became of a task.</summary>
-    private void Change(
-        AgentExecutor executor, AgentTask task, TaskState state, string? message, TaskStatusReason? reason, DateTimeOffset now, AgentEffects effects) =>
-        Enter(executor, task, Made(executor.Framework.Id, task.Info, executor, state, message, reason, now), now, effects);
-
-    private void Refuse(
-        AgentFramework framework, TaskInfo task, TaskState state, string message, TaskStatusReason reason, DateTimeOffset now, AgentEffects effects)
-    {
-        // No executor holds it, so nothing of it is kept: a restarted agent does not show it, and it is lost.
-        Counted(state);
-        effects.Actions.Add(new AgentAction.Report(Made(framework.Id, task, null, state, message, reason, now)));
-    }
-
-    private StatusUpdate Made(
-        FrameworkId framework, TaskInfo task, AgentExecutor? executor, TaskState state, string? message, TaskStatusReason? reason, DateTimeOffset now)
-    {
-        var seconds = now.ToUnixTimeMilliseconds() / 1000.0;
-        return new StatusUpdate
-        {
-            FrameworkId = framework,
-            ExecutorId = executor is { IsCommand: false } ? executor.Id : null,
-            SlaveId = task.SlaveId,
-            Uuid = newUuid(),
-            Timestamp = seconds,
-            Status = new TaskStatus
-            {
-                TaskId = task.TaskId,
-                State = state,
-                Message = message,
-                SlaveId = task.SlaveId,
-                ExecutorId = executor?.Id,
-                Timestamp = seconds,
-                Source = executor is { IsCommand: true } && reason is null ? TaskStatusSource.Executor : TaskStatusSource.Slave,
-                Reason = reason,
-                ContainerStatus = executor?.ContainerStatus,
-            },
-        };
-    }
-
-    private void Enter(AgentExecutor executor, AgentTask task, StatusUpdate update, DateTimeOffset now, AgentEffects effects)
-    {
-        update = WithDrain(task, WithCheck(executor, task, WithHealth(executor, task, update)));
-        if (!task.Keep(update))
-        {
-            return;
-        }
-
-        Counted(task.State);
-        GoneTasks += (ToldState)update.Status.AsListed(executor.Framework.Info).State == ToldState.Gone ? 1 : 0;
-        if (Keeps(executor.Framework))
-        {
-            effects.Checkpoints.Add(new CheckpointChange.Update(KeyOf(executor), update));
-        }
-
-        effects.Actions.Add(new AgentAction.Report(update));
-        if (task.State == TaskState.Running)
-        {
-            BeginChecks(executor, task, now, effects);
-            BeginCompletion(executor, task, now);
-        }
-        else if (task.HasEnded)
-        {
-            EndChecks(task, effects);
-            executor.MoveToEnded(task);
-            if (!executor.IsCommand && !task.Info.Resources.Volumes.IsEmpty)
-            {
-                effects.Actions.Add(new AgentAction.Detach(executor.Container, task.Id));
-            }
-
-            Resize(executor, effects);
-        }
-    }
-
-    private void Resize(AgentExecutor executor, AgentEffects effects)
-    {
-        // The container of a command ends with its task, and has been of one size from its launch on.
-        if (executor is { IsCommand: false, TakesTasks: true })
-        {
-            effects.Actions.Add(new AgentAction.Resize(executor.Container, executor.Resources, LimitsOf(executor)));
-        }
     }
 }
