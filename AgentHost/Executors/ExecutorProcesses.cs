@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Executors;
 
@@ -17,7 +18,7 @@ namespace MesosOrleans.AgentHost.Executors;
 /// <param name="token">The executor's token.</param>
 /// <param name="firstPid">Null if only an external containerizer knows it.</param>
 /// <param name="userId">Null if the executor's user has no account here.</param>
-internal sealed partial class ExecutorProcesses(string token, int? firstPid, uint? userId)
+internal sealed class ExecutorProcesses(string token, int? firstPid, uint? userId)
 {
     private const int SolSocket = 1, SoPeerCred = 17;
 
@@ -26,7 +27,7 @@ internal sealed partial class ExecutorProcesses(string token, int? firstPid, uin
 
     private static readonly byte[] TokenPrefix = Encoding.UTF8.GetBytes(ExecutorSecrets.Variable + "=");
 
-    public static uint AgentUserId => geteuid();
+    public static uint AgentUserId => Native.geteuid();
 
     /// <summary>Returns the process at the other end of a connection, or null if it is a stranger.</summary>
     /// <param name="accepted">The agent's end.</param>
@@ -105,7 +106,4 @@ internal sealed partial class ExecutorProcesses(string token, int? firstPid, uin
             return default;
         }
     }
-
-    [LibraryImport("libc")]
-    private static partial uint geteuid();
 }

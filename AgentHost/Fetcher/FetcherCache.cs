@@ -1,7 +1,7 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Fetcher;
 
@@ -10,7 +10,7 @@ namespace MesosOrleans.AgentHost.Fetcher;
 /// with <c>mesos-fetcher</c> processes. An entry's modification time is its last use, and an entry in use has a shared lock. The locks
 /// are FileStream's, which uses flock(2), so a killed process leaves none behind. Methods throw the exceptions of System.IO.
 /// </summary>
-internal sealed partial class FetcherCache(string directory, long capacity, TimeProvider time)
+internal sealed class FetcherCache(string directory, long capacity, TimeProvider time)
 {
     private const string EntryEnding = ".entry";
     private const int WouldBlock = 11;
@@ -47,7 +47,7 @@ internal sealed partial class FetcherCache(string directory, long capacity, Time
     {
         Directory.CreateDirectory(directory, OwnerOnly);
         if (FileStatusStore.Of(directory) is not { Kind: FileKind.Directory } status
-            || status.UserId != geteuid() || (status.Mode & Permissions) != OwnerOnly)
+            || status.UserId != Native.geteuid() || (status.Mode & Permissions) != OwnerOnly)
             throw new IOException($"{directory} must be a directory of the agent's user with mode 0700");
     }
 
@@ -173,7 +173,4 @@ internal sealed partial class FetcherCache(string directory, long capacity, Time
             return null;
         }
     }
-
-    [LibraryImport("libc")]
-    private static partial uint geteuid();
 }

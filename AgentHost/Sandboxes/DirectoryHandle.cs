@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.Launcher;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
@@ -122,16 +123,17 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
     public List<RawName> List()
     {
         var path = RawName.Of(FileNative.PathOf(_handle));
-        var stream = opendir(path.ToCString());
+        nint stream;
+        fixed (byte* text = path.ToCString()) stream = Native.opendir(text);
         Check(stream == 0 ? -1 : 0, path);
         var names = new List<RawName>();
-        for (byte* entry; (entry = readdir(stream)) != null;)
+        for (byte* entry; (entry = Native.readdir(stream)) != null;)
         {
             var name = RawName.Of(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(entry + DirentNameOffset));
             if (name.Bytes is not ("." or "..")) names.Add(name);
         }
 
-        _ = closedir(stream);
+        Native.closedir(stream);
         return names;
     }
 
@@ -179,15 +181,6 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fchownat(int directory, ReadOnlySpan<byte> name, uint user, uint group, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint opendir(ReadOnlySpan<byte> path);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial byte* readdir(nint stream);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int closedir(nint stream);
 
     [LibraryImport("libc")]
     private static partial nint readlinkat(int directory, ReadOnlySpan<byte> name, Span<byte> target, nint size);

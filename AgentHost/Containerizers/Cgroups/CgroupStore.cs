@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
-using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 
@@ -85,7 +85,7 @@ internal static partial class CgroupStore
         }
 
         Freeze(freezer, true);
-        foreach (var pid in ProcessesOf(cgroup)) _ = LauncherNative.kill(pid, LauncherNative.SigKill);
+        foreach (var pid in ProcessesOf(cgroup)) _ = Native.kill(pid, Native.SigKill);
         Freeze(freezer, false);
     }
 

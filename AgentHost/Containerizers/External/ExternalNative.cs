@@ -1,22 +1,19 @@
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Containerizers.External;
 
 /// <summary>The system calls that start a containerizer program and look at what it left in its pipe.</summary>
-internal static unsafe partial class ExternalNative
+internal static unsafe class ExternalNative
 {
-    private const int CloseOnExec = 0x80000, ReadWrite = 2;
-    private const short PollIn = 1;
-    private const int NoHang = 1;
-
     /// <summary>A pipe that no other process inherits.</summary>
     /// <exception cref="LaunchFailedException">The system has none to give.</exception>
     public static (SafePipeHandle Read, SafePipeHandle Write) Pipe()
     {
         var ends = stackalloc int[2];
-        return pipe2(ends, CloseOnExec) == 0
+        return Native.pipe2(ends, Native.CloseOnExec) == 0
             ? (new SafePipeHandle(ends[0], ownsHandle: true), new SafePipeHandle(ends[1], ownsHandle: true))
             : throw new LaunchFailedException("cannot create a pipe", Marshal.GetLastPInvokeError());
     }
@@ -24,7 +21,7 @@ internal static unsafe partial class ExternalNative
     /// <exception cref="LaunchFailedException">It cannot be opened.</exception>
     public static SafeFileHandle OpenNull()
     {
-        var fd = open("/dev/null", ReadWrite | CloseOnExec, 0);
+        var fd = Native.Open("/dev/null", LauncherNative.ReadWrite);
         return fd >= 0 ? new SafeFileHandle(fd, ownsHandle: true) : throw new LaunchFailedException("cannot open /dev/null", Marshal.GetLastPInvokeError());
     }
 
@@ -34,56 +31,30 @@ internal static unsafe partial class ExternalNative
     /// <returns>How many bytes; 0 if it cannot be read.</returns>
     public static int Read(string path, ref byte[] into)
     {
-        var fd = open(path, CloseOnExec, 0);
+        var fd = Native.Open(path, 0);
         if (fd < 0) return 0;
         var length = 0;
         for (nint count = 1; count > 0; length += (int)count)
         {
             if (length == into.Length) Array.Resize(ref into, length * 2);
-            fixed (byte* start = into) count = Math.Max(0, read(fd, start + length, into.Length - length));
+            fixed (byte* start = into) count = Math.Max(0, Native.read(fd, start + length, into.Length - length));
         }
 
-        _ = close(fd);
+        Native.close(fd);
         return length;
     }
 
     /// <summary>True if reading would give something now: bytes, or the end.</summary>
     public static bool IsReadable(SafePipeHandle pipe)
     {
-        var question = new PollFd { Fd = (int)pipe.DangerousGetHandle(), Events = PollIn };
-        return poll(&question, 1, 0) > 0;
+        var question = new Native.PollFd { Fd = (int)pipe.DangerousGetHandle(), Events = Native.PollIn };
+        return Native.poll(&question, 1, 0) > 0;
     }
 
     /// <summary>The raw status of a child that has ended; null while it has not.</summary>
     public static int? StatusOf(int pid)
     {
         int status;
-        return waitpid(pid, &status, NoHang) == pid ? status : null;
-    }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int pipe2(int* ends, int flags);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags, int mode);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint read(int fd, byte* buffer, nint count);
-
-    [LibraryImport("libc")]
-    private static partial int close(int fd);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int poll(PollFd* fds, nuint count, int timeout);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int waitpid(int pid, int* status, int options);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct PollFd
-    {
-        public int Fd;
-        public short Events;
-        public short Revents;
+        return Native.waitpid(pid, &status, Native.NoHang) == pid ? status : null;
     }
 }

@@ -1,6 +1,7 @@
 using System.IO.Pipes;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Launcher;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Containerizers.External;
@@ -97,21 +98,14 @@ internal sealed unsafe class ExternalProcessClient : IDisposable
         using var arguments = new NativeStrings(argv);
         using var variables = new NativeStrings(environment);
         using var paths = new NativeStrings([directory, file]);
-        var actions = stackalloc byte[LauncherNative.StructSize];
-        LauncherNative.posix_spawn_file_actions_init(actions);
-        LauncherNative.posix_spawn_file_actions_addchdir_np(actions, paths.Pointers[0]);
+        var actions = stackalloc byte[Native.StructSize];
+        Native.posix_spawn_file_actions_init(actions);
+        Native.posix_spawn_file_actions_addchdir_np(actions, paths.Pointers[0]);
         for (var i = 0; i < descriptors.Length; i++)
         {
-            if (descriptors[i] is { } descriptor) LauncherNative.posix_spawn_file_actions_adddup2(actions, descriptor, i);
+            if (descriptors[i] is { } descriptor) Native.posix_spawn_file_actions_adddup2(actions, descriptor, i);
         }
 
-        var attributes = stackalloc byte[LauncherNative.StructSize];
-        LauncherNative.InitSessionAttributes(attributes);
-        int started;
-        var errno = LauncherNative.posix_spawn(&started, paths.Pointers[1], actions, attributes, arguments.Pointers, variables.Pointers);
-        LauncherNative.posix_spawn_file_actions_destroy(actions);
-        LauncherNative.posix_spawnattr_destroy(attributes);
-        pid = started;
-        return errno;
+        return LauncherNative.Spawn(out pid, paths.Pointers[1], actions, arguments, variables);
     }
 }

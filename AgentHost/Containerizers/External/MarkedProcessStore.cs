@@ -1,5 +1,5 @@
 using System.Globalization;
-using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.External;
 
@@ -46,7 +46,7 @@ internal static class MarkedProcessStore
             if (left.Count == 0 || passed > grace + Patience) return left;
             if (passed >= grace)
             {
-                foreach (var pid in left) _ = LauncherNative.kill(pid, LauncherNative.SigKill);
+                foreach (var pid in left) _ = Native.kill(pid, Native.SigKill);
             }
             await Task.Delay(BetweenLooks, time);
         }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
@@ -11,7 +12,6 @@ namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 /// </summary>
 internal sealed unsafe partial class OomWatchService : IDisposable
 {
-    private const int CloseOnExec = 0x80000, EventNonBlocking = 0x800;
     private const int Insert = 1, Delete = 2;
     private const uint Readable = 1, Priority = 2, EdgeTriggered = 1u << 31;
 
@@ -22,8 +22,8 @@ internal sealed unsafe partial class OomWatchService : IDisposable
     private static readonly int DataOffset = EntrySize - sizeof(ulong);
 
     private readonly ConcurrentDictionary<int, Action> _watches = new();
-    private readonly int _poll = CreatePoll(CloseOnExec);
-    private readonly int _stop = CreateEvent(0, CloseOnExec | EventNonBlocking);
+    private readonly int _poll = CreatePoll(Native.CloseOnExec);
+    private readonly int _stop = CreateEvent(0, Native.CloseOnExec | Native.NonBlocking);
     private readonly Thread _thread;
 
     public OomWatchService()
@@ -50,18 +50,18 @@ internal sealed unsafe partial class OomWatchService : IDisposable
     public void Dispose()
     {
         ulong one = 1;
-        _ = WriteTo(_stop, &one, sizeof(ulong));
+        _ = Native.write(_stop, (byte*)&one, sizeof(ulong));
         _thread.Join();
-        foreach (var fd in _watches.Keys) _ = Close(fd);
-        _ = Close(_poll);
-        _ = Close(_stop);
+        foreach (var fd in _watches.Keys) Native.close(fd);
+        Native.close(_poll);
+        Native.close(_stop);
     }
 
     private static int EventOf(string cgroup)
     {
-        var control = OpenEvents(Path.Combine(cgroup, "memory.oom_control"), CloseOnExec);
+        var control = Native.Open(Path.Combine(cgroup, "memory.oom_control"), 0);
         if (control < 0) return -1;
-        var fd = CreateEvent(0, CloseOnExec | EventNonBlocking);
+        var fd = CreateEvent(0, Native.CloseOnExec | Native.NonBlocking);
         try
         {
             CgroupStore.Write(cgroup, new ControlWrite("cgroup.event_control", string.Create(CultureInfo.InvariantCulture, $"{fd} {control}")));
@@ -69,21 +69,21 @@ internal sealed unsafe partial class OomWatchService : IDisposable
         }
         catch
         {
-            _ = Close(fd);
+            Native.close(fd);
             throw;
         }
         finally
         {
-            _ = Close(control);
+            Native.close(control);
         }
     }
 
     /// <summary>Until it has been read once, the kernel calls the file changed.</summary>
     private static int ChangesOf(string cgroup)
     {
-        var fd = OpenEvents(Path.Combine(cgroup, "memory.events"), CloseOnExec);
+        var fd = Native.Open(Path.Combine(cgroup, "memory.events"), 0);
         byte first;
-        if (fd >= 0) _ = ReadFrom(fd, &first, sizeof(byte));
+        if (fd >= 0) _ = Native.read(fd, &first, sizeof(byte));
         return fd;
     }
 
@@ -119,7 +119,7 @@ internal sealed unsafe partial class OomWatchService : IDisposable
         {
             if (Interlocked.Exchange(ref _isDone, 1) == 1 || !service._watches.TryRemove(fd, out _)) return;
             service.Control(Delete, fd, 0);
-            _ = Close(fd);
+            Native.close(fd);
         }
     }
 
@@ -134,16 +134,4 @@ internal sealed unsafe partial class OomWatchService : IDisposable
 
     [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
     private static partial int CreateEvent(uint value, int flags);
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenEvents(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "read")]
-    private static partial nint ReadFrom(int fd, void* buffer, nint count);
-
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    private static partial nint WriteTo(int fd, void* buffer, nint count);
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int Close(int fd);
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
@@ -13,7 +14,7 @@ internal sealed class LauncherControlClient(Socket socket) : IDisposable
     public static LauncherControlClient Closed()
     {
         var (ours, theirs) = LauncherNative.SocketPair();
-        LauncherNative.close(theirs);
+        Native.close(theirs);
         return Of(ours);
     }
 
@@ -36,7 +37,7 @@ internal sealed class LauncherControlClient(Socket socket) : IDisposable
         }
         finally
         {
-            LauncherNative.close(directory);
+            Native.close(directory);
         }
     }
 

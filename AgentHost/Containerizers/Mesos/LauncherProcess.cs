@@ -1,3 +1,5 @@
+using MesosOrleans.Launcher;
+
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
 /// <summary>Starts a launcher: own session, the control channel as descriptor 3, the given streams or /dev/null.</summary>
@@ -14,21 +16,16 @@ internal static unsafe class LauncherProcess
         using var arguments = new NativeStrings(argv);
         using var variables = new NativeStrings([.. environment.Select(variable => LaunchArguments.Variable(variable.Key, variable.Value))]);
         using var paths = new NativeStrings([workingDirectory, "/dev/null"]);
-        var actions = stackalloc byte[LauncherNative.StructSize];
-        LauncherNative.posix_spawn_file_actions_init(actions);
-        LauncherNative.posix_spawn_file_actions_addchdir_np(actions, paths.Pointers[0]);
-        for (var fd = 0; fd < streams?.Count; fd++) LauncherNative.posix_spawn_file_actions_adddup2(actions, streams[fd], fd);
-        LauncherNative.posix_spawn_file_actions_adddup2(actions, control, ControlFd);
+        var actions = stackalloc byte[Native.StructSize];
+        Native.posix_spawn_file_actions_init(actions);
+        Native.posix_spawn_file_actions_addchdir_np(actions, paths.Pointers[0]);
+        for (var fd = 0; fd < streams?.Count; fd++) Native.posix_spawn_file_actions_adddup2(actions, streams[fd], fd);
+        Native.posix_spawn_file_actions_adddup2(actions, control, ControlFd);
         for (var fd = streams?.Count ?? 0; fd < ControlFd; fd++)
-            LauncherNative.posix_spawn_file_actions_addopen(actions, fd, paths.Pointers[1], LauncherNative.ReadWrite, 0);
+            Native.posix_spawn_file_actions_addopen(actions, fd, paths.Pointers[1], LauncherNative.ReadWrite, 0);
 
-        var attributes = stackalloc byte[LauncherNative.StructSize];
         // The signals that the launcher reads from a descriptor are blocked from the start, so that no thread of its runtime takes them.
-        LauncherNative.InitSessionAttributes(attributes, LauncherNative.SigChld, LauncherNative.SigTerm);
-        int pid;
-        var errno = LauncherNative.posix_spawn(&pid, arguments.Pointers[0], actions, attributes, arguments.Pointers, variables.Pointers);
-        LauncherNative.posix_spawn_file_actions_destroy(actions);
-        LauncherNative.posix_spawnattr_destroy(attributes);
+        var errno = LauncherNative.Spawn(out var pid, arguments.Pointers[0], actions, arguments, variables, Native.SigChld, Native.SigTerm);
         return errno == 0 ? pid : throw new LaunchFailedException($"cannot start {argv[0]} in {workingDirectory}", errno);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
@@ -7,9 +8,9 @@ internal static class ProcessSessionClient
 {
     public static void Kill(int session)
     {
-        _ = LauncherNative.kill(-session, LauncherNative.SigKill);
+        _ = Native.kill(-session, Native.SigKill);
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
             if (int.TryParse(Path.GetFileName(directory), CultureInfo.InvariantCulture, out var pid) && LauncherNative.getsid(pid) == session)
-                _ = LauncherNative.kill(pid, LauncherNative.SigKill);
+                _ = Native.kill(pid, Native.SigKill);
     }
 }

@@ -1,3 +1,5 @@
+using MesosOrleans.Launcher;
+
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
 /// <summary>A launcher that has said that it would take another command.</summary>
@@ -10,7 +12,7 @@ internal sealed record IdleLauncher(int Pid, LauncherControlClient Control, User
     public void End()
     {
         Control.Dispose();
-        _ = LauncherNative.kill(Pid, LauncherNative.SigCont);
+        _ = Native.kill(Pid, LauncherNative.SigCont);
         _ = LauncherNative.WaitFor(Pid);
     }
 }

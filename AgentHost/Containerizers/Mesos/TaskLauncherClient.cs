@@ -1,3 +1,5 @@
+using MesosOrleans.Launcher;
+
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
 /// <summary>Starts commands, each under a new launcher: a small program that stays above the command's process tree.</summary>
@@ -52,12 +54,12 @@ internal sealed partial class TaskLauncherClient
         }
         catch
         {
-            LauncherNative.close(ours);
+            Native.close(ours);
             throw;
         }
         finally
         {
-            LauncherNative.close(theirs);
+            Native.close(theirs);
         }
     }
 

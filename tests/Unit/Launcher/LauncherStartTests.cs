@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Launcher;
@@ -48,7 +49,7 @@ public sealed class LauncherStartTests : IDisposable
         sayBefore(control);
         var spec = _sandbox.Spec(script) with { RunDirectory = new RunDirectory(_sandbox.Path), RecoveryTimeout = TimeSpan.FromMilliseconds(50), Grace = TimeSpan.FromMinutes(10) };
         var pid = LauncherProcess.Start([.. _sandbox.Launcher.Program, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)], spec.Environment, _sandbox.Path, theirs);
-        LauncherNative.close(theirs);
+        Native.close(theirs);
         Assert.Equal(0, LauncherNative.WaitFor(pid));
         return LauncherStatusStore.Read(spec.RunDirectory.Status);
     }

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Launcher;
 using MesosOrleans.Tests.Unit.Launcher;
 using Xunit;
 
@@ -43,7 +44,7 @@ public sealed class ContainerRecoveryTests
         var after = await scene.Recover(scene.Checkpointing("true"));
         var end = await after.Ended;
         Assert.Null(end.Exit.ExitCode);
-        Assert.Contains("before it could say so", end.Exit.Message, StringComparison.Ordinal);
+        Assert.Contains("before it reported the start", end.Exit.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -89,7 +90,7 @@ public sealed class ContainerRecoveryTests
         var spec = sandbox.Spec("echo started") with { RunDirectory = new RunDirectory(sandbox.Path), RecoveryTimeout = TimeSpan.FromMinutes(10) };
         string[] argv = [.. sandbox.Launcher.Program, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)];
         var pid = LauncherProcess.Start(argv, spec.Environment, sandbox.Path, theirs);
-        LauncherNative.close(theirs);
+        Native.close(theirs);
         using (var control = LauncherControlClient.Of(ours))
         {
             await using var reports = control.Reports().GetAsyncEnumerator(TestContext.Current.CancellationToken);
