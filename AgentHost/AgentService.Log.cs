@@ -8,7 +8,7 @@ internal sealed partial class AgentService
     [LoggerMessage(102, LogLevel.Error, "The masters shut this slave down: {Reason}. Its tasks have ended. Start the agent again to register as a new slave")]
     private static partial void LogShutDown(ILogger log, string reason);
 
-    [LoggerMessage(104, LogLevel.Information, "Everything of slave {SlaveId} has ended, as --recover=cleanup asks; the next start is a new slave's")]
+    [LoggerMessage(104, LogLevel.Information, "--recover=cleanup ended all tasks of agent {SlaveId}; the next start registers a new agent")]
     private static partial void LogCleanedUp(ILogger log, string slaveId);
 
     [LoggerMessage(108, LogLevel.Information, "Received SIGUSR1: ending all tasks and unregistering")]
@@ -17,6 +17,6 @@ internal sealed partial class AgentService
     [LoggerMessage(109, LogLevel.Warning, "Could not unregister: {Reason}. The masters remove this agent when its pings time out")]
     private static partial void LogNotUnregistered(ILogger log, string reason);
 
-    [LoggerMessage(103, LogLevel.Critical, "The agent cannot go on")]
+    [LoggerMessage(103, LogLevel.Critical, "The agent stops because of this error")]
     private static partial void LogBroken(ILogger log, Exception e);
 }

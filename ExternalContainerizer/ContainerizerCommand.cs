@@ -54,7 +54,7 @@ internal static class ContainerizerCommand
         }
         catch (OperationCanceledException)
         {
-            await errors.WriteLineAsync("mesos-external-containerizer: broken off, for the agent that called has gone");
+            await errors.WriteLineAsync("mesos-external-containerizer: cancelled because the calling agent has exited");
             return Failed;
         }
     }

@@ -84,7 +84,7 @@ internal static class CheckpointFrame
 
         if (!span[..Math.Min(span.Length, Magic.Length)].SequenceEqual(Magic[..Math.Min(span.Length, Magic.Length)]))
         {
-            return new CheckpointReading.Bad("it is no checkpoint of this program");
+            return new CheckpointReading.Bad("it is not a MesosOrleans checkpoint");
         }
 
         if (span.Length < HeaderLength)
@@ -100,7 +100,7 @@ internal static class CheckpointFrame
         var length = BinaryPrimitives.ReadInt32LittleEndian(span[LengthAt..]);
         if (length is < 0 or > PayloadMax)
         {
-            return new CheckpointReading.Bad("its length is impossible");
+            return new CheckpointReading.Bad("its length field is invalid");
         }
 
         if (span.Length < HeaderLength + length)
@@ -111,6 +111,6 @@ internal static class CheckpointFrame
         var payload = bytes.Slice(HeaderLength, length);
         return BinaryPrimitives.ReadUInt32LittleEndian(span[ChecksumAt..]) == Crc32.HashToUInt32(payload.Span)
             ? new CheckpointReading.Whole((CheckpointKind)span[KindAt], payload, HeaderLength + length)
-            : new CheckpointReading.Bad("its checksum does not fit");
+            : new CheckpointReading.Bad("its checksum does not match");
     }
 }

@@ -23,7 +23,8 @@ internal sealed record CheckpointFrames(ImmutableArray<CheckpointReading.Whole> 
                     length += frame.Length;
                     break;
                 case CheckpointReading.Whole frame:
-                    return new CheckpointFrames(frames.ToImmutable(), length, $"a record of kind {frame.Kind} is none of this file");
+                    return new CheckpointFrames(frames.ToImmutable(), length,
+                        $"a record of kind {frame.Kind} does not belong in this file");
                 case CheckpointReading.Bad bad:
                     return new CheckpointFrames(frames.ToImmutable(), length, bad.Reason);
                 default:

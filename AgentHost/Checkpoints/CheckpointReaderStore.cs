@@ -119,7 +119,8 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
         {
             foreach (var record in records)
             {
-                var frame = CheckpointFrame.Read(record) as CheckpointReading.Whole ?? throw new InvalidDataException("a record is not whole");
+                var frame = CheckpointFrame.Read(record) as CheckpointReading.Whole ?? throw new InvalidDataException(
+                    "a record is incomplete");
                 if (frame.Kind == CheckpointKind.Task)
                 {
                     info = CheckpointCodecStore.Message<TaskInfo>(frame.Payload);
@@ -274,7 +275,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
             }
             else if (entry.Name is not CheckpointLayout.LatestName)
             {
-                _notes.Add($"{entry.FullName} is not of this program");
+                _notes.Add($"{entry.FullName} was not written by this program");
             }
         }
 

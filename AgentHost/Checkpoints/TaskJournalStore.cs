@@ -70,7 +70,7 @@ internal sealed class TaskJournalStore
         }
         catch (InvalidDataException e)
         {
-            throw new IOException($"{path} is not as it was written: {e.Message}", e);
+            throw new IOException($"{path} is damaged: {e.Message}", e);
         }
     }
 }

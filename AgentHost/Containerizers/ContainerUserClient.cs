@@ -14,11 +14,12 @@ internal static class ContainerUserClient
         if (!mayBecomeOthers)
         {
             throw new ContainerizerException(
-                $"it shall run as the user '{user}', but the agent runs as '{Environment.UserName}' and may not change that; "
+                $"it must run as the user '{user}', but the agent runs as '{Environment.UserName}' and cannot switch users; "
                 + "run the agent as root, or with --switch_user=false");
         }
 
         return UserAccountClient.Find(user)
-            ?? throw new ContainerizerException($"it shall run as the user '{user}', who does not exist on {Environment.MachineName}");
+            ?? throw new ContainerizerException($"the user '{user}' does not exist on {Environment.MachineName}; "
+                + "create the user, or choose another");
     }
 }

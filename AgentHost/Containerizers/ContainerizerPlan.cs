@@ -31,9 +31,11 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         var named = flags.Get(ContainerizerFlags.Containerizers);
         var isolatesExternally = isolation.Contains(External);
         if (isolatesExternally && isolation.Length > 1)
-            throw new ContainerizerException($"--isolation={string.Join(',', isolation)} is not possible: 'external' stands alone there; to have both, say --containerizers=external,mesos");
+            throw new ContainerizerException($"--isolation={string.Join(',', isolation)} combines 'external' with other isolators; "
+                + "to have both, use --containerizers=external,mesos");
         if (isolatesExternally && named is { } others && !others.SequenceEqual([External]))
-            throw new ContainerizerException($"--isolation=external contradicts --containerizers={string.Join(',', others)}: say only what --containerizers says, and as --isolation what isolates the others");
+            throw new ContainerizerException($"--isolation=external contradicts --containerizers={string.Join(',', others)}: "
+                + "remove 'external' from --isolation, and list it in --containerizers");
         var order = named ?? ImmutableArray.Create(isolatesExternally ? External : Mesos);
         if (order.Contains(Docker) && order.Contains(External))
             throw new ContainerizerException("--containerizers cannot have both docker and external: an agent calls only one program");
@@ -64,7 +66,7 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         refusal = NeedsImage(command, container)
             ? "ContainerInfo is not supported: this agent has no containerizer for images (it was started without --containerizers=external)"
             : HasMesos ? Lacking(container)
-            : "it names no image, and this agent has none by default (--default_container_image)";
+            : "the task names no image; name one, or start the agent with --default_container_image";
         return null;
     }
 

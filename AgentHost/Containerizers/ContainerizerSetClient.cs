@@ -55,7 +55,9 @@ internal sealed class ContainerizerSetClient(ContainerizerPlan plan, MesosContai
         if (theirs.Length > 0 && external is null)
         {
             throw new ContainerizerException(
-                $"{theirs.Length} containers of a former process are an external containerizer's: start with --containerizers=external and its --containerizer_path, or first end them with --recover=cleanup and the same flags");
+                $"{theirs.Length} containers from the last run belong to an external containerizer: "
+                + "start with --containerizers=external and its --containerizer_path, "
+                + "or first end them with --recover=cleanup and the same flags");
         }
 
         if (mesos is not null || ours.Length > 0) Add(await (mesos ?? throw Missing(ours.Length)).Recover(ours, cancel));
@@ -71,5 +73,6 @@ internal sealed class ContainerizerSetClient(ContainerizerPlan plan, MesosContai
     public void Dispose() => _mesos.Dispose();
 
     private static ContainerizerException Missing(int count) => new(
-        $"{count} containers of a former process are the agent's own: start with 'mesos' among --containerizers, or first end them with --recover=cleanup and the former flags");
+        $"{count} containers from the last run belong to the mesos containerizer: "
+        + "start with 'mesos' among --containerizers, or first end them with --recover=cleanup and the former flags");
 }

@@ -24,7 +24,7 @@ internal sealed class MesosContainerizerClient(
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
         if (spec.Command.Length == 0)
-            throw new ContainerizerException("the command says nothing that could run: it needs a 'value', unless an image has a program");
+            throw new ContainerizerException("the command is empty: set its 'value', or use an image that has an entry point");
         var account = ContainerUserClient.Account(spec.User);
         var isolations = ImmutableArray.CreateBuilder<IIsolation>(isolators.All.Length);
         LaunchedTask? task = null;

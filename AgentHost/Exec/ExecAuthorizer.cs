@@ -60,7 +60,7 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
 
     private string? ValidateCaller(HttpContext http, ExecQuestion caller) =>
         http.Request.Headers.Origin.Count > 0 ? "a web page may not exec"
-        : readers.IsOn && caller is { Principal: null, Ticket: null } ? $"a pass only reads; add a ticket from {ExecWire.TicketRoute}"
+        : readers.IsOn && caller is { Principal: null, Ticket: null } ? $"a pass is read-only; add a ticket from {ExecWire.TicketRoute}"
         : null;
 
     private async Task<ExecRights?> AskMasters(ExecQuestion question)

@@ -198,7 +198,7 @@ internal sealed partial class ContainerRunsService(
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested)
         {
-            _ = End(run, ContainerTermination.Of(TaskExit.Lost("It was ended before it was started")), null);
+            _ = End(run, ContainerTermination.Of(TaskExit.Lost("The container was killed before it started")), null);
         }
         catch (Exception e)
         {

@@ -55,7 +55,7 @@ internal static class FetchPlan
         var name = uri.OutputFile is { Length: > 0 } outputFile ? OutputPath(outputFile, shown) : FetchUriText.NameOf(value, source);
         if (!name.Split('/').All(IsFileName))
         {
-            throw Refused(shown, "its last part is no name of a file; set output_file");
+            throw Refused(shown, "it does not end in a file name; set output_file");
         }
 
         if (name.Split('/')[0] is SandboxPath.OutputName or SandboxPath.ErrorsName)
@@ -95,7 +95,8 @@ internal static class FetchPlan
             "ftps" => new FetchSource.Ftp(Parsed("ftp" + value[mark..], shown), IsEncrypted: true),
             "hdfs" or "hftp" or "s3" or "s3n" or "s3a" => new FetchSource.Hadoop(value),
             var scheme => throw Refused(
-                shown, $"nothing is known of '{scheme}': expected a path, or a URI of file, http, https, ftp, ftps, hdfs, hftp, s3, s3n or s3a"),
+                shown, $"the scheme '{scheme}' is not supported: "
+                    + "expected a path, or a URI of file, http, https, ftp, ftps, hdfs, hftp, s3, s3n or s3a"),
         };
     }
 
@@ -103,7 +104,8 @@ internal static class FetchPlan
     {
         const string here = "localhost";
         var path = rest.StartsWith(here + "/", StringComparison.Ordinal) ? rest[here.Length..] : rest;
-        return path.StartsWith('/') ? path : throw Refused(shown, "a URI of file has a full path: expected for example file:///opt/app.tgz");
+        return path.StartsWith('/') ? path : throw Refused(shown,
+            "a file URI needs an absolute path: expected for example file:///opt/app.tgz");
     }
 
     private static FetchSource.LocalFile Relative(string value, string shown, FetchSettings settings)
@@ -117,7 +119,7 @@ internal static class FetchPlan
         var path = Path.GetFullPath(Path.Combine(home, value));
         return path.StartsWith(home.TrimEnd('/') + "/", StringComparison.Ordinal)
             ? new FetchSource.LocalFile(path, IsPublished: true)
-            : throw Refused(shown, "a relative path stays below --frameworks_home");
+            : throw Refused(shown, "a relative path must stay below --frameworks_home");
     }
 
     private static Uri Parsed(string value, string shown)
@@ -125,7 +127,7 @@ internal static class FetchPlan
         var isUri = Uri.TryCreate(value, UriKind.Absolute, out var uri) && uri.Host.Length > 0;
         // In the words of FTP a line break would begin the next command.
         var isPlain = isUri && Uri.UnescapeDataString(uri!.AbsolutePath + uri.UserInfo).AsSpan().IndexOfAny('\r', '\n', '\0') < 0;
-        return isPlain ? uri! : throw Refused(shown, "it is no URI with a host and a path: expected for example http://server/app.tgz");
+        return isPlain ? uri! : throw Refused(shown, "the URI needs a host and a path: expected for example http://server/app.tgz");
     }
 
     private static FetchException Refused(string shown, string why) => new($"Failed to fetch '{shown}': {why}");

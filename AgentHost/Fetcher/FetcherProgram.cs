@@ -88,5 +88,6 @@ internal static class FetcherProgram
     };
 
     private static string Required(string name) => Environment.GetEnvironmentVariable(name)
-        ?? throw new FetchException($"{name} is not set; mesos-fetcher is told by MESOS_EXECUTOR_URIS, MESOS_WORK_DIRECTORY and, optionally, MESOS_USER, MESOS_FRAMEWORKS_HOME and HADOOP_HOME what to fetch");
+        ?? throw new FetchException($"{name} is not set; mesos-fetcher needs MESOS_EXECUTOR_URIS and MESOS_WORK_DIRECTORY, "
+            + "and also reads MESOS_USER, MESOS_FRAMEWORKS_HOME and HADOOP_HOME");
 }

@@ -64,7 +64,7 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
-            output.Say("Fetching ends: the task is not wanted any more");
+            output.Say("Fetching stopped because the launch was cancelled");
             throw;
         }
     }

@@ -20,7 +20,8 @@ internal sealed class LocalFileClient(ProgramClient programs)
         var status = FileStatusStore.Behind(source.Path) ?? throw new FetchException("there is no such file");
         if (status.Kind != FileKind.File)
         {
-            throw new FetchException($"it is no regular file but a {(status.Kind == FileKind.Directory ? "directory" : "device or pipe")}");
+            throw new FetchException(
+                $"expected a regular file, got a {(status.Kind == FileKind.Directory ? "directory" : "device or pipe")}");
         }
 
         if (account is null || source.IsPublished)

@@ -69,7 +69,7 @@ internal abstract record RecoveryPlan
             state.Frameworks.SelectMany(framework => framework.Executors).Select(executor => new LeftoverRun(executor.Container, executor.RunDirectory)));
         if (state.BootId is { } written && written != bootId)
         {
-            return new Anew("the machine was started anew since", all)
+            return new Anew("the machine has rebooted", all)
             {
                 Rebooted = !cleanup && state.Slave is { } before && Reconfiguration.Validate(before, now, additive) is null
                     ? new AgentRegistration { Info = now with { Id = before.Id }, IsAfterReboot = true }
@@ -80,7 +80,8 @@ internal abstract record RecoveryPlan
         if (strict && !state.Errors.IsEmpty)
         {
             return new Refuse(
-                $"cannot recover: {string.Join("; ", state.Errors)}. Start with --strict=false: then what cannot be read is passed over, and what it stood for ends");
+                $"cannot recover: {string.Join("; ", state.Errors)}. "
+                + "Start with --strict=false to skip the unreadable checkpoints and end their tasks");
         }
 
         if (state.Slave is not { } former)

@@ -8,7 +8,7 @@ internal sealed partial class SandboxCollectorService
     [LoggerMessage(301, LogLevel.Warning, "{Path} cannot be deleted: {Reason}")]
     private static partial void LogCannotDelete(ILogger log, string path, string reason);
 
-    [LoggerMessage(302, LogLevel.Warning, "It cannot be told how full the disk is, so sandboxes are collected by age alone: {Reason}")]
+    [LoggerMessage(302, LogLevel.Warning, "Disk usage is unknown, so sandboxes are collected by age alone: {Reason}")]
     private static partial void LogNoUsage(ILogger log, string reason);
 
     [LoggerMessage(303, LogLevel.Warning, "The time of {Path} cannot be set: {Reason}")]

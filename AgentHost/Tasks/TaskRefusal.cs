@@ -18,7 +18,7 @@ internal static class TaskRefusal
 
         if (command.Value.Contains('\0', StringComparison.Ordinal))
         {
-            return "the command holds a NUL byte, which no process can be given";
+            return "the command contains a NUL byte; remove it";
         }
 
         var bad = command.Environment.FirstOrDefault(variable => !IsVariable(variable));

@@ -79,7 +79,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         }
         catch (IOException e)
         {
-            throw new ContainerizerException($"nobody reads how container '{id}' ended: {e.Message}", e);
+            throw new ContainerizerException($"cannot report the exit of container '{id}' to the agent: {e.Message}", e);
         }
     }
 

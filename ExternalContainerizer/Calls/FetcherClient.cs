@@ -13,7 +13,8 @@ internal static class FetcherClient
     {
         if (command.Uris.Length == 0) return;
         var fetcher = Path.Combine(settings.LibexecDirectory, "mesos-fetcher");
-        if (!File.Exists(fetcher)) throw new ContainerizerException($"{fetcher} is not there: expected it where MESOS_LIBEXEC_DIRECTORY says, to fetch the command's URIs");
+        if (!File.Exists(fetcher))
+            throw new ContainerizerException($"{fetcher} is missing, so URIs cannot be fetched; check MESOS_LIBEXEC_DIRECTORY");
         Environment.SetEnvironmentVariable("MESOS_EXECUTOR_URIS", TextOf(command));
         Environment.SetEnvironmentVariable(FetcherUris.Variable, FetcherUris.Format(command.Uris));
         var agents = Environment.GetEnvironmentVariable("MESOS_WORK_DIRECTORY");

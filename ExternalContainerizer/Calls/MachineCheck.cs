@@ -30,7 +30,8 @@ internal sealed class MachineCheck(Settings settings, ProgramFile self, TextWrit
 
     private async Task<bool> Docker()
     {
-        if (!Path.Exists(settings.DockerSocket)) return Line(false, "docker", $"{settings.DockerSocket} is not there: no engine runs, or give --docker_socket");
+        if (!Path.Exists(settings.DockerSocket)) return Line(false,
+            "docker", $"{settings.DockerSocket} does not exist: start Docker, or give --docker_socket");
         using var engine = new DockerEngineClient(settings.DockerSocket);
         using var limit = new CancellationTokenSource(Patience);
         try

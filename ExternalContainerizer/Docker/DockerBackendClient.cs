@@ -30,7 +30,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var name = DockerRequest.NameOf(plan.Id);
         var entry = self.RunsInImages ? self.Path : null;
         var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), entry);
-        await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be made");
+        await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
         try
         {
             // Who runs as the task's user owns the sandbox.
@@ -77,7 +77,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
             catch (Exception e) when (e is HttpRequestException or IOException)
             {
                 // The engine is restarted; what ran under it is there again when it is.
-                await log.WriteLineAsync($"the engine at {settings.DockerSocket} is away: {e.Message}");
+                await log.WriteLineAsync($"the engine at {settings.DockerSocket} is unreachable: {e.Message}");
             }
 
             await Task.Delay(Pause, time, cancellation);
@@ -202,7 +202,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         await Asked(() => _engine.Pull(plan.Image, credentials?.ToHeader(), log.WriteLine, cancellation),
             $"image '{reference}' cannot be pulled");
         return await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'")
-            ?? throw new ContainerizerException($"image '{reference}' was pulled and is not there");
+            ?? throw new ContainerizerException($"image '{reference}' disappeared after it was pulled; launch the task again");
     }
 
     private async Task Asked(Func<Task> call, string subject) => await Asked(

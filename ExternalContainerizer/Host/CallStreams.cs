@@ -31,7 +31,7 @@ internal static class CallStreams
         }
         catch (MessageException e)
         {
-            throw new ContainerizerException($"standard input: expected the call's message behind its length, got {e.Message}", e);
+            throw new ContainerizerException($"standard input: expected a length-prefixed message, got {e.Message}", e);
         }
     }
 

@@ -41,7 +41,8 @@ internal static unsafe class ChildProgram
         int status;
         while (Native.waitpid(pid, &status, 0) < 0)
         {
-            if (Native.Errno != Native.Interrupted) throw new ContainerizerException($"process {pid} is no child: {Marshal.GetLastPInvokeErrorMessage()}");
+            if (Native.Errno != Native.Interrupted)
+                throw new ContainerizerException($"cannot wait for process {pid}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
         return status;

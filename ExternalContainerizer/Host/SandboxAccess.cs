@@ -26,7 +26,8 @@ internal static partial class SandboxAccess
         }
 
         if (setxattr(directory, "system.posix_acl_access", list, (nuint)list.Length, 0) != 0)
-            throw new ContainerizerException($"{directory}: the image's user (uid {uid}) cannot be let in: {Marshal.GetLastPInvokeErrorMessage()}; expected a file system with access control lists");
+            throw new ContainerizerException($"{directory}: cannot grant access to the image's user (uid {uid}): "
+                + $"{Marshal.GetLastPInvokeErrorMessage()}; put --work_dir on a file system with access control lists");
     }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -121,7 +121,8 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         if (!File.Exists(file)) throw new ContainerizerException($"{layout}: the blob {digest} is missing");
         var sum = ToolClient.Run(["sha256sum", "--", file]);
         if (!sum.Output.TrimStart('\\').StartsWith(digest[Sha256.Length..], StringComparison.Ordinal))
-            throw new ContainerizerException($"{file}: its content is not what its digest says ({(sum.ExitCode == 0 ? sum.Output.Split(' ')[0] : sum.Errors.Trim())})");
+            throw new ContainerizerException($"{file}: the content does not match its digest "
+                + $"({(sum.ExitCode == 0 ? sum.Output.Split(' ')[0] : sum.Errors.Trim())})");
         return file;
     }
 

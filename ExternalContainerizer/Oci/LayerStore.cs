@@ -89,7 +89,7 @@ internal sealed partial class LayerStore(string root)
                 entry.ExtractToFile(place, overwrite: false);
                 break;
             default:
-                throw new ContainerizerException($"'{entry.Name}' in the image is of a kind that is unknown: {entry.EntryType}");
+                throw new ContainerizerException($"'{entry.Name}' in the image has an unsupported file type: {entry.EntryType}");
         }
 
         SetAttributes(place, entry);

@@ -55,7 +55,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         // Last: what was removed meanwhile is no end.
         if (BundleStore.ExitOf(bundle) is { } status) return new Ending(status, isOom, limit);
         return _runtime.Find(containerId, out var complaint) is not null
-            ? new Ending(null, isOom, limit, "nobody knows how it ended: its monitor was killed, or the machine restarted")
+            ? new Ending(null, isOom, limit, "the exit status is unknown: its monitor was killed, or the machine restarted")
             : throw new ContainerizerException($"container '{containerId}' is not there: {complaint}");
     }
 

@@ -135,10 +135,12 @@ internal static class OciSpecRules
     public static void Refuse(ContainerPlan plan)
     {
         if (plan.Network is not (null or "host" or "none"))
-            throw new ContainerizerException($"the network '{plan.Network}' is Docker's; the OCI backend has host and none");
+            throw new ContainerizerException(
+                $"the network '{plan.Network}' needs the Docker backend; with the OCI backend, use host or none");
         if (plan.Ports.Length > 0) throw new ContainerizerException("the OCI backend maps no ports: its containers have the host's network");
         if (plan.Privileged) throw new ContainerizerException("the OCI backend starts no privileged containers");
-        if (plan.Docker.Any is { } option) throw new ContainerizerException($"container option '--{option}' is Docker's; the OCI backend does not have it");
+        if (plan.Docker.Any is { } option)
+            throw new ContainerizerException($"container option '--{option}' needs the Docker backend; remove it, or use Docker");
     }
 
     public static string HostnameOf(ContainerPlan plan) => plan.Hostname ?? (plan.Id.Length > 12 ? plan.Id[..12] : plan.Id);

@@ -28,7 +28,7 @@ internal static class RootPath
 
             inside.Add(part);
             if (!parts.Any(rest => rest is not ("" or ".")) || linkOf(Full(root, inside)) is not { } target) continue;
-            if (++links > LinksMax) throw new ContainerizerException($"'{name}' in an image: links that lead to each other");
+            if (++links > LinksMax) throw new ContainerizerException($"'{name}' in an image: symbolic links form a loop");
             inside.RemoveAt(inside.Count - 1);
             if (target.StartsWith('/')) inside.Clear();
             foreach (var step in target.Split('/').Reverse()) parts.Push(step);

@@ -179,7 +179,7 @@ internal static class LaunchRules
         };
         foreach (var parameter in docker.Parameters) plan = RunOptions.Apply(plan, parameter.Key, parameter.Value);
         return docker.PortMappings.Length > 0 && plan.Network is "host" or "none"
-            ? throw new ContainerizerException($"ports are mapped, which the network '{plan.Network}' has none of")
+            ? throw new ContainerizerException($"the network '{plan.Network}' cannot map ports; remove the mappings, or use bridge")
             : plan;
     }
 

@@ -53,8 +53,8 @@ internal static class RunOptions
     // Option by option, why not.
     private static readonly ImmutableArray<(string Reason, ImmutableArray<string> Names)> Refused =
     [
-        ("the task's resources say it", ["memory", "m", "memory-swap", "cpu-shares", "c", "cpu-quota", "cpu-period", "cpus"]),
-        ("the agent keeps the container until its end was told", ["rm", "restart", "detach", "d", "name", "cidfile", "cgroup-parent"]),
+        ("set the task's resources instead", ["memory", "m", "memory-swap", "cpu-shares", "c", "cpu-quota", "cpu-period", "cpus"]),
+        ("the agent manages the container; remove it", ["rm", "restart", "detach", "d", "name", "cidfile", "cgroup-parent"]),
         ("a task has no terminal and no input", ["tty", "t", "interactive", "i", "attach", "a", "sig-proxy", "detach-keys"]),
         ("only the task's own ports may be used", ["publish-all", "P"]),
     ];
@@ -72,7 +72,7 @@ internal static class RunOptions
             var word = words[i];
             var (name, value) = Split(word);
             var option = Find(name, word);
-            if (value is null && !option.IsSwitch && ++i == words.Count) throw Bad(word, "a value is missing behind it");
+            if (value is null && !option.IsSwitch && ++i == words.Count) throw Bad(word, "it needs a value");
             plan = Apply(plan, option, word, value ?? (option.IsSwitch ? "true" : words[i]));
         }
 
@@ -160,7 +160,7 @@ internal static class RunOptions
     private static PublishedPort PortOf(string text)
     {
         var (ports, protocol) = text.Split('/', 2) is [var before, var after] ? (before, after) : (text, "tcp");
-        if (protocol is not ("tcp" or "udp")) throw new FormatException("expected tcp or udp behind the slash");
+        if (protocol is not ("tcp" or "udp")) throw new FormatException("expected tcp or udp after the slash");
         return ports.Split(':') switch
         {
             [var host, var container] => new PublishedPort(Number(host), Number(container), protocol),
@@ -173,7 +173,7 @@ internal static class RunOptions
     private static IEnumerable<string> ExposedBy(string text)
     {
         var (ports, protocol) = text.Split('/', 2) is [var before, var after] ? (before, after) : (text, "tcp");
-        if (protocol is not ("tcp" or "udp")) throw new FormatException("expected tcp or udp behind the slash");
+        if (protocol is not ("tcp" or "udp")) throw new FormatException("expected tcp or udp after the slash");
         var (first, last) = ports.Split('-', 2) is [var low, var high] ? (Number(low), Number(high)) : (Number(ports), Number(ports));
         return first <= last
             ? Enumerable.Range(first, last - first + 1).Select(port => string.Create(CultureInfo.InvariantCulture, $"{port}/{protocol}"))
@@ -183,7 +183,7 @@ internal static class RunOptions
     private static int Number(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
             ? port
-            : throw new FormatException($"'{text}' is no port from 1 to 65535");
+            : throw new FormatException($"'{text}' is not a port from 1 to 65535");
 
     private static ImmutableSortedDictionary<string, string> WithVariable(ImmutableSortedDictionary<string, string> variables, string text) =>
         text.Split('=', 2) is [{ Length: > 0 } name, var value] ? variables.SetItem(name, value) : throw new FormatException("expected NAME=VALUE");
@@ -192,7 +192,7 @@ internal static class RunOptions
     {
         var (name, value) = text.Split('=', 2) is [var before, var after] ? (before, after) : (text, "");
         return name.StartsWith("mesos.", StringComparison.Ordinal)
-            ? throw new FormatException("labels that begin with mesos. are the agent's")
+            ? throw new FormatException("labels that begin with mesos. are reserved; choose another name")
             : labels.SetItem(name, value);
     }
 

@@ -22,7 +22,7 @@ internal static class AboutEndpoints
         var built = new VersionDocument(BuildText.Date(about.BuiltAt), about.BuiltAt.ToUnixTimeSeconds(), "", git.Branch, git.Sha, git.Tag, MesosRelease.OfApis);
         var given = new FlagsDocument(new SortedDictionary<string, string>(about.Flags.ToDictionary(), StringComparer.Ordinal));
         app.Map(version, IResult (string? jsonp) => JsonResult.Of(built, Json.VersionDocument, jsonp))
-            .WithHelp(version, "The release of Mesos whose APIs are spoken here, and when this program was built.", Jsonp);
+            .WithHelp(version, "The Mesos version whose APIs this program serves, and when this program was built.", Jsonp);
         app.Map(flags, IResult (string? jsonp) => JsonResult.Of(given, Json.FlagsDocument, jsonp))
             .WithHelp(flags, "The flags that have a value; secrets are masked.", Jsonp);
     }

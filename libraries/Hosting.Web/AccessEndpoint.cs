@@ -13,7 +13,8 @@ internal static class AccessEndpoint
         app.Map(path, static IResult (EndpointDataSource endpoints, RouteRules rules, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
             endpoints.Endpoints.OfType<RouteEndpoint>().Select(endpoint => Of(endpoint, rules)).DistinctBy(one => (one.Route, string.Join(' ', one.Methods))).ToArray(),
             AccessJson.Default.AccessDocumentArray, jsonp)).WithHelp(
-            path, "Every endpoint, and who may ask it where HTTP is authenticated: open, read, change, known (somebody; the endpoint asks further), or nobody.");
+            path, "The access that each endpoint requires when HTTP is authenticated: "
+                + "open, read, change, known (any login; the endpoint checks its rights), or nobody.");
     }
 
     private static AccessDocument Of(RouteEndpoint endpoint, RouteRules rules) => new(

@@ -65,7 +65,7 @@ internal sealed partial class HttpDoorService(RouteRules rules, IHttpCallers cal
                 break;
             default:
                 LogClosed(log, path);
-                await Refuse(http, $"{path} is for nobody.\n");
+                await Refuse(http, $"{path} has no access rule, so it is closed; report this as a bug.\n");
                 break;
         }
 

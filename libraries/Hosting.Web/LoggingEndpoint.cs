@@ -11,8 +11,8 @@ internal static class LoggingEndpoint
     public static void MapLogging(this WebApplication app) =>
         app.Map("/logging/toggle", Answer).WithHelp(
             "/logging/toggle",
-            "How much is logged beyond --logging_level, as a number; 0 is nothing. With level and duration that changes for this long.",
-            "level=NUMBER: 1 also what is for finding errors and what libraries tell, 2 and 3 more of both. duration=DURATION, such as 10mins.");
+            "Shows the verbosity added to --logging_level; 0 is none. Give level and duration to change it temporarily.",
+            "level=NUMBER: 1 adds debug and library messages, and 2 and 3 add more. duration=DURATION, such as 10mins.");
 
     private static IResult Answer(Verbosity verbosity, string? level, string? duration)
     {

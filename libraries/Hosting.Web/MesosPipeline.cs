@@ -42,7 +42,8 @@ internal static class MesosPipeline
         app.MapAccess(paths);
         app.MapHelp();
         app.MapFallback(static (HttpContext http) => TypedResults.Text(
-            $"There is no endpoint {Asked(http).Split('?')[0]}; GET /help lists those that there are.\n", statusCode: StatusCodes.Status404NotFound))
+            $"There is no endpoint {Asked(http).Split('?')[0]}; GET /help lists the endpoints.\n",
+            statusCode: StatusCodes.Status404NotFound))
             // The generated form of this call forgets that it comes last.
             .WithOrder(int.MaxValue);
     }
@@ -52,7 +53,8 @@ internal static class MesosPipeline
         if (paths.Route(Asked(http), http.Request.Path.Value ?? "/") is not { } route)
         {
             return TypedResults.Text(
-                "A path with /.. leads nowhere; GET /help lists the endpoints.\n", statusCode: StatusCodes.Status404NotFound).ExecuteAsync(http);
+                "A path must not contain '/..'; GET /help lists the endpoints.\n",
+                statusCode: StatusCodes.Status404NotFound).ExecuteAsync(http);
         }
 
         http.Request.Path = route;

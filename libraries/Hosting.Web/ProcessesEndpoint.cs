@@ -11,7 +11,7 @@ internal static class ProcessesEndpoint
     {
         ProcessDocument[] all = [.. paths.Actors.Select(actor => new ProcessDocument([], actor))];
         app.Map("/__processes__", IResult () => JsonResult.Of(all, ProcessesJson.Default.ProcessDocumentArray, jsonp: null)).WithHelp(
-            "/__processes__", "What answers in this process, each with the events that wait for it.");
+            "/__processes__", "The actors of this process and their queued events.");
     }
 }
 

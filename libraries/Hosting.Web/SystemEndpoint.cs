@@ -9,6 +9,6 @@ internal static class SystemEndpoint
         app.Map("/system/stats.json", IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
             ?? JsonResult.Of(MachineReadings.Stats(), NumbersJson.Default.SortedDictionaryStringDouble, jsonp)).WithHelp(
             "/system/stats.json",
-            "The load, processors and memory of the machine; what it does not say is left out.",
+            "The load, processors and memory of the machine; unavailable values are left out.",
             "jsonp=NAME: the answer as the script NAME(document);");
 }

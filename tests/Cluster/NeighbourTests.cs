@@ -143,6 +143,6 @@ public sealed class NeighbourTests(GuardedCluster guarded) : IClassFixture<Guard
 
         var end = await ada.Reaches("one", TaskState.Failed);
         Assert.Equal(TaskState.Failed, end.State);
-        Assert.Contains("it shall run as the user 'nosuchuser'", end.Message, StringComparison.Ordinal);
+        Assert.Contains("the user 'nosuchuser' does not exist", end.Message, StringComparison.Ordinal);
     }
 }

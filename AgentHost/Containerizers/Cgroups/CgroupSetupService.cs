@@ -15,7 +15,7 @@ internal static partial class CgroupSetupService
     {
         if (!Environment.IsPrivilegedProcess)
         {
-            throw new IsolatorException("cgroups need an agent that runs as root; run it so, or take posix/cpu and posix/mem"
+            throw new IsolatorException("cgroups need an agent that runs as root; run it as root, or use posix/cpu and posix/mem"
                 + " for --isolation and posix for --launcher");
         }
 
@@ -81,7 +81,8 @@ internal static partial class CgroupSetupService
             if (!(CgroupStore.Read(cgroup, "cgroup.controllers") ?? "").Split((char[])[' ', '\n']).Contains(name))
             {
                 throw new IsolatorException(
-                    $"the cgroup {cgroup} does not have the controller '{name}' to give on; the kernel must have it, and cgroup.subtree_control of the one above must name it");
+                    $"the cgroup {cgroup} does not have the controller '{name}'; "
+                    + "enable it in the kernel and in the parent's cgroup.subtree_control");
             }
 
             CgroupStore.Write(cgroup, new ControlWrite("cgroup.subtree_control", $"+{name}"));

@@ -22,7 +22,7 @@ internal static class CallVerdict
         if (ending.GivenUp is { } reason)
             return Explained($"{name} {reason}", ending);
         if (ending.Status is not { } status)
-            return $"{name} ended, and nobody knows how";
+            return $"{name} ended with an unknown exit status";
         var exit = TaskExit.OfRawStatus(status);
         return exit.ExitCode switch
         {
@@ -54,7 +54,8 @@ internal static class CallVerdict
         }
         catch (MessageException e)
         {
-            throw new ContainerizerException(Explained($"the containerizer's '{command.Word()}' wrote no result that can be read: {e.Message}{held}", ending), e);
+            throw new ContainerizerException(Explained(
+                $"the containerizer's '{command.Word()}' wrote an invalid result: {e.Message}{held}", ending), e);
         }
     }
 

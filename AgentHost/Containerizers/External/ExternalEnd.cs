@@ -22,7 +22,8 @@ internal static class ExternalEnd
             return new ContainerTermination(IsLimitation: true, (said.Message.Length > 0 ? said.Message : "Container was killed by the containerizer") + more, TaskExit.Lost(said.Message));
         return ContainerTermination.Of(said.Status is { } known
             ? Exit(said, known, more)
-            : TaskExit.Lost((said.Message.Length > 0 ? said.Message : "Container ended, and the containerizer does not say how") + more));
+            : TaskExit.Lost((said.Message.Length > 0 ? said.Message :
+                "Container ended, but the containerizer reported no exit status") + more));
     }
 
     private static TaskExit Exit(ContainerizerTermination said, int status, string more)

@@ -145,14 +145,14 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
         try
         {
             if (call.Command.HasResult()) await Task.WhenAny(ended, read).WaitAsync(either.Token);
-            if (output.Objection is { } objection && !ended.IsCompleted) return $"wrote no result that can be read: {objection}";
+            if (output.Objection is { } objection && !ended.IsCompleted) return $"wrote an invalid result: {objection}";
             if (output.IsWhole) limit.CancelAfter(settings.Timeout);
             await ended.WaitAsync(either.Token);
             return null;
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
-            return "was given up before it had ended";
+            return "was cancelled before it finished";
         }
         catch (OperationCanceledException)
         {

@@ -15,7 +15,7 @@ internal sealed class SharedFilesystemIsolator : IIsolator
         {
             if (!Directory.Exists(mount.Bind.Target))
             {
-                throw new IsolatorException($"the volume's container_path {mount.Bind.Target} is no directory of this machine");
+                throw new IsolatorException($"the volume's container_path {mount.Bind.Target} is not a directory on the agent; create it");
             }
 
             if (mount.InSandbox)
@@ -24,7 +24,7 @@ internal sealed class SharedFilesystemIsolator : IIsolator
             }
             else if (!Directory.Exists(mount.Bind.Source))
             {
-                throw new IsolatorException($"the volume's host_path {mount.Bind.Source} is no directory of this machine");
+                throw new IsolatorException($"the volume's host_path {mount.Bind.Source} is not a directory on the agent; create it");
             }
         }
 

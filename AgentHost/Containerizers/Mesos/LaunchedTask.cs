@@ -104,7 +104,7 @@ internal sealed class LaunchedTask : IDisposable
     {
         var how = status is { } raw ? TaskExit.OfRawStatus(raw).Message.Replace("Command ", "", StringComparison.Ordinal) : "is gone";
         if (!_started.Task.IsCompletedSuccessfully)
-            return Fail(new InvalidOperationException($"its launcher {how} before it could say so"));
+            return Fail(new InvalidOperationException($"its launcher {how} before it reported the start"));
         ProcessSessionClient.Kill(_started.Task.Result);
         return TaskExit.Lost($"Command was killed because its launcher {how} without a report");
     }

@@ -24,7 +24,7 @@ internal sealed record ArchivePath(ImmutableArray<RawName> Parts)
         if (name.Bytes.Length > LengthMax || name.Bytes.Contains('\0', StringComparison.Ordinal))
             throw new FetchException($"a name in it contains NUL or has more than {LengthMax} bytes");
         var parts = name.Bytes.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (parts.Contains("..")) throw new FetchException($"'{name}' in it leads upwards");
+        if (parts.Contains("..")) throw new FetchException($"'{name}' in it has '..' in its path; repack the archive");
         return new ArchivePath([.. parts.Where(part => part != ".").Select(part => new RawName(part))]);
     }
 }

@@ -66,7 +66,7 @@ internal sealed class SandboxTreeStore(string root, FetchBudget budget)
             if (parent.TryCreateHardLink(path.Parts[^1], from, existing.Parts[^1])) return;
         }
 
-        throw new FetchException($"the hard link '{path.Text}' in it leads to '{existing.Text}', which is no file of the archive");
+        throw new FetchException($"the hard link '{path.Text}' in it leads to '{existing.Text}', which is not in the archive");
     }
 
     /// <summary>Gives a finished download its place.</summary>

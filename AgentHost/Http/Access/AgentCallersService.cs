@@ -75,14 +75,15 @@ internal sealed partial class AgentCallersService(
         }
 
         LogRefused(log, http.User.Identity!.Name!, http.Request.Path);
-        return "a pass only reads, and this needs a login of --http_credentials";
+        return "a pass is read-only; use a login from --http_credentials";
     }
 
     public Task Challenge(HttpContext http)
     {
         http.Response.Headers.WWWAuthenticate = "Basic realm=\"mesos-slave\"";
         return TypedResults.Text(
-            "Say who you are: by Basic authentication a principal of this agent's --http_credentials, or as Bearer a pass that /master/passes of a silo gives.\n",
+            "Authentication required. Use Basic authentication with a login from this agent's --http_credentials, "
+            + "or a Bearer token from a master's /master/passes.\n",
             statusCode: StatusCodes.Status401Unauthorized).ExecuteAsync(http);
     }
 

@@ -16,7 +16,7 @@ internal sealed partial class ExecutorEndpoint
     [LoggerMessage(4, LogLevel.Error, "Update {Uuid} of task {Task} of framework {Framework} from executor {Executor} cannot be kept")]
     private partial void LogUpdateNotHeld(Exception failure, Guid uuid, TaskId task, FrameworkId framework, ExecutorId executor);
 
-    [LoggerMessage(5, LogLevel.Warning, "Refused: somebody spoke for executor {Executor} of framework {Framework} with a secret that is not its own")]
+    [LoggerMessage(5, LogLevel.Warning, "Refused: a call for executor {Executor} of framework {Framework} has the wrong secret")]
     private partial void LogForeign(ExecutorId executor, FrameworkId framework);
 
     [LoggerMessage(6, LogLevel.Warning,

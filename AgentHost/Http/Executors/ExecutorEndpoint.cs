@@ -55,13 +55,14 @@ internal sealed partial class ExecutorEndpoint(
         context.Response.Headers.WWWAuthenticate = "Bearer realm=\"mesos-agent-executor\"";
         return ApiCall.Refuse(
             context, StatusCodes.Status401Unauthorized,
-            $"Expecting 'Authorization: Bearer' with what the agent gave this executor in {ExecutorSecrets.Variable}{alternative}");
+            $"Expecting 'Authorization: Bearer' with the token in {ExecutorSecrets.Variable}{alternative}");
     }
 
     private Task Refuse(HttpContext context, ExecutorCall call)
     {
         LogForeign(call.ExecutorId, call.FrameworkId);
-        return ApiCall.Refuse(context, StatusCodes.Status403Forbidden, $"The secret is not that of executor {call.ExecutorId} of framework {call.FrameworkId}");
+        return ApiCall.Refuse(context, StatusCodes.Status403Forbidden,
+            $"Wrong secret for executor {call.ExecutorId} of framework {call.FrameworkId}");
     }
 
     private async Task Carry(HttpContext context, ExecutorCall call)

@@ -111,7 +111,7 @@ internal static class FilesEndpoint
             FileRefusal.Absent => TypedResults.NotFound(),
             FileRefusal.Outside => Bad(FileRoutes.Outside(path)),
             FileRefusal.Directory => Bad($"Cannot {verb} a directory.\n"),
-            FileRefusal.NoFile => Bad($"Cannot {verb} what is no regular file.\n"),
+            FileRefusal.NoFile => Bad($"Cannot {verb} this path: it is not a regular file.\n"),
             _ => TypedResults.Text($"Failed to open file at '{path}'.\n", statusCode: StatusCodes.Status500InternalServerError),
         };
     }

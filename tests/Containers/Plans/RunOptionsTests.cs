@@ -38,8 +38,8 @@ public sealed class RunOptionsTests
     [Theory]
     [InlineData("--memory=1g", "resources")]
     [InlineData("-m", "resources")]
-    [InlineData("--rm", "end was told")]
-    [InlineData("--name=x", "end was told")]
+    [InlineData("--rm", "the agent manages the container")]
+    [InlineData("--name=x", "the agent manages the container")]
     [InlineData("-t", "terminal")]
     [InlineData("-P", "ports")]
     [InlineData("--log-opt=tag", "NAME=VALUE")]
@@ -50,14 +50,14 @@ public sealed class RunOptionsTests
     [InlineData("--init=maybe", "true or false")]
     [InlineData("--volumes=/a", "known are")]
     [InlineData("ubuntu", "begins with -")]
-    [InlineData("-v", "missing")]
+    [InlineData("-v", "needs a value")]
     [InlineData("-v=./relative:/b", "/HOST/PATH")]
     [InlineData("-p=80", "HOST_PORT")]
     [InlineData("-p=0:80", "65535")]
     [InlineData("-e=NAME", "NAME=VALUE")]
     [InlineData("--expose=80/icmp", "udp")]
     [InlineData("--expose=81-80", "lower port first")]
-    [InlineData("--label=mesos.container_id=x", "agent's")]
+    [InlineData("--label=mesos.container_id=x", "reserved")]
     public void What_is_unknown_malformed_or_not_the_frameworks_to_say_is_refused_with_its_reason(string option, string reason)
     {
         var message = Launches.Refusal(Launches.OfTask(Launches.Command("true", option)));

@@ -226,7 +226,7 @@ public abstract partial class ContainerContract : IAsyncLifetime
         await File.WriteAllTextAsync(launch.Directory + "/go", "");
         await process.WaitForExitAsync();
 
-        Assert.Contains("the agent that called has gone", await process.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.Contains("the calling agent has exited", await process.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
         Assert.Empty(await Program.Containers());
         Assert.Empty(TaskProcesses.With(launch.ContainerId.Value));
     }

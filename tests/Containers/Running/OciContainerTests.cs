@@ -40,7 +40,7 @@ public sealed class OciContainerTests : ContainerContract
         await File.WriteAllTextAsync(task.Directory + "/go", "");
 
         Assert.Equal((null, false), ((await wait).Status, (await wait).Killed));
-        Assert.Contains("nobody knows", (await wait).Message, StringComparison.Ordinal);
+        Assert.Contains("the exit status is unknown", (await wait).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,7 +22,8 @@ public sealed class ProgramTests : IDisposable
         var result = await Program("--backend=oci").Call(call, Convert.FromHexString(bytes));
 
         Assert.Equal((1, 0), (result.Code, result.Output.Length));
-        Assert.StartsWith("mesos-external-containerizer: standard input: expected the call's message behind its length, got ", result.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("mesos-external-containerizer: standard input: expected a length-prefixed message, got ",
+            result.Errors, StringComparison.Ordinal);
         Assert.Contains(complaint, result.Errors, StringComparison.Ordinal);
         Assert.Single(result.Errors.TrimEnd().Split('\n'));
     }
@@ -34,7 +35,7 @@ public sealed class ProgramTests : IDisposable
 
         var lines = Encoding.UTF8.GetString(check.Output).Split('\n');
         Assert.Equal(1, check.Code);
-        Assert.Contains($"no  docker: {_folder.Path}/none is not there: no engine runs, or give --docker_socket", lines);
+        Assert.Contains($"no  docker: {_folder.Path}/none does not exist: start Docker, or give --docker_socket", lines);
         Assert.Contains("no  oci: no /no/such/runtime: install runc, or give --runtime", lines);
         Assert.Contains("no  backend: docker, configured, which does not work here", lines);
     }

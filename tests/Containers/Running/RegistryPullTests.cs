@@ -96,7 +96,7 @@ public sealed class RegistryPullTests(TestRegistry registry) : IClassFixture<Tes
         Assert.Equal("whole\n", await Run(image));
     }
 
-    [Theory, InlineData("connection", "EOF|reset|refused"), InlineData("agent", "has gone"), InlineData("process", "pulling")]
+    [Theory, InlineData("connection", "EOF|reset|refused"), InlineData("agent", "has exited"), InlineData("process", "pulling")]
     public async Task A_pull_that_is_cut_off_leaves_nothing_for_a_later_task(string lost, string reason)
     {
         var image = await registry.Push("cut", Says("whole"));

@@ -36,7 +36,7 @@ public sealed class CheckpointFrameTests
         });
 
     [Theory]
-    [InlineData("hello, I am a text file", "no checkpoint")]
+    [InlineData("hello, I am a text file", "not a MesosOrleans checkpoint")]
     [InlineData("MOC\u0003aaaaaaaaaaaaaaaaaaaaaaa", "version 3")]
     public void What_another_program_or_version_wrote_is_named(string content, string reason) => Assert.Contains(
         reason, Assert.IsType<CheckpointReading.Bad>(CheckpointFrame.Read(System.Text.Encoding.Latin1.GetBytes(content))).Reason, StringComparison.Ordinal);

@@ -156,7 +156,7 @@ public sealed partial class CheckpointStoreTests : IDisposable
 
         var error = Assert.Throws<IOException>(() => _store.Write(Slave, [.. Enumerable.Range(0, 11).Select(i => new CheckpointChange.Task(Run, Large($"t{i}")))]));
 
-        Assert.StartsWith($"{Journal} is not as it was written", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{Journal} is damaged", error.Message, StringComparison.Ordinal);
         Assert.True(new FileInfo(Journal).Length > TaskJournalStore.CompactedFrom);
     }
 

@@ -100,7 +100,8 @@ public sealed class CgroupStoreTests : IAsyncDisposable
             SystemCommand.Run("mount", "-t", "cgroup2", "cgroup2", directory);
             var refusal = Assert.Throws<IsolatorException>(() => CgroupSetupService.Open(directory, _name, ["nothing"]));
             Assert.Equal(
-                $"the cgroup {directory} does not have the controller 'nothing' to give on; the kernel must have it, and cgroup.subtree_control of the one above must name it", refusal.Message);
+                $"the cgroup {directory} does not have the controller 'nothing'; "
+                + "enable it in the kernel and in the parent's cgroup.subtree_control", refusal.Message);
         }
         finally
         {

@@ -23,7 +23,7 @@ public sealed class ContainerizerPlanTests
     [InlineData("--containerizers=docker,external " + Path, "both docker and external")]
     [InlineData("--isolation=external", "needs --containerizer_path")]
     [InlineData("--containerizers=external,mesos", "needs --containerizer_path")]
-    [InlineData("--isolation=posix/cpu,external " + Path, "'external' stands alone there")]
+    [InlineData("--isolation=posix/cpu,external " + Path, "combines 'external' with other isolators")]
     [InlineData("--isolation=external --containerizers=external,mesos " + Path, "--isolation=external contradicts --containerizers=external,mesos")]
     public void Flags_that_contradict_each_other_are_refused_by_name(string flags, string reason) =>
         Assert.Contains(reason, Assert.Throws<ContainerizerException>(() => PlanOf(flags)).Message, StringComparison.Ordinal);

@@ -68,7 +68,7 @@ public sealed class IsolationTests
     {
         await using var scene = new ContainerScene("posix/cpu");
         var refusal = await Assert.ThrowsAsync<ContainerizerException>(() => scene.Launch(scene.Spec("") with { Arguments = hasArguments ? ["x"] : null }));
-        Assert.StartsWith("the command says nothing that could run", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("the command is empty", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -211,14 +211,14 @@ public sealed class IsolationTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "becoming another user needs root");
         await using var scene = new ContainerScene("posix/cpu");
         var refusal = await Assert.ThrowsAsync<ContainerizerException>(() => scene.Launch(scene.Spec("true") with { User = "nosuchuser" }));
-        Assert.Contains("'nosuchuser', who does not exist", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("'nosuchuser' does not exist", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void An_agent_that_may_not_become_another_user_says_what_to_do()
     {
         var refusal = Assert.Throws<ContainerizerException>(() => ContainerUserClient.Account("nobody", mayBecomeOthers: false));
-        Assert.StartsWith("it shall run as the user 'nobody', but the agent runs as", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("it must run as the user 'nobody', but the agent runs as", refusal.Message, StringComparison.Ordinal);
         Assert.EndsWith("run the agent as root, or with --switch_user=false", refusal.Message, StringComparison.Ordinal);
         Assert.Null(ContainerUserClient.Account(null, mayBecomeOthers: false));
     }

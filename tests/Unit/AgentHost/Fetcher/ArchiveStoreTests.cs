@@ -75,15 +75,15 @@ public sealed class ArchiveStoreTests : IDisposable
 
     public static TheoryData<string, string> Hostile => new()
     {
-        { "file ../a", "upwards" },
-        { "file a/../../b", "upwards" },
+        { "file ../a", "has '..' in its path" },
+        { "file a/../../b", "has '..' in its path" },
         { "link a -> ..; file a/outside", "leads through 'a'" },
         { "link a -> ..; hard b -> a/outside", "leads through 'a'" },
         { "link a -> b; file a/c", "leads through 'a'" },
         { "link a -> .; link a/b -> x", "leads through 'a'" },
-        { "hard a -> ../outside", "upwards" },
-        { "hard a -> a", "no file of the archive" },
-        { "hard a -> nothing", "no file of the archive" },
+        { "hard a -> ../outside", "has '..' in its path" },
+        { "hard a -> a", "not in the archive" },
+        { "hard a -> nothing", "not in the archive" },
         { "char a", "neither file" },
         { "block a", "neither file" },
         { "link stderr -> ../outside", "output" },
@@ -107,8 +107,8 @@ public sealed class ArchiveStoreTests : IDisposable
     }
 
     [Theory]
-    [InlineData("../a", 0x81A4, "x", "upwards")]
-    [InlineData(".\u0001./a", 0x81A4, "x", "upwards")]
+    [InlineData("../a", 0x81A4, "x", "has '..' in its path")]
+    [InlineData(".\u0001./a", 0x81A4, "x", "has '..' in its path")]
     [InlineData("stdout", 0xA1FF, "../outside", "output")]
     public void A_hostile_zip_is_refused_too(string name, int mode, string content, string why)
     {

@@ -75,7 +75,7 @@ public sealed class FetcherServerTests : FetchScene
         await cancel.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => fetch);
-        Assert.Contains("not wanted any more", Errors, StringComparison.Ordinal);
+        Assert.Contains("the launch was cancelled", Errors, StringComparison.Ordinal);
         Assert.Equal(["stderr", "stdout"], Names());
     }
 

@@ -55,7 +55,7 @@ public sealed class RecoveryPlanTests
     public void After_another_boot_it_is_a_new_slave_whatever_the_files_say()
     {
         var plan = Assert.IsType<RecoveryPlan.Anew>(Plan(State() with { BootId = "other", Errors = ["x: bad"] }));
-        Assert.Contains("anew", plan.Reason, StringComparison.Ordinal);
+        Assert.Contains("rebooted", plan.Reason, StringComparison.Ordinal);
         Assert.Equal(2, plan.Leftovers.Length);
     }
 

@@ -47,11 +47,15 @@ public sealed class ExternalFaultTests
     /// <summary>The container itself runs well; nobody can tell its end any more, so it is ended.</summary>
     [Theory]
     [InlineData("silent", "the containerizer's 'wait' exited with status 0 and wrote no result: wait was called")]
-    [InlineData("garbage", "the containerizer's 'wait' wrote no result that can be read: a frame that claims to hold 1667330644 bytes: at most 8388608 are taken: wait was called")]
-    [InlineData("undecodable", "the containerizer's 'wait' wrote no result that can be read: ")]
-    [InlineData("truncated", "the containerizer's 'wait' wrote no result that can be read: a frame of 100 bytes of which only 3 came: wait was called")]
-    [InlineData("half", "the containerizer's 'wait' wrote no result that can be read: a frame's header has 4 bytes and only 2 came: wait was called")]
-    [InlineData("oversized", "the containerizer's 'wait' wrote no result that can be read: a frame that claims to hold 4294967295 bytes: at most 8388608 are taken: wait was called")]
+    [InlineData("garbage", "the containerizer's 'wait' wrote an invalid result: "
+        + "a frame that claims to hold 1667330644 bytes: at most 8388608 are taken: wait was called")]
+    [InlineData("undecodable", "the containerizer's 'wait' wrote an invalid result: ")]
+    [InlineData("truncated", "the containerizer's 'wait' wrote an invalid result: "
+        + "a frame of 100 bytes of which only 3 came: wait was called")]
+    [InlineData("half", "the containerizer's 'wait' wrote an invalid result: "
+        + "a frame's header has 4 bytes and only 2 came: wait was called")]
+    [InlineData("oversized", "the containerizer's 'wait' wrote an invalid result: "
+        + "a frame that claims to hold 4294967295 bytes: at most 8388608 are taken: wait was called")]
     [InlineData("signal", "the containerizer's 'wait' was terminated with signal Segmentation fault: wait was called")]
     [InlineData("status", "the containerizer's 'wait' exited with status 3: the engine is on fire")]
     [InlineData("held", "the containerizer's 'wait' exited with status 0 and wrote no result, and left a process behind that holds its output: wait was called")]

@@ -194,7 +194,7 @@ public sealed class ExternalProtocolTests
         Assert.False(stuck.IsCompleted);
         await enough.CancelAsync();
         var refusal = await Assert.ThrowsAsync<ContainerizerException>(() => stuck);
-        Assert.StartsWith("the containerizer's 'launch' was given up before it had ended", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("the containerizer's 'launch' was cancelled before it finished", refusal.Message, StringComparison.Ordinal);
         Assert.Empty(scene.Processes());
     }
 

@@ -95,7 +95,8 @@ public sealed class ExternalRecoveryTests
     [InlineData("recover:status", "the containerizer's 'recover' exited with status 3: the engine is on fire")]
     [InlineData("recover:hang", "the containerizer's 'recover' had not ended after 700ms")]
     [InlineData("containers:silent", "the containerizer's 'containers' exited with status 0 and wrote no result: containers was called")]
-    [InlineData("containers:garbage", "the containerizer's 'containers' wrote no result that can be read: a frame that claims to hold 1667330644 bytes: at most 8388608 are taken: containers was called")]
+    [InlineData("containers:garbage", "the containerizer's 'containers' wrote an invalid result: "
+        + "a frame that claims to hold 1667330644 bytes: at most 8388608 are taken: containers was called")]
     public async Task An_agent_whose_program_cannot_recover_does_not_start(string fault, string reason)
     {
         await using var scene = new ExternalScene(fault: fault, timeout: fault == "recover:hang" ? ExternalScene.Short : null);

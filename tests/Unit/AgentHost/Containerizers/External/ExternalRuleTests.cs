@@ -70,7 +70,7 @@ public sealed class ExternalRuleTests
     [InlineData(false, "", 0, false, "Command exited with status 0", 0)]
     [InlineData(false, "gone", 256, false, "Command exited with status 1: gone", 1)]
     [InlineData(false, "gone", null, false, "gone", null)]
-    [InlineData(false, "", null, false, "Container ended, and the containerizer does not say how", null)]
+    [InlineData(false, "", null, false, "Container ended, but the containerizer reported no exit status", null)]
     [InlineData(false, "", 0, true, "Container was destroyed", null)]
     [InlineData(true, "oom", 9, true, "Command terminated with signal Killed: oom", null)]
     public void An_end_is_what_the_program_says_unless_it_was_ours(bool killed, string message, int? status, bool isDestroyed, string told, int? code)
