@@ -39,5 +39,5 @@ internal static class BatchFlags
         : $"expected one FILE of commands, - for standard input, and got {values.Positional.Length}";
 
     private static string? AsksForSomething(FlagValues values) =>
-        WantedBy(values).IsEmpty ? "--cpus and --mem are both 0, and a task that asks for nothing is refused: give one of them more" : null;
+        WantedBy(values).IsEmpty ? "--cpus and --mem are both 0, and a task needs some resources: raise one" : null;
 }

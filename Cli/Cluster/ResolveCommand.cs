@@ -28,7 +28,7 @@ internal static class ResolveCommand
         var masters = values.Positional is [var given] ? given : values.Get(Master);
         if (values.Positional.Length > 1 || masters is null)
         {
-            return ProgramFlags.Refuse(Set.Name, "name one MASTER: HOST:PORT of a silo, or of several with commas between");
+            return ProgramFlags.Refuse(Set.Name, "expected one MASTER: a silo's HOST:PORT, or a comma-separated list");
         }
 
         using var interrupt = new Interrupt();

@@ -58,7 +58,7 @@ internal sealed class Sandboxes : IDisposable
             }
             catch (FileNotFoundException)
             {
-                throw new FileNotFoundException($"there is no {path}; 'mesos ls TASK' lists what there is");
+                throw new FileNotFoundException($"there is no {path}; 'mesos ls TASK' lists the files");
             }
             catch (Exception problem) when (
                 !hasBegun && attempt < Pauses.Length && problem is MasterUnreachableException or IOException { InnerException: HttpRequestException })
@@ -115,6 +115,6 @@ internal sealed class Sandboxes : IDisposable
 
         return _addresses.TryGetValue(slave, out var address)
             ? address
-            : throw new IOException($"slave {slave} is gone from the cluster, and what its tasks wrote with it");
+            : throw new IOException($"agent {slave} has left the cluster, so its sandboxes cannot be read");
     }
 }

@@ -16,7 +16,7 @@ internal sealed class SlaveHttp : IDisposable
     {
         (_passes, _http) = (new SlavePasses(master), master.AgentClient(timeout));
         _agents = new AgentHttpClient(
-            _http, master.Scheme, "there is no such file or directory in the sandbox; 'mesos ls TASK' lists what there is");
+            _http, master.Scheme, "there is no such file or directory in the sandbox; 'mesos ls TASK' lists the files");
     }
 
     /// <summary>What each container of a slave uses.</summary>

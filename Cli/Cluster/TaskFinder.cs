@@ -25,7 +25,7 @@ internal static class TaskFinder
         var (owner, id) = Split(text, framework);
         return OneOrNone(state, text, framework) ?? throw new CliException(
             $"there is no task '{id}'{(owner is null ? "" : $" of a framework '{owner}'")}; "
-            + "'mesos tasks --all' lists those that there are");
+            + "'mesos tasks --all' lists the tasks");
     }
 
     /// <summary>The same, but null if no task matches.</summary>

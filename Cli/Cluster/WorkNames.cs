@@ -1,5 +1,7 @@
+using System.Net;
 using System.Text.RegularExpressions;
-using MesosOrleans.Cli.Listings;
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Transport;
 
 namespace MesosOrleans.Cli.Cluster;
 
@@ -20,19 +22,26 @@ internal static partial class WorkNames
         var isClear = words.All(word => PartialId.IsShortId(word)
             || tasks.Any(one => one.Task.Id == word.Split('/')[^1] || Of(one) == word.TrimStart('/')));
         if (isClear || !state.Frameworks.Any(one => one.Name == Framework)) return state;
+        var lists = await Task.WhenAll(List(master, "services", cancel), List(master, "jobs", cancel));
+        state.WorkNames = [.. lists.SelectMany(list => list).Select(one => one.Id.TrimStart('/'))];
+        return state;
+    }
+
+    /// <summary>Lists the <c>services</c> or the <c>jobs</c>.</summary>
+    public static async Task<IEnumerable<(string Id, string? Cmd)>> List(MasterHttp master, string kind, CancellationToken cancel)
+    {
         try
         {
-            state.WorkNames = [.. (await Task.WhenAll(List("services"), List("jobs"))).SelectMany(names => names)];
+            var answer = await master.Get($"v2/{kind}", cancel);
+            return kind == "jobs"
+                ? answer.Read<JobList>().Jobs.Select(job => (job.Id, job.Cmd))
+                : answer.Read<ServiceList>().Services.Select(service => (service.Id, service.Cmd));
         }
-        catch (CliException)
+        catch (SiloException e) when (e.Status is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
         {
-            // The ACLs keep this principal from /v2, so it has no services that it could mean.
+            // This caller can see no such work. After any other failure, a name could wrongly match a part of another task's ID.
+            return [];
         }
-
-        return state;
-
-        async Task<IEnumerable<string>> List(string kind) =>
-            Cells.Items(await master.Json($"v2/{kind}", cancel), kind).Select(one => Cells.Of(one, "id").TrimStart('/'));
     }
 
     [GeneratedRegex(@"^.+(?=\.(instance-[0-9a-f-]{36}\._app|run-\d+-\d+\._job)\.\d+$)")]

@@ -1,6 +1,5 @@
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
-using MesosOrleans.Cli.Listings;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
@@ -47,10 +46,10 @@ internal static class CompletionCommand
             : [];
         var proposed = CompletionWords.CollectionFor(words, CommandTable.All) is { } collection
             ? await Ask(words, async (master, cancel) =>
-                from item in Cells.Items(await master.Json($"v2/{collection}", cancel), collection)
-                let name = words[^1].StartsWith('/') ? Cells.Of(item, "id") : Cells.Of(item, "id").TrimStart('/')
+                from item in await WorkNames.List(master, collection, cancel)
+                let name = words[^1].StartsWith('/') ? item.Id : item.Id.TrimStart('/')
                 where name.StartsWith(words[^1], StringComparison.Ordinal)
-                select new CompletionWord(name, Cells.Of(item, "cmd")))
+                select new CompletionWord(name, item.Cmd ?? "-"))
             : CompletionWords.Of(words, CommandTable.All, tasks);
         foreach (var word in proposed.Where(word => !word.Text.Any(TerminalText.IsControl)))
         {

@@ -32,7 +32,7 @@ internal static class DescribeCommand
         };
 
         using var interrupt = new Interrupt();
-        using var client = new OperatorClient(values);
+        using var client = new MasterHttp(values);
         var reader = new DescriptionReader(client, name, interrupt.Token);
         var found = kind switch
         {

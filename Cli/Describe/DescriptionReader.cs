@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Services;
@@ -15,11 +16,10 @@ namespace MesosOrleans.Cli.Describe;
 internal sealed record Description(string Kind, JsonElement Subject, string Text, JsonElement? Explanation);
 
 /// <summary>Finds what a name means, and reads its description. Each method returns null if nothing of its kind has the name.</summary>
-internal sealed class DescriptionReader(OperatorClient client, string name, CancellationToken cancel)
+internal sealed class DescriptionReader(MasterHttp master, string name, CancellationToken cancel)
 {
     private const int MaxNamed = 5;
 
-    private readonly MasterHttp _master = client.Master;
     private readonly DateTimeOffset _now = TimeProvider.System.GetUtcNow();
     private JsonElement? _state;
 
@@ -32,28 +32,28 @@ internal sealed class DescriptionReader(OperatorClient client, string name, Canc
 
     public async Task<Description?> OfService()
     {
-        if (await WaitQuery.ForService(name).Ask(_master, cancel) is not { } why) return null;
-        var service = await _master.Json($"v2/services/{name.Trim('/')}", cancel);
-        return new("service", service, ServiceText.Status(service), why);
+        if (await WaitQuery.ForService(name).Ask(master, cancel) is not { } why) return null;
+        var service = await master.Get($"v2/services/{name.Trim('/')}", cancel);
+        return new("service", service.Json(), ServiceText.Status(service.Read<ServiceAnswer>()), why);
     }
 
     public async Task<Description?> OfJob()
     {
-        if (await WaitQuery.ForJob(name).Ask(_master, cancel) is not { } why) return null;
-        var job = await _master.Json($"v2/jobs/{name}", cancel);
-        return new("job", job, JobText.Status(job), why);
+        if (await WaitQuery.ForJob(name).Ask(master, cancel) is not { } why) return null;
+        var job = await master.Get($"v2/jobs/{name}", cancel);
+        return new("job", job.Json(), JobText.Status(job.Read<JobAnswer>()), why);
     }
 
     public async Task<Description?> OfAgent(bool exactly)
     {
-        List<JsonElement> all = [.. await SlaveStates.Read(_master, Cells.Items(await State(), "slaves"), cancel)];
+        List<JsonElement> all = [.. await SlaveStates.Read(master, Cells.Items(await State(), "slaves"), cancel)];
         var whole = all.FindAll(one => IdOf(one) == name || name.Equals(Cells.Of(one, "hostname"), StringComparison.OrdinalIgnoreCase));
         switch (whole.Count > 0 || exactly ? whole : PartialId.Matches(all, IdOf, name))
         {
             case []:
                 return null;
             case [var agent]:
-                var why = await WaitQuery.ForAgent(IdOf(agent)).Ask(_master, cancel);
+                var why = await WaitQuery.ForAgent(IdOf(agent)).Ask(master, cancel);
                 return new("agent", agent, DescriptionText.OfAgent(await State(), agent, _now), why);
             case var several:
                 var ids = string.Join(", ", several.Take(MaxNamed).Select(IdOf));
@@ -69,7 +69,7 @@ internal sealed class DescriptionReader(OperatorClient client, string name, Canc
             .First(one => IdOf(one) == found.Task.Id && Cells.Of(one, "framework_id") == found.Framework.Id);
 
         // Only the operator API has the messages and reasons of status updates.
-        var answer = JsonElement.Parse(await client.Send(HttpMethod.Post, "api/v1", """{"type":"GET_TASKS"}"""u8.ToArray(), cancel));
+        var answer = (await master.Call("""{"type":"GET_TASKS"}"""u8.ToArray(), cancel)).Json();
         var detailed = answer.GetProperty("get_tasks").EnumerateObject().OrderBy(list => list.Name != "completed_tasks")
             .SelectMany(list => list.Value.EnumerateArray())
             .LastOrDefault(one => ValueOf(one, "task_id") == found.Task.Id && ValueOf(one, "framework_id") == found.Framework.Id);
@@ -106,5 +106,5 @@ internal sealed class DescriptionReader(OperatorClient client, string name, Canc
 
     private static string ValueOf(JsonElement row, string id) => Cells.Of(row.GetProperty(id), "value");
 
-    private async Task<JsonElement> State() => _state ??= await _master.Json(TaskTable.Document, cancel);
+    private async Task<JsonElement> State() => _state ??= await master.Json(TaskTable.Document, cancel);
 }

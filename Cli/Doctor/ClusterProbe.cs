@@ -92,7 +92,7 @@ internal static class ClusterProbe
         catch (Exception problem) when (problem is ArgumentException or FormatException or InvalidCastException)
         {
             // What was not understood may be a part of a password.
-            return DoctorRules.Refusal(address, "its connection string has a word that Npgsql does not know, or a value that it does not take", null);
+            return DoctorRules.Refusal(address, "its connection string has an unknown keyword or an invalid value", null);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -21,7 +21,7 @@ internal static class DoctorRules
         (true, _) => new Finding($"port of the {name}", Verdict.Good, $"{port} is free"),
         (_, not null) when health == name => new Finding($"port of the {name}", Verdict.Good, $"{port}: the {name} answers"),
         _ => new Finding($"port of the {name}", Verdict.Bad, $"{port} is taken{(health is null ? " by another program" : $" by the {health}")}",
-            $"end what listens there ('ss -ltnp sport = :{port}' names it), or choose another with --{(name == "agent" ? "agent_port" : "port")}"),
+            $"stop that program (see 'ss -ltnp sport = :{port}'), or change --{(name == "agent" ? "agent_port" : "port")}"),
     };
 
     /// <summary>The cgroups of this machine.</summary>
@@ -34,7 +34,7 @@ internal static class DoctorRules
         if (version == 0)
         {
             return new Finding(check, Verdict.Warning, "none are mounted at /sys/fs/cgroup",
-                "without them tasks are not limited: --isolation=posix/cpu,posix/mem works, cgroups/cpu and cgroups/mem do not; mount them for those");
+                "mount cgroups to limit tasks; without them, only --isolation=posix/cpu,posix/mem works");
         }
 
         var needed = version == 1 ? new[] { "cpu", "cpuacct", "memory", "freezer" } : ["cpu", "memory"];
@@ -45,7 +45,7 @@ internal static class DoctorRules
                     : "write +cpu +memory to cgroup.subtree_control of the root for --isolation=cgroups/cpu,cgroups/mem")
             : isWritable
                 ? new Finding(check, Verdict.Good, $"version {version} with {string.Join(", ", needed)}")
-                : new Finding(check, Verdict.Warning, $"version {version}, but this user cannot make any",
+                : new Finding(check, Verdict.Warning, $"version {version}, but this user cannot create cgroups",
                     "run the agent as root for --isolation=cgroups/cpu,cgroups/mem");
     }
 
@@ -56,17 +56,17 @@ internal static class DoctorRules
     {
         (not null, _) => new Finding("containers", Verdict.Good, $"Docker {docker} answers"),
         (null, > 0) => new Finding("containers", Verdict.Good, $"no Docker engine answers; {string.Join(", ", runtimes)} can run OCI images"),
-        _ => new Finding("containers", Verdict.Warning, "neither does a Docker engine answer, nor is runc or crun in the PATH",
-            "tasks with an image cannot run; install docker.io or runc for them ('mesos-external-containerizer check' tells more)"),
+        _ => new Finding("containers", Verdict.Warning, "no Docker engine answers, and the PATH has no runc or crun",
+            "tasks with an image cannot run; install docker.io or runc, then run 'mesos-external-containerizer check'"),
     };
 
     /// <summary>A database.</summary>
     /// <param name="address">Where; without the password.</param>
     /// <param name="problem">Why it cannot be reached; null: the login was taken.</param>
     public static Finding Database(string address, string? problem) => problem is null
-        ? new Finding("database", Verdict.Good, $"{address} takes the login")
+        ? new Finding("database", Verdict.Good, $"{address} accepts the login")
         : new Finding("database", Verdict.Bad, $"{address} cannot be reached: {problem}",
-            "see that PostgreSQL runs there, listens on this address (listen_addresses), and that no firewall is between");
+            "check that PostgreSQL runs and listens on this address (listen_addresses), and check the firewall");
 
     /// <summary>A database that is reached and lets nobody in.</summary>
     /// <param name="address">Where; without the password.</param>
@@ -76,26 +76,26 @@ internal static class DoctorRules
         new("database", Verdict.Bad, $"{address} refuses the login: {reason}", sqlState switch
         {
             "3D000" => "create the database, or name another",
-            "28P01" or "28000" or null => "see user and password of the connection string, and pg_hba.conf of the server",
-            _ => "the log of the server tells more",
+            "28P01" or "28000" or null => "check the connection string's user and password, and the server's pg_hba.conf",
+            _ => "read the server's log",
         });
 
     /// <summary>Whether the clock is kept right.</summary>
     /// <param name="isSynchronized">As the kernel says; null: unknown.</param>
     public static Finding Clock(bool? isSynchronized) => isSynchronized switch
     {
-        true => new Finding("clock", Verdict.Good, "it is kept right (NTP)"),
-        false => new Finding("clock", Verdict.Warning, "nobody keeps it right", "switch NTP on: timedatectl set-ntp true, or install chrony"),
-        null => new Finding("clock", Verdict.Good, "whether it is kept right is not known here"),
+        true => new Finding("clock", Verdict.Good, "synchronized by NTP"),
+        false => new Finding("clock", Verdict.Warning, "not synchronized", "switch NTP on: timedatectl set-ntp true, or install chrony"),
+        null => new Finding("clock", Verdict.Good, "the synchronization status is unknown"),
     };
 
     /// <summary>How far this clock is from that of another machine, of which whole seconds are known.</summary>
     /// <param name="who">The other.</param>
     /// <param name="skew">Its time less ours.</param>
     public static Finding Skew(string who, TimeSpan skew) => skew.Duration() <= SkewMax
-        ? new Finding("clock skew", Verdict.Good, $"{who} has the same time, as far as can be seen")
+        ? new Finding("clock skew", Verdict.Good, $"{who} has no measurable skew")
         : new Finding("clock skew", Verdict.Bad, string.Create(CultureInfo.InvariantCulture, $"the clock of {who} is {skew.TotalSeconds:+0;-0} s from this one"),
-            "keep both right with NTP: time-outs are taken by each machine's own clock, and logs cannot be compared");
+            "synchronize both clocks with NTP, because skew affects timeouts and the order of logs");
 
     /// <summary>A master that answers and cannot serve.</summary>
     public static Finding NotReady(string who, string reasons) => new(
@@ -104,7 +104,8 @@ internal static class DoctorRules
 
     /// <summary>A master that cannot be asked.</summary>
     public static Finding Unreachable(string who, string problem) =>
-        new("master", Verdict.Bad, $"{who} does not answer: {problem}", "see that the silo runs there, with an --ip that others reach, and that no firewall is between");
+        new("master", Verdict.Bad, $"{who} does not answer: {problem}",
+            "check that the silo runs with an --ip that this machine can reach, and check the firewall");
 
     /// <summary>The room where a program writes.</summary>
     /// <param name="directory">Where.</param>
@@ -114,7 +115,8 @@ internal static class DoctorRules
     public static Finding Disk(string directory, long free, long total, bool isWritable)
     {
         var says = string.Create(CultureInfo.InvariantCulture, $"{directory}: {free / (double)Gigabyte:0.#} GB free of {total / (double)Gigabyte:0.#} GB");
-        return !isWritable ? new Finding("disk", Verdict.Bad, $"{directory} cannot be written by this user", "give it to the user of the program, or choose another --work_dir")
+        return !isWritable ? new Finding("disk", Verdict.Bad, $"{directory} cannot be written by this user",
+                "change its owner, or choose another --work_dir")
             : free < Gigabyte / 10 ? new Finding("disk", Verdict.Bad, says, "make room, or choose another --work_dir")
             : free < Gigabyte || free * 20 < total ? new Finding("disk", Verdict.Warning, says, "make room: sandboxes are deleted sooner on a full disk (--gc_disk_headroom)")
             : new Finding("disk", Verdict.Good, says);
@@ -138,14 +140,16 @@ internal static class DoctorRules
     /// <summary>A program of the product.</summary>
     public static Finding Program(string name, string? problem) => problem is null
         ? new Finding("programs", Verdict.Good, $"{name} is there")
-        : new Finding("programs", Verdict.Bad, $"{name}: {problem}", "install the product anew, or build it");
+        : new Finding("programs", Verdict.Bad, $"{name}: {problem}", "reinstall or rebuild MesosOrleans");
 
     /// <summary>Whether others find this machine by its name.</summary>
     /// <param name="hostname">The name.</param>
     /// <param name="addresses">Where it leads to; null: nowhere.</param>
     /// <param name="isMisleading">Whether all of them are loopback, though others shall come.</param>
     public static Finding Name(string hostname, string? addresses, bool isMisleading) =>
-        addresses is null ? new Finding("host name", Verdict.Warning, $"{hostname} leads nowhere", "add it to DNS or /etc/hosts, or give --hostname a name that others know")
-        : isMisleading ? new Finding("host name", Verdict.Warning, $"{hostname} leads to {addresses}", "others are told this name: give --hostname one that leads here from them")
+        addresses is null ? new Finding("host name", Verdict.Warning, $"{hostname} does not resolve",
+                "add it to DNS or /etc/hosts, or set --hostname to a name that resolves")
+        : isMisleading ? new Finding("host name", Verdict.Warning, $"{hostname} resolves to {addresses}",
+                "set --hostname to a name by which other machines reach this one")
         : new Finding("host name", Verdict.Good, $"{hostname} leads to {addresses}");
 }

@@ -22,7 +22,7 @@ internal static class DoctorText
         }
 
         var (bad, warnings) = (findings.Count(finding => finding.Verdict == Verdict.Bad), findings.Count(finding => finding.Verdict == Verdict.Warning));
-        return text.Append(CultureInfo.InvariantCulture, $"{findings.Count} checks: {bad} bad, {warnings} to think about\n").ToString();
+        return text.Append(CultureInfo.InvariantCulture, $"{findings.Count} checks: {bad} bad, {warnings} with warnings\n").ToString();
     }
 
     private static string Word(Verdict verdict) => verdict switch

@@ -2,7 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Processes;
+using MesosOrleans.Cli.Transport;
 
 namespace MesosOrleans.Cli.Doctor;
 
@@ -131,8 +133,7 @@ internal static class MachineProbe
             try
             {
                 using var answer = await http.GetAsync(new Uri($"http://{host}:{port}/{path}"), cancel);
-                if (answer.IsSuccessStatusCode
-                    || (await answer.Content.ReadAsStringAsync(cancel)).StartsWith("the silo is starting", StringComparison.Ordinal))
+                if (answer.IsSuccessStatusCode || (await SiloAnswer.Of(answer, cancel)).Refusal == ApiHeaders.Starting)
                 {
                     return name;
                 }

@@ -78,7 +78,7 @@ internal sealed class LocalCluster(LocalPlan plan, bool isVerbose) : IAsyncDispo
         }
         catch (TimeoutException)
         {
-            throw new CliException($"{child.Name} is not ready after {StartLimit.TotalMinutes} minutes; --verbose shows what it does");
+            throw new CliException($"{child.Name} is not ready after {StartLimit.TotalMinutes} minutes; --verbose shows its log");
         }
 
         if (!line.IsCompleted)

@@ -5,7 +5,7 @@ namespace MesosOrleans.Cli.Machines;
 /// <summary>The flags that a drain and a roll share.</summary>
 internal static class DrainOptions
 {
-    public static readonly Flag<string?> Reason = Flag.Text("reason", "Why, for the machines' history.").FromCommandLineOnly();
+    public static readonly Flag<string?> Reason = Flag.Text("reason", "Reason to record in the machines' history.").FromCommandLineOnly();
 
     public static readonly Flag<TimeSpan?> Deadline =
         Duration("deadline", "Time after which a drain that still waits fails. Defaults to the silos' --drain_timeout.");

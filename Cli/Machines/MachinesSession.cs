@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.Cli.Cluster;
-using MesosOrleans.Connection;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Flags;
 using MesosOrleans.Machines;
 using MesosOrleans.Terminal;
@@ -10,16 +10,13 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Cli.Machines;
 
 /// <summary>One run of a command about machines: its flags, its requests to <c>/machines</c> and its output.</summary>
-internal sealed class MachinesSession(FlagValues values, OperatorClient client, CancellationToken cancel)
+internal sealed class MachinesSession(FlagValues values, MasterHttp client, CancellationToken cancel)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A command that waits outlasts a failover, but a script must not hang on a cluster that is gone.</summary>
-    private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(10);
-
     public FlagValues Values => values;
 
-    public OperatorClient Client => client;
+    public MasterHttp Client => client;
 
     public CancellationToken Cancel => cancel;
 
@@ -39,7 +36,7 @@ internal sealed class MachinesSession(FlagValues values, OperatorClient client, 
         }
 
         using var interrupt = new Interrupt();
-        using var client = new OperatorClient(values);
+        using var client = new MasterHttp(values);
         try
         {
             await command(new MachinesSession(values, client, interrupt.Token));
@@ -47,7 +44,7 @@ internal sealed class MachinesSession(FlagValues values, OperatorClient client, 
         }
         catch (Exception e) when (e is JsonException or MessageException)
         {
-            throw new CliException($"the answer is not a silo's ({e.Message}); check --master");
+            throw new CliException($"the master sent an unexpected response ({e.Message}); check that --master names a silo");
         }
     }
 
@@ -84,26 +81,13 @@ internal sealed class MachinesSession(FlagValues values, OperatorClient client, 
 
     private async Task<MachinesView> Poll()
     {
-        var began = TimeProvider.System.GetTimestamp();
-        for (var isFirst = true; ; isFirst = false)
-        {
-            await Task.Delay(PollInterval, cancel);
-            try
-            {
-                return await Read(brief: true);
-            }
-            catch (Exception e) when (e is MasterUnreachableException or CliException { IsTransient: true }
-                && TimeProvider.System.GetElapsedTime(began) < OutageTimeout)
-            {
-                if (isFirst)
-                {
-                    Report("the masters do not answer; waiting for them");
-                }
-            }
-        }
+        await Task.Delay(PollInterval, cancel);
+        return ViewOf(await client.Transport.Poll("master/machines?brief=true", cancel));
     }
 
     private async Task<MachinesView> Send(HttpMethod method, string route, byte[]? body) =>
-        JsonSerializer.Deserialize(await client.Send(method, "master/machines" + route, body, cancel), MachinesJson.Wire.MachinesView)
-            is { Machines.IsDefault: false, Rolls.IsDefault: false } view ? view : throw new JsonException("it lists no machines");
+        ViewOf(await client.Transport.Send(new(method, "master/machines" + route, body), cancel));
+
+    private static MachinesView ViewOf(SiloAnswer answer) => answer.Read(MachinesJson.Wire.MachinesView)
+        is { Machines.IsDefault: false, Rolls.IsDefault: false } view ? view : throw answer.Unexpected("no list of machines");
 }

@@ -20,7 +20,7 @@ internal static class RollCommands
         "What the action must cause before a machine counts as back.", "none", "restart", "reboot").FromCommandLineOnly();
 
     private static readonly Flag<int?> Parallel = Flag.OptionalValue("parallel", FlagKinds.Integer(1, int.MaxValue, 2),
-        "The most machines at once. The budget always applies.").FromCommandLineOnly();
+        "Maximum number of machines at once. The budget always applies.").FromCommandLineOnly();
 
     private static readonly Flag<TimeSpan?> Probation = DrainOptions.Duration(
         "probation", "Time that a machine must stay healthy after the action. Defaults to the silos' --machine_probation.");

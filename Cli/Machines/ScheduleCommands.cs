@@ -35,7 +35,7 @@ internal static class ScheduleCommands
     public static async Task Add(MachinesSession session)
     {
         var names = session.Named;
-        var agents = await session.Client.Master.Json("master/slaves", session.Cancel);
+        var agents = await session.Client.Json("master/slaves", session.Cancel);
         var known = Cells.Items(agents, "slaves").SelectMany(agent => new[] { Cells.Of(agent, "hostname"), IpOf(Cells.Of(agent, "pid")) });
         var time = Unavailability.Of(session.Values.Get(Start) ?? TimeProvider.System.GetUtcNow(), session.Values.Get(Duration));
         await Edit(session, schedule => ScheduleEdits.Add(schedule, names, time));
@@ -57,8 +57,8 @@ internal static class ScheduleCommands
     /// <summary>Prints the schedule and its status, after what the caller has to say in text or JSON.</summary>
     public static async Task Show(MachinesSession session, string text, JsonObject json)
     {
-        var schedule = await session.Client.Send(HttpMethod.Get, Path, null, session.Cancel);
-        var status = await session.Client.Send(HttpMethod.Get, "master/maintenance/status", null, session.Cancel);
+        var schedule = (await session.Client.Get(Path, session.Cancel)).Body;
+        var status = (await session.Client.Get("master/maintenance/status", session.Cancel)).Body;
         (json["schedule"], json["status"]) = (JsonNode.Parse(schedule), JsonNode.Parse(status));
         session.Print(
             () => text + MachinesText.Schedule(Decode(schedule), MaintenanceStatusCodec.Instance.FromJson(status, Dialect.V1)),
@@ -76,15 +76,16 @@ internal static class ScheduleCommands
     {
         var (schedule, revision) = await Read(session);
         var body = MaintenanceScheduleCodec.Instance.ToJson(edit(schedule), Dialect.V1);
-        await session.Client.Exchange(HttpMethod.Post, Path, body, revision, session.Cancel);
+        await session.Client.Transport.Send(new(HttpMethod.Post, Path, body) { Headers = [("If-Match", $"{revision}")] }, session.Cancel);
         await Show(session, "", []);
     }
 
     // A reader whom the ACLs refuse gets an empty schedule without a revision. Writing that back would erase the real one.
     private static async Task<(MaintenanceSchedule Schedule, EntityTagHeaderValue Revision)> Read(MachinesSession session)
     {
-        var (body, headers) = await session.Client.Exchange(HttpMethod.Get, Path, null, null, session.Cancel);
-        return (Decode(body), headers.ETag ?? throw new CliException("the silo's --acls deny get_maintenance_schedules to this caller"));
+        var answer = await session.Client.Get(Path, session.Cancel);
+        return (Decode(answer.Body),
+            answer.Headers.ETag ?? throw new CliException("the silo's --acls deny get_maintenance_schedules to this caller"));
     }
 
     private static MaintenanceSchedule Decode(byte[] json) => MaintenanceScheduleCodec.Instance.FromJson(json, Dialect.V1);

@@ -73,7 +73,7 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     /// <summary>What to say of a child that ended without being asked to.</summary>
     public string Obituary() => string.Join('\n',
-        [$"{Name} has ended by itself with code {_process.ExitCode}; its last lines:", .. _tail.Lines().Select(text => "  " + text)]);
+        [$"{Name} exited unexpectedly with code {_process.ExitCode}; its last lines:", .. _tail.Lines().Select(text => "  " + text)]);
 
     /// <summary>Asks it to end, and kills it if it does not within the time.</summary>
     public async Task End(TimeSpan grace)

@@ -45,7 +45,7 @@ internal static class QuotaCommand
         }
 
         using var interrupt = new Interrupt();
-        using var client = new OperatorClient(values);
+        using var client = new MasterHttp(values);
         var (verb, role) = (values.Positional.FirstOrDefault(), values.Positional.ElementAtOrDefault(1));
         var isJson = values.Get(ClusterFlags.Json);
         if (verb == "remove")
@@ -75,7 +75,7 @@ internal static class QuotaCommand
         _ => $"expected {Set.Positional}",
     };
 
-    private static async Task Update(OperatorClient client, string role, FlagValues values, CancellationToken cancel)
+    private static async Task Update(MasterHttp client, string role, FlagValues values, CancellationToken cancel)
     {
         var status = (await client.Call(new MasterCall { Type = MasterCallType.GetQuota }, cancel)).GetQuota?.Status;
         var config = status?.Configs.FirstOrDefault(one => one.Role == role) ?? new(role);
@@ -92,9 +92,9 @@ internal static class QuotaCommand
         await client.Call(new MasterCall { Type = MasterCallType.UpdateQuota, UpdateQuota = update }, cancel);
     }
 
-    private static async Task<JsonElement[]> Read(OperatorClient client, string? role, CancellationToken cancel) =>
+    private static async Task<JsonElement[]> Read(MasterHttp client, string? role, CancellationToken cancel) =>
     [
-        .. from row in Cells.Items(await client.Master.Json("master/roles", cancel), "roles")
+        .. from row in Cells.Items(await client.Json("master/roles", cancel), "roles")
            let quota = row.TryGetProperty("quota", out var found)
                ? found
                : throw new CliException("the master does not report quota: it is still recovering, or runs version 0.1.0")

@@ -13,14 +13,14 @@ namespace MesosOrleans.Cli.Reservations;
 /// <summary>Reads and changes the reservations and volumes of a cluster.</summary>
 internal sealed class ReservationClient(FlagValues values, CancellationToken cancel) : IDisposable
 {
-    private readonly OperatorClient _operator = new(values);
+    private readonly MasterHttp _master = new(values);
 
     public static JsonNode ToJson(Resource entry) =>
         JsonNode.Parse(ResourceMessageCodec.Instance.ToJson(ResourceMessage.Of(entry, ResourceFormat.Stack), Dialect.V1))!;
 
     public static JsonArray ToJson(Resources resources) => new([.. resources.List.Select(ToJson)]);
 
-    public Task<string?> Principal() => _operator.Principal(cancel);
+    public Task<string?> Principal() => _master.Transport.Principal(cancel);
 
     /// <summary>The one agent that a hostname, or a full or partial ID, names.</summary>
     public async Task<(string Id, Resources Total)> FindAgent(string text)
@@ -41,7 +41,7 @@ internal sealed class ReservationClient(FlagValues values, CancellationToken can
     {
         var agents = values.Get(ReservationFlags.Agent) is { } text ? (await FindAgents(text)).Select(one => Cells.Of(one, "id")) : null;
         var role = values.Get(ReservationFlags.Role);
-        var answer = await _operator.Master.Json("master/reservations", cancel);
+        var answer = await _master.Json("master/reservations", cancel);
         if (agents is null && Cells.Items(answer, "absent_hostnames").ToList() is [var first, ..] absent)
         {
             await Console.Error.WriteLineAsync(TerminalText.Escape("The list leaves out agents that are not connected: "
@@ -58,7 +58,7 @@ internal sealed class ReservationClient(FlagValues values, CancellationToken can
     {
         fields["agent_id"] = new JsonObject { ["value"] = agent };
         var call = new JsonObject { ["type"] = type.ToUpperInvariant(), [type] = fields };
-        return _operator.Send(HttpMethod.Post, "api/v1", Encoding.UTF8.GetBytes(call.ToJsonString()), cancel);
+        return _master.Call(Encoding.UTF8.GetBytes(call.ToJsonString()), cancel);
     }
 
     /// <summary>Prints the result of a change.</summary>
@@ -66,13 +66,13 @@ internal sealed class ReservationClient(FlagValues values, CancellationToken can
         ? new JsonObject { ["agent_id"] = agent, ["resources"] = ToJson(resources) }.ToJsonString()
         : TerminalText.Escape($"{done} on agent {agent}"));
 
-    public void Dispose() => _operator.Dispose();
+    public void Dispose() => _master.Dispose();
 
     private static Resource Read(JsonElement entry) => ResourceMessageCodec.Instance.FromJson(entry, Dialect.V1).ToResource();
 
     private async Task<IReadOnlyList<JsonElement>> FindAgents(string text)
     {
-        var all = Cells.Items(await _operator.Master.Json("master/slaves", cancel), "slaves").ToList();
+        var all = Cells.Items(await _master.Json("master/slaves", cancel), "slaves").ToList();
         var named = all.FindAll(agent => Cells.Of(agent, "hostname").Equals(text, StringComparison.OrdinalIgnoreCase));
         var found = named.Count > 0 || text.Length == 0 ? named : PartialId.Matches(all, agent => Cells.Of(agent, "id"), text);
         return found.Count > 0 ? found : throw new CliException($"no agent has the hostname or ID '{text}'; 'mesos slaves' lists them");

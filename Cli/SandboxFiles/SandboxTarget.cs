@@ -49,7 +49,7 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
         var found = TaskFinder.One(state, task, framework);
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
             found.Task.State == "TASK_UNREACHABLE" ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
-            : $"slave {found.Task.SlaveId} is gone from the cluster, and what its tasks wrote with it");
+            : $"agent {found.Task.SlaveId} has left the cluster, so its sandboxes cannot be read");
         var path = Sandboxes.PathOf(new SlaveId(slave.Id), new FrameworkId(found.Framework.Id), new TaskId(found.ExecutorId), file.TrimStart('/'));
         return new SandboxTarget(found, slave.Id, StateTables.AddressOf(slave.Pid), path.TrimEnd('/'));
     }

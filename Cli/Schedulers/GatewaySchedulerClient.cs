@@ -7,7 +7,7 @@ using MesosOrleans.Scheduling;
 
 namespace MesosOrleans.Cli.Schedulers;
 
-/// <summary>A framework on the SDK, for tasks with <see cref="CommandInfo.Container"/>, which the HTTP API cannot carry.</summary>
+/// <summary>A framework on the SDK, for tasks with <see cref="CommandInfo.Container"/> on silos of version 0.1.0.</summary>
 internal sealed class GatewaySchedulerClient(MesosScheduler scheduler) : ISchedulerClient
 {
     public FrameworkId FrameworkId => scheduler.FrameworkId;

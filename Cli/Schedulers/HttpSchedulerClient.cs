@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Threading.Channels;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
@@ -21,7 +23,6 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
     public static readonly TimeSpan SubscribeTimeout = TimeSpan.FromSeconds(30);
 
     private const int MaxParallelCalls = 16;
-    private const string FailedOver = "Framework failed over";
 
     /// <summary>Without a failover timeout, a broken connection would kill the tasks. An SDK client may be silent for as long.</summary>
     private static readonly TimeSpan FailoverTimeout = FrameworkPings.Interval * FrameworkPings.MissesMax;
@@ -49,7 +50,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
 
     private HttpSchedulerClient(MasterHttp master, FrameworkInfo framework)
     {
-        (_api, _silos) = (new SchedulerApi(master.Tls, master.Credential, TimeProvider.System), master.NewDirectory());
+        (_api, _silos) = (new SchedulerApi(master.Transport, TimeProvider.System), master.Transport.NewDirectory());
         _framework = framework with
         {
             User = framework.User.Length > 0 ? framework.User : Environment.UserName,
@@ -114,7 +115,6 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
         await _closing.CancelAsync();
         await _running;
         _silos.Dispose();
-        _api.Dispose();
         _closing.Dispose();
     }
 
@@ -122,7 +122,8 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
     private static SchedulerCallMessage Heartbeat => new() { Type = SchedulerCallType.Request, Request = new() };
 
     private static bool IsTransient(Exception e) =>
-        e is HttpRequestException or IOException or OperationCanceledException or MasterUnreachableException or MessageException;
+        e is HttpRequestException or IOException or OperationCanceledException or MasterUnreachableException or MessageException
+            or SiloException { Status: not HttpStatusCode.Unauthorized };
 
     private static Offer OfferOf(OfferMessage offer) => new()
     {
@@ -156,7 +157,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
             try
             {
                 await _silos.Fetch(_closing.Token);
-                if (_framework.Id is null) await _api.CheckCredential(_silos.Current, _closing.Token);
+                if (_framework is { Id: null, Principal: not null }) await _api.CheckCredential(_silos.Current, _closing.Token);
                 await RunSession();
             }
             catch (Exception e) when (IsTransient(e))
@@ -185,20 +186,20 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
         var first = await Task.WhenAny([.. loops, session.Abandoned.Task]);
         await ending.CancelAsync();
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _unansweredSubscriptions += session.StreamId.Task.IsCompleted ? 0 : 1;
+        _unansweredSubscriptions += session.Stream.Task.IsCompleted ? 0 : 1;
         await first;
     }
 
     private async Task ReadEvents(Session session, CancellationToken cancel)
     {
-        await foreach (var (streamId, happening) in _api.Subscribe(session.Silo, _framework, cancel))
+        await foreach (var (stream, happening) in _api.Subscribe(session.Silo, _framework, cancel))
         {
             switch (happening)
             {
                 case { Subscribed: { } subscribed }:
                     _framework = _framework with { Id = subscribed.FrameworkId };
                     lock (_gate) _tasks.CallsAfterSubscription().ForEach(Queue);
-                    session.StreamId.TrySetResult(streamId);
+                    session.Stream.TrySetResult(stream);
                     if (_subscribed.TrySetResult()) _silos.Watch(SilosChanged);
                     break;
                 case { Offers: { } made }:
@@ -207,7 +208,8 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
                 case { Update: { } update }:
                     Receive(update.Status);
                     break;
-                case { Error.Message: FailedOver } when _unansweredSubscriptions > 0:
+                case { Error: not null } when _unansweredSubscriptions > 0 && session.Stream.Task.IsCompleted:
+                    // If the error has another cause, the masters refuse the next subscription too.
                     _unansweredSubscriptions--;
                     return;
                 case { Error: { } error }:
@@ -225,7 +227,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
 
     private async Task SendCalls(Session session, CancellationToken cancel)
     {
-        await session.StreamId.Task.WaitAsync(cancel);
+        await session.Stream.Task.WaitAsync(cancel);
         while (await _calls.Reader.WaitToReadAsync(cancel))
         {
             var calls = new List<SchedulerCallMessage>();
@@ -236,7 +238,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
 
     private async Task SendAcknowledgements(Session session, CancellationToken cancel)
     {
-        await session.StreamId.Task.WaitAsync(cancel);
+        await session.Stream.Task.WaitAsync(cancel);
         while (true)
         {
             await Task.Delay(AcknowledgeInterval, cancel);
@@ -248,7 +250,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
 
     private async Task SendHeartbeats(Session session, CancellationToken cancel)
     {
-        await session.StreamId.Task.WaitAsync(cancel);
+        await session.Stream.Task.WaitAsync(cancel);
         while (true)
         {
             await Task.Delay(FrameworkPings.Interval, cancel);
@@ -259,7 +261,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
 
     private async Task<bool> TryTeardown()
     {
-        if (_session is not { StreamId.Task.IsCompleted: true } session) return false;
+        if (_session is not { Stream.Task.IsCompleted: true } session) return false;
         var sending = Send(session, new() { Type = SchedulerCallType.Teardown }, _closing.Token);
         await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return sending.IsCompletedSuccessfully;
@@ -273,14 +275,13 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
     {
         try
         {
-            await _api.Call(session.Silo, await session.StreamId.Task, call with { FrameworkId = FrameworkId }, cancel);
+            await _api.Call(session.Silo, await session.Stream.Task, call with { FrameworkId = FrameworkId }, cancel);
         }
-        catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.RequestEntityTooLarge)
+        catch (SiloException e) when (e.Status == HttpStatusCode.RequestEntityTooLarge)
         {
             Refuse(call, TooLarge);
         }
-        catch (HttpRequestException e)
-            when (e.StatusCode == HttpStatusCode.BadRequest && e.Message.StartsWith("Failed to ", StringComparison.Ordinal))
+        catch (SiloException e) when (e.Answer is { Status: HttpStatusCode.BadRequest, Refusal: ApiHeaders.InvalidCall })
         {
             // The call is invalid. The API uses the same status for a stream that it does not know.
             Refuse(call, e.Message);
@@ -316,7 +317,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
         public Uri Silo => silo;
 
         /// <summary>Completes when the masters have taken the subscription.</summary>
-        public TaskCompletionSource<string> StreamId { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<Subscription> Stream { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource Abandoned { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

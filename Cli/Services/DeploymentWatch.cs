@@ -1,5 +1,6 @@
-using System.Text.Json;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Cli.Transport;
 
 namespace MesosOrleans.Cli.Services;
 
@@ -11,22 +12,22 @@ internal static class DeploymentWatch
     {
         if (!session.Values.Get(ServiceSession.Wait))
         {
-            session.Print($"deployment {id} has begun\n", $"{{\"deployment\":{await session.Get($"deployments/{id}")}}}");
+            session.Print($"deployment {id} has begun\n", $"{{\"deployment\":{(await session.Get($"deployments/{id}")).Text}}}");
             return;
         }
 
         var (deployment, failure) = await FollowWithRollback(session, id);
-        string[] changed = [.. deployment.Items("affectedApps").Select(app => app.ToString())];
-        List<JsonElement> services = [];
+        var changed = deployment.Read<DeploymentAnswer>().AffectedApps;
+        List<SiloAnswer> services = [];
         foreach (var name in named.Union(changed))
         {
             var found = await session.Find($"services{name}");
 
             // A repeated command changes nothing, which is no success if the first one's deployment failed.
-            if (!changed.Contains(name) && found?.Field("lastDeployment") is { } last
-                && last.Text("state") != "succeeded" && !ServiceText.IsComplete(found.Value))
+            if (!changed.Contains(name) && found?.Read<ServiceAnswer>() is { LastDeployment: { } last } current
+                && last.State != "succeeded" && !ServiceText.IsComplete(current))
             {
-                failure ??= (await FollowWithRollback(session, last.Cell("id"))).Failure;
+                failure ??= (await FollowWithRollback(session, last.Id)).Failure;
                 found = await session.Find($"services{name}");
             }
 
@@ -36,47 +37,51 @@ internal static class DeploymentWatch
             }
         }
 
-        session.Print(ServiceText.Copies(services), $"{{\"deployment\":{deployment},\"services\":[{string.Join(',', services)}]}}");
+        session.Print(
+            ServiceText.Copies(services.Select(one => one.Read<ServiceAnswer>())),
+            $"{{\"deployment\":{deployment.Text},\"services\":[{string.Join(',', services.Select(one => one.Text))}]}}");
         if (failure is not null)
         {
             throw new CliException(failure);
         }
     }
 
-    private static async Task<(JsonElement Deployment, string? Failure)> FollowWithRollback(ServiceSession session, string id)
+    private static async Task<(SiloAnswer Deployment, string? Failure)> FollowWithRollback(ServiceSession session, string id)
     {
-        var deployment = await Follow(session, id);
+        var answer = await Follow(session, id);
+        var deployment = answer.Read<DeploymentAnswer>();
         var outcome = $"deployment {ServiceText.Outcome(deployment)}";
-        if (deployment.Text("state") is "succeeded" or "running")
+        if (deployment.State is "succeeded" or "running")
         {
-            if (deployment.Items("affectedApps") is not [])
+            if (deployment.AffectedApps is not [])
             {
                 ServiceSession.Report(outcome);
             }
 
-            return (deployment, null);
+            return (answer, null);
         }
 
-        if (deployment.Text("revertedBy") is not { } rollback)
+        if (deployment.RevertedBy is not { } rollback)
         {
-            return (deployment, outcome);
+            return (answer, outcome);
         }
 
-        ServiceSession.Report($"rolling back: {deployment.Text("message")}");
-        return (deployment, $"{outcome}\nthe rollback {ServiceText.Outcome(await Follow(session, rollback))}");
+        ServiceSession.Report($"rolling back: {deployment.Message}");
+        return (answer, $"{outcome}\nthe rollback {ServiceText.Outcome((await Follow(session, rollback)).Read<DeploymentAnswer>())}");
     }
 
-    private static async Task<JsonElement> Follow(ServiceSession session, string id)
+    private static async Task<SiloAnswer> Follow(ServiceSession session, string id)
     {
         for (var log = new ProgressLog(session); ; await session.Pause())
         {
-            var deployment = await session.Get($"deployments/{id}");
-            if (deployment.Text("state") != "running" || deployment.Is("awaitsPromotion"))
+            var answer = await session.Get($"deployments/{id}");
+            var deployment = answer.Read<DeploymentAnswer>();
+            if (deployment.State != "running" || deployment.AwaitsPromotion is true)
             {
-                return deployment;
+                return answer;
             }
 
-            var waiting = deployment.Items("progress").Where(one => one.Count("waiting") > 0).Select(one => one.Cell("id"));
+            var waiting = (deployment.Progress ?? []).Where(one => one.Waiting > 0).Select(one => one.Id);
             await log.Show([.. ServiceText.Progress(deployment)], [.. waiting], WaitQuery.ForService);
         }
     }

@@ -1,8 +1,8 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Commands;
-using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
@@ -41,48 +41,51 @@ internal static class JobCommands
 
     private static async Task List(ServiceSession session)
     {
-        var jobs = (await session.Get("jobs")).Items("jobs");
-        session.Print(JobText.Table(jobs), ListingText.Json(jobs));
+        var answer = await session.Get("jobs");
+        session.PrintList(JobText.Table(answer.Read<JobList>().Jobs), answer, "jobs");
     }
 
     private static async Task Status(ServiceSession session)
     {
-        var job = await session.Get(Route(session));
-        var reason = job.Items("activeRuns").Any(JobText.WaitsForOffer) ? await session.Explain(WaitQuery.ForJob(job.Cell("id"))) : null;
-        session.Print(JobText.Status(job, reason), job.GetRawText());
+        var answer = await session.Get(Route(session));
+        var job = answer.Read<JobAnswer>();
+        var reason = job.ActiveRuns.Any(JobText.WaitsForOffer) ? await session.Explain(WaitQuery.ForJob(job.Id)) : null;
+        session.Print(JobText.Status(job, reason), answer.Text);
     }
 
     private static async Task History(ServiceSession session)
     {
-        var runs = (await session.Get($"{Route(session)}/runs")).Items("runs");
-        session.Print(JobText.History(runs), ListingText.Json(runs));
+        var answer = await session.Get($"{Route(session)}/runs");
+        session.PrintList(JobText.History(answer.Read<RunList>().Runs), answer, "runs");
     }
 
     private static async Task Switch(ServiceSession session, string action)
     {
-        var job = await session.Send(HttpMethod.Post, $"{Route(session)}/{action}");
-        session.Print(JobText.Table([job]), job.GetRawText());
+        var answer = await session.Send(HttpMethod.Post, $"{Route(session)}/{action}");
+        var job = answer.Read<JobAnswer>();
+        session.Print(JobText.Table([job]), answer.Text);
     }
 
     private static async Task Run(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Job.Read(session.Values);
-        var job = definition is JsonObject ? await session.Send(HttpMethod.Put, "jobs", definition, locate)
+        var answer = definition is JsonObject ? await session.Send(HttpMethod.Put, "jobs", definition, locate)
             : throw new CliException($"{session.Values.Positional[0]} holds a list: put each job in its own file", ExitCodes.BadUsage);
-        if (session.Values.Get(Now) ?? job.Field("cron") is null)
+        var job = answer.Read<JobAnswer>();
+        if (session.Values.Get(Now) ?? job.Cron is null)
         {
-            await Start(session, $"jobs/{job.Cell("id")}");
+            await Start(session, $"jobs/{job.Id}");
         }
         else
         {
-            session.Print(JobText.Table([job]), job.GetRawText());
+            session.Print(JobText.Table([job]), answer.Text);
         }
     }
 
     private static async Task Start(ServiceSession session, string route)
     {
         var run = await Follow(session, route, await session.Send(HttpMethod.Post, $"{route}/runs"));
-        if (session.Values.Get(ServiceSession.Wait) && run.Text("state") != "succeeded")
+        if (session.Values.Get(ServiceSession.Wait) && run.State != "succeeded")
         {
             throw new CliException(JobText.Progress(run));
         }
@@ -97,32 +100,35 @@ internal static class JobCommands
             return;
         }
 
-        var job = await session.Send(HttpMethod.Delete, route);
+        var answer = await session.Send(HttpMethod.Delete, route);
+        var job = answer.Read<JobAnswer>();
         var waits = session.Values.Get(ServiceSession.Wait);
-        while (waits && (await session.Find(route))?.Is("deleting") == true)
+        while (waits && (await session.Find(route))?.Read<JobAnswer>().Deleting == true)
         {
             await session.Pause();
         }
 
-        session.Print($"{(waits ? "removed" : "removing")} job {TerminalText.Escape(job.Cell("id"))}\n", job.GetRawText());
+        session.Print($"{(waits ? "removed" : "removing")} job {TerminalText.Escape(job.Id)}\n", answer.Text);
     }
 
-    private static async Task<JsonElement> Follow(ServiceSession session, string route, JsonElement run)
+    private static async Task<RunAnswer> Follow(ServiceSession session, string route, SiloAnswer answer)
     {
+        var run = answer.Read<RunAnswer>();
         var log = new ProgressLog(session);
-        while (session.Values.Get(ServiceSession.Wait) && run.Field("endedAt") is null)
+        while (session.Values.Get(ServiceSession.Wait) && run.EndedAt is null)
         {
-            await log.Show([JobText.Progress(run)], JobText.WaitsForOffer(run) ? [run.Cell("jobId")] : [], WaitQuery.ForJob);
+            await log.Show([JobText.Progress(run)], JobText.WaitsForOffer(run) ? [run.JobId] : [], WaitQuery.ForJob);
             await session.Pause();
-            run = await session.Get($"{route}/runs/{run.Cell("id")}");
+            answer = await session.Get($"{route}/runs/{run.Id}");
+            run = answer.Read<RunAnswer>();
         }
 
-        if (run.Text("taskId") is { } task)
+        if (run.TaskId is { } task)
         {
             ServiceSession.Report($"for its output, run: mesos logs {task}");
         }
 
-        session.Print(JobText.History([run]), run.GetRawText());
+        session.Print(JobText.History([run]), answer.Text);
         return run;
     }
 }

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
@@ -11,65 +11,64 @@ internal static class JobText
 {
     private const int RunsInStatus = 5;
 
-    public static string Table(IEnumerable<JsonElement> jobs) => FittedTable.Of(
+    public static string Table(IEnumerable<JobAnswer> jobs) => FittedTable.Of(
         ["JOB", "SCHEDULE", "NEXT", "ACTIVE", "LAST"],
         [
             .. jobs.Select(job => new[]
             {
-                job.Cell("id"), Schedule(job) ?? "-", Next(job) ?? "-", $"{job.Items("activeRuns").Length}",
-                job.Items("history") is [var last, ..] ? last.Cell("state") : "-",
+                job.Id, Schedule(job) ?? "-", Next(job) ?? "-", $"{job.ActiveRuns.Length}",
+                job.History is [var last, ..] ? last.State : "-",
             }),
         ],
         flexible: 2, FittedTable.OutputWidth).Render();
 
-    public static string Status(JsonElement job, string? waitReason = null) => Lines(
+    public static string Status(JobAnswer job, string? waitReason = null) => Lines(
     [
-        ("job", job.Text("id")),
+        ("job", job.Id),
         ("schedule", Schedule(job) ?? "on request"),
         ("next run", Next(job)),
-        ("problem", job.Text("failure")),
-        ("waiting", job.Text("failure") is null ? waitReason : null),
+        ("problem", job.Failure),
+        ("waiting", job.Failure is null ? waitReason : null),
         .. Task(job),
-        ("overlap", job.Text("overlap")),
-        ("retries", job.Text("retries")),
-        ("time limit", job.Field("timeLimitSeconds") is { } limit ? DurationText.Format(TimeSpan.FromSeconds(limit.GetDouble())) : null),
-        ("succeeded", Join(", last at ", job.Text("successCount"), Time(job.Time("lastSuccessAt")))),
-        ("failed", Join(", last at ", job.Text("failureCount"), Time(job.Time("lastFailureAt")))),
-        ("last task", Runs(job).Select(run => run.Text("taskId")).FirstOrDefault(id => id is not null)),
-    ]) + (Runs(job).Any() ? "\n" + History(Runs(job).Where((run, index) => index < RunsInStatus || run.Field("endedAt") is null)) : "");
+        ("overlap", job.Overlap),
+        ("retries", Cell(job.Retries)),
+        ("time limit", job.TimeLimitSeconds is { } limit ? DurationText.Format(TimeSpan.FromSeconds(limit)) : null),
+        ("succeeded", Join(", last at ", Cell(job.SuccessCount), Time(job.LastSuccessAt))),
+        ("failed", Join(", last at ", Cell(job.FailureCount), Time(job.LastFailureAt))),
+        ("last task", Runs(job).Select(run => run.TaskId).FirstOrDefault(id => id is not null)),
+    ]) + (Runs(job).Any() ? "\n" + History(Runs(job).Where((run, index) => index < RunsInStatus || run.EndedAt is null)) : "");
 
     /// <summary>Active and ended runs, newest first.</summary>
-    public static IEnumerable<JsonElement> Runs(JsonElement job) =>
-        job.Items("activeRuns").Concat(job.Items("history")).OrderByDescending(run => run.GetProperty("id").GetInt64());
+    public static IEnumerable<RunAnswer> Runs(JobAnswer job) =>
+        job.ActiveRuns.Concat(job.History).OrderByDescending(run => run.Id);
 
-    public static string History(IEnumerable<JsonElement> runs)
+    public static string History(IEnumerable<RunAnswer> runs)
     {
         var table = new TextTable("RUN", "STATE", "PLANNED", "SECONDS", "ATTEMPTS", "HOST", "MESSAGE");
         foreach (var run in runs)
         {
-            var seconds = run.Time("endedAt") - run.Time("launchedAt") is { } time ? $"{time.TotalSeconds:0.0}" : "-";
-            table.Add(run.Cell("id"), run.Cell("state"), Time(run.Time("plannedAt"))!, seconds, run.Cell("attempts"), run.Cell("host"),
-                run.Cell("message"));
+            var seconds = run.EndedAt - run.LaunchedAt is { } time ? $"{time.TotalSeconds:0.0}" : "-";
+            table.Add(Cell(run.Id), run.State, Time(run.PlannedAt)!, seconds, Cell(run.Attempts), Cell(run.Host), Cell(run.Message));
         }
 
         return table.Render();
     }
 
-    public static string Progress(JsonElement run) => $"{run.Cell("jobId")}: run {run.Cell("id")} " + run.Cell("state") switch
+    public static string Progress(RunAnswer run) => $"{run.JobId}: run {run.Id} " + run.State switch
     {
-        "waiting" when Time(run.Time("retryAt")) is { } at => $"retries at {at}: {run.Cell("message")}",
-        "starting" or "running" => $"{run.Cell("state")} on {run.Cell("host")}, attempt {run.Cell("attempts")}",
+        "waiting" when Time(run.RetryAt) is { } at => $"retries at {at}: {Cell(run.Message)}",
+        "starting" or "running" => $"{run.State} on {run.Host}, attempt {run.Attempts}",
         "waiting" => "waiting",
-        var state => Join(": ", state, run.Text("message")),
+        var state => Join(": ", state, run.Message),
     };
 
-    public static bool WaitsForOffer(JsonElement run) => run.Text("state") == "waiting" && run.Field("retryAt") is null;
+    public static bool WaitsForOffer(RunAnswer run) => run.State == "waiting" && run.RetryAt is null;
 
-    private static string? Schedule(JsonElement job) => job.Text("cron") is { } cron ? $"{cron} ({job.Cell("timeZone")})" : null;
+    private static string? Schedule(JobAnswer job) => job.Cron is { } cron ? $"{cron} ({job.TimeZone})" : null;
 
-    private static string? Next(JsonElement job) =>
-        job.Is("deleting") ? "removing"
-        : job.Text("failure") is not null ? "blocked"
-        : job.Cell("enabled") == "no" ? "paused"
-        : Time(job.Time("nextRunAt"));
+    private static string? Next(JobAnswer job) =>
+        job.Deleting ? "removing"
+        : job.Failure is not null ? "blocked"
+        : !job.Enabled ? "paused"
+        : Time(job.NextRunAt);
 }

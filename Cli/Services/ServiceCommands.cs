@@ -1,9 +1,10 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Commands;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
@@ -46,42 +47,45 @@ internal static class ServiceCommands
 
     private static async Task List(ServiceSession session)
     {
-        var services = (await session.Get("services")).Items("services");
-        session.Print(ServiceText.Table(services), ListingText.Json(services));
+        var answer = await session.Get("services");
+        session.PrintList(ServiceText.Table(answer.Read<ServiceList>().Services), answer, "services");
     }
 
     private static async Task Status(ServiceSession session)
     {
-        var service = await session.Get($"services/{session.Name}");
-        var reason = service.Count("waiting") > 0 ? await session.Explain(WaitQuery.ForService(service.Cell("id"))) : null;
-        session.Print(ServiceText.Status(service, reason), service.GetRawText());
+        var answer = await session.Get($"services/{session.Name}");
+        var service = answer.Read<ServiceAnswer>();
+        var reason = service.Waiting > 0 ? await session.Explain(WaitQuery.ForService(service.Id)) : null;
+        session.Print(ServiceText.Status(service, reason), answer.Text);
     }
 
     private static async Task Versions(ServiceSession session)
     {
-        List<JsonElement> versions = [];
-        foreach (var version in (await session.Get($"apps/{session.Name}/versions")).Items("versions"))
+        List<SiloAnswer> versions = [];
+        foreach (var version in (await session.Read<VersionList>($"apps/{session.Name}/versions")).Versions)
         {
-            versions.Add(await session.Get($"apps/{session.Name}/versions/{version}"));
+            versions.Add(await session.Get($"apps/{session.Name}/versions/{ApiJson.FormatTime(version)}"));
         }
 
-        session.Print(ServiceText.Versions(versions), ListingText.Json(versions));
+        session.Print(
+            ServiceText.Versions(versions.Select(one => one.Read<DefinitionAnswer>())),
+            ListingText.JsonLines(versions.Select(one => one.Text)));
     }
 
     private static async Task Plan(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        var changes = (await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate)).Items("changes");
-        session.Print(ServiceText.Plan(changes), ListingText.Json(changes));
+        var answer = await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate);
+        session.PrintList(ServiceText.Plan(answer.Read<ChangeAnswer>().Changes ?? []), answer, "changes");
     }
 
     private static async Task Run(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
         var result = await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
-        var changes = result.Items("changes");
+        var changes = result.Read<ChangeAnswer>().Changes ?? [];
         Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));
-        await DeploymentWatch.Show(session, result.Cell("deploymentId"), changes.Select(change => change.Cell("id")));
+        await DeploymentWatch.Show(session, DeploymentOf(result), changes.Select(change => change.Id));
     }
 
     private static Task Scale(ServiceSession session) =>
@@ -98,9 +102,9 @@ internal static class ServiceCommands
 
     private static async Task Promote(ServiceSession session)
     {
-        var service = await session.Get($"services/{session.Name}");
-        var id = service.Items("deployments") is [var running, ..] ? running.Cell("id")
-            : throw new CliException($"{service.Cell("id")} has no deployment under way, so it has no canaries to promote");
+        var service = await session.Read<ServiceAnswer>($"services/{session.Name}");
+        var id = service.Deployments is [var running, ..] ? running.Id
+            : throw new CliException($"{service.Id} has no deployment under way, so it has no canaries to promote");
         await session.Send(HttpMethod.Post, $"deployments/{id}/promote");
         await DeploymentWatch.Show(session, id, []);
     }
@@ -109,33 +113,35 @@ internal static class ServiceCommands
     {
         var isGroup = session.Values.Get(Group);
         var services = isGroup
-            ? (await session.Get("services")).Items("services")
-                .Where(one => one.Cell("id").StartsWith($"/{session.Name}/", StringComparison.Ordinal)).ToArray()
-            : [await session.Get($"services/{session.Name}")];
+            ? (await session.Read<ServiceList>("services")).Services
+                .Where(one => one.Id.StartsWith($"/{session.Name}/", StringComparison.Ordinal)).ToArray()
+            : [await session.Read<ServiceAnswer>($"services/{session.Name}")];
         foreach (var service in services)
         {
             ProtectVolumes(session, service);
         }
 
         // Cancelling a deployment would also take the deadline and the rollback from its other services.
-        var ids = services.Select(service => service.Cell("id")).ToHashSet();
-        var isShared = (await session.Get("deployments")).EnumerateArray()
-            .Select(deployment => deployment.Items("affectedApps").Select(app => app.ToString()))
+        var ids = services.Select(service => service.Id).ToHashSet();
+        var isShared = (await session.Read<DeploymentAnswer[]>("deployments")).Select(deployment => deployment.AffectedApps)
             .Any(affected => ids.Overlaps(affected) && !ids.IsSupersetOf(affected));
         var force = isShared ? Forced(session) : "force=true";
         await Deploy(session, HttpMethod.Delete, $"{(isGroup ? "groups" : "apps")}/{session.Name}?{force}");
     }
 
-    private static void ProtectVolumes(ServiceSession session, JsonElement service)
+    private static void ProtectVolumes(ServiceSession session, ServiceAnswer service)
     {
-        var volumes = service.Field("container")?.Items("volumes") ?? [];
-        if (!session.Values.Get(DestroyVolumes) && volumes.Any(volume => volume.Field("persistent") is not null))
+        var volumes = service.Container?.Volumes ?? [];
+        if (!session.Values.Get(DestroyVolumes) && volumes.Any(volume => volume.Persistent is not null))
         {
-            throw new CliException($"removing {service.Cell("id")} would destroy its persistent volumes: confirm with --destroy_volumes, "
+            throw new CliException($"removing {service.Id} would destroy its persistent volumes: confirm with --destroy_volumes, "
                 + "or scale it to 0 to keep the data");
         }
     }
 
+    private static string DeploymentOf(SiloAnswer answer) =>
+        answer.Read<ChangeAnswer>().DeploymentId ?? throw answer.Unexpected("no deployment ID");
+
     private static async Task Deploy(ServiceSession session, HttpMethod method, string route, JsonNode? body = null) =>
-        await DeploymentWatch.Show(session, (await session.Send(method, route, body)).Cell("deploymentId"), [$"/{session.Name}"]);
+        await DeploymentWatch.Show(session, DeploymentOf(await session.Send(method, route, body)), [$"/{session.Name}"]);
 }

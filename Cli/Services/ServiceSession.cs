@@ -1,9 +1,12 @@
+using System.Net;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Tasks;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
@@ -21,17 +24,14 @@ internal sealed class ServiceSession : IDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A command that waits outlasts a failover, but a script must not hang on a cluster that is gone.</summary>
-    private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(10);
-
     private readonly CancellationTokenSource _cancel;
-    private OperatorClient _client;
+    private readonly MasterHttp _client;
     private bool _hasAnswer;
 
     private ServiceSession(FlagValues values, CancellationToken interrupt)
     {
         Values = values;
-        _client = new OperatorClient(values);
+        _client = new MasterHttp(values);
         _cancel = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
     }
 
@@ -69,63 +69,33 @@ internal sealed class ServiceSession : IDisposable
 
     public void Print(string text, string json) => Console.Out.Write(Values.Get(ClusterFlags.Json) ? json.TrimEnd() + "\n" : text);
 
-    /// <summary>Once a silo has answered, this waits through an outage.</summary>
-    public async Task<JsonElement> Get(string route)
-    {
-        var began = TimeProvider.System.GetTimestamp();
-        for (var isFirst = true; ; isFirst = false)
-        {
-            try
-            {
-                return await Send(HttpMethod.Get, route);
-            }
-            catch (Exception e) when (e is MasterUnreachableException or CliException { IsTransient: true }
-                && _hasAnswer && TimeProvider.System.GetElapsedTime(began) < OutageTimeout)
-            {
-                if (isFirst)
-                {
-                    Report("the masters do not answer; waiting for them");
-                }
+    /// <summary>Prints the text, or with <c>--json</c> the answer's array of that name.</summary>
+    public void PrintList(string text, SiloAnswer answer, string name) => Print(text, ListingText.Json(Cells.Items(answer.Json(), name)));
 
-                // A new client asks ZooKeeper for the leader again.
-                _client.Dispose();
-                _client = new OperatorClient(Values);
-                await Task.Delay(5 * PollInterval, _cancel.Token);
-            }
-        }
-    }
+    /// <summary>Once a silo has answered, this waits through an outage.</summary>
+    public Task<SiloAnswer> Get(string route) =>
+        _hasAnswer ? Receive(_client.Transport.Poll("v2/" + route, _cancel.Token), locate: null) : Send(HttpMethod.Get, route);
+
+    public async Task<T> Read<T>(string route) => (await Get(route)).Read<T>();
 
     /// <summary>As <see cref="Get"/>, but null for 404.</summary>
-    public async Task<JsonElement?> Find(string route)
+    public async Task<SiloAnswer?> Find(string route)
     {
         try
         {
             return await Get(route);
         }
-        catch (CliException e) when (e.IsNotFound)
+        catch (SiloException e) when (e.Status == HttpStatusCode.NotFound)
         {
             return null;
         }
     }
 
     /// <summary><paramref name="locate"/> turns the path of an invalid field into the place where the user wrote it.</summary>
-    public async Task<JsonElement> Send(HttpMethod method, string route, JsonNode? body = null, Func<string, string>? locate = null)
+    public Task<SiloAnswer> Send(HttpMethod method, string route, JsonNode? body = null, Func<string, string>? locate = null)
     {
-        try
-        {
-            var json = body is null ? null : Encoding.UTF8.GetBytes(body.ToJsonString());
-            var answer = JsonElement.Parse(await _client.Send(method, "v2/" + route, json, _cancel.Token));
-            _hasAnswer = true;
-            return answer;
-        }
-        catch (CliException e) when (e.Message.StartsWith('{'))
-        {
-            throw Reword(e, locate);
-        }
-        catch (CliException e) when (e.IsNotFound)
-        {
-            throw new CliException("this master has no service scheduler: check --master, or upgrade the silos");
-        }
+        var json = body is null ? null : Encoding.UTF8.GetBytes(body.ToJsonString());
+        return Receive(_client.Transport.Send(new(method, "v2/" + route, json), _cancel.Token), locate);
     }
 
     public Task Pause() => Task.Delay(PollInterval, _cancel.Token);
@@ -135,7 +105,9 @@ internal sealed class ServiceSession : IDisposable
     {
         try
         {
-            return await query.Ask(_client.Master, _cancel.Token) is { } answer && answer.Is("waiting") ? answer.Text("summary") : null;
+            return await query.Ask(_client, _cancel.Token) is { } why && Cells.Of(why, "waiting") == "yes"
+                ? Cells.Of(why, "summary")
+                : null;
         }
         catch (Exception e) when (e is CliException or MasterUnreachableException)
         {
@@ -149,25 +121,42 @@ internal sealed class ServiceSession : IDisposable
         _cancel.Dispose();
     }
 
-    private static CliException Reword(CliException refusal, Func<string, string>? locate)
+    private async Task<SiloAnswer> Receive(Task<SiloAnswer> request, Func<string, string>? locate)
     {
-        var answer = JsonElement.Parse(refusal.Message);
+        try
+        {
+            var answer = await request;
+            _hasAnswer = true;
+            return answer;
+        }
+        catch (SiloException e) when (e.Error is { } error)
+        {
+            throw Reword(e, error, locate);
+        }
+        catch (SiloException e) when (e.Status == HttpStatusCode.NotFound)
+        {
+            throw new CliException("this master has no service scheduler: check --master, or upgrade the silos");
+        }
+    }
+
+    private static CliException Reword(SiloException refusal, ErrorAnswer answer, Func<string, string>? locate)
+    {
         string[] errors =
         [
-            .. from detail in answer.Items("details")
-               from error in detail.Items("errors")
-               let path = detail.Cell("path")
-               select TerminalText.Escape(path == "/" ? $"{error}" : $"{locate?.Invoke(path) ?? path}: {error}"),
+            .. from detail in answer.Details ?? []
+               from error in detail.Errors
+               let path = detail.Path
+               select TerminalText.Escape(path == "/" ? error : $"{locate?.Invoke(path) ?? path}: {error}"),
         ];
         if (errors.Length > 0 && locate is not null)
         {
             return new(string.Join("\n  ", errors.Prepend("the definition is not valid:")), ExitCodes.BadUsage);
         }
 
-        var message = answer.Items("deployments") is [var running, ..]
-            ? $"deployment {running.Cell("id")} is still under way: wait for it, or cancel it with --force"
-            : string.Join('\n', errors.DefaultIfEmpty(answer.Cell("message").Replace("App '", "Service '", StringComparison.Ordinal)));
-        return new(message) { IsTransient = refusal.IsTransient, IsNotFound = refusal.IsNotFound };
+        var message = answer.Deployments is [var running, ..]
+            ? $"deployment {running.Id} is still under way: wait for it, or cancel it with --force"
+            : string.Join('\n', errors.DefaultIfEmpty(answer.Message.Replace("App '", "Service '", StringComparison.Ordinal)));
+        return new SiloException(refusal.Answer, message);
     }
 
     private static async Task<int> Run(string group, FlagSet flags, string[] args, Func<ServiceSession, Task> command)
@@ -193,10 +182,6 @@ internal sealed class ServiceSession : IDisposable
         {
             throw new CliException($"stopped waiting; work that has begun goes on, and 'mesos {group} list' shows it",
                 interrupt.Token.IsCancellationRequested ? ExitCodes.Interrupted : ExitCodes.TimedOut);
-        }
-        catch (JsonException e)
-        {
-            throw new CliException($"the answer is not a silo's ({e.Message}); check --master");
         }
     }
 }

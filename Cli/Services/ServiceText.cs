@@ -1,4 +1,7 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Terminal;
 using static MesosOrleans.Cli.Services.DefinitionText;
@@ -8,61 +11,62 @@ namespace MesosOrleans.Cli.Services;
 /// <summary>Formats services, plans and deployments for a terminal.</summary>
 internal static class ServiceText
 {
-    public static string Table(IEnumerable<JsonElement> services) => FittedTable.Of(
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static string Table(IEnumerable<ServiceAnswer> services) => FittedTable.Of(
         ["SERVICE", "STATE", "HEALTHY", "CPUS", "MEM", "VERSION"],
         [
             .. services.Select(one => new[]
             {
-                one.Cell("id"), State(one), $"{Serving(one).Count()}/{one.Count("wanted")}", one.Cell("cpus"), one.Cell("mem"),
-                one.Cell("version"),
+                one.Id, State(one), $"{Serving(one).Count()}/{one.Wanted}", Cell(one.Cpus), Cell(one.Mem), Cell(one.Version),
             }),
         ],
         flexible: 1, FittedTable.OutputWidth).Render();
 
-    public static string Status(JsonElement service, string? waitReason = null) => Lines(
+    public static string Status(ServiceAnswer service, string? waitReason = null) => Lines(
     [
-        ("service", service.Text("id")),
-        ("state", $"{State(service)}, {Serving(service).Count()} of {service.Count("wanted")} healthy"),
-        ("problem", service.Text("failure")),
-        ("waiting", service.Text("failure") is null ? waitReason ?? service.Text("holdReason") : null),
+        ("service", service.Id),
+        ("state", $"{State(service)}, {Serving(service).Count()} of {service.Wanted} healthy"),
+        ("problem", service.Failure),
+        ("waiting", service.Failure is null ? waitReason ?? service.HoldReason : null),
         .. Task(service),
-        ("version", service.Text("version")),
-        (service.Field("lastDeployment")?.Field("reverts") is null ? "deployment" : "rollback",
-            service.Field("lastDeployment") is { } deployment ? Outcome(deployment) : null),
-        ("last failure", service.Field("lastTaskFailure") is { } last ? $"{Time(last.Time("timestamp"))} {Failure(last)}" : null),
-        ("failed task", service.Field("lastTaskFailure")?.Text("taskId")),
+        ("version", service.Version),
+        (service.LastDeployment?.Reverts is null ? "deployment" : "rollback",
+            service.LastDeployment is { } deployment ? Outcome(deployment) : null),
+        ("last failure", service.LastTaskFailure is { } last ? $"{Time(last.Timestamp)} {Failure(last)}" : null),
+        ("failed task", service.LastTaskFailure?.TaskId),
     ]) + (Copies([service]) is { Length: > 0 } copies ? "\n" + copies : "");
 
-    public static string Copies(IEnumerable<JsonElement> services)
+    public static string Copies(IEnumerable<ServiceAnswer> services)
     {
         var table = new TextTable("ADDRESS", "STATE", "TASK", "COPY");
-        foreach (var task in services.SelectMany(service => service.Items("tasks").OrderBy(task => task.Count("index"))))
+        foreach (var task in services.SelectMany(service => service.Tasks.OrderBy(task => task.Index)))
         {
-            var state = task.Is("stopping") ? "stopping"
-                : task.Cell("state") != "TASK_RUNNING" ? task.Cell("state")["TASK_".Length..].ToLowerInvariant()
-                : task.Cell("healthy") == "no" ? "unhealthy"
-                : task.Cell("ready") == "no" ? "unready"
-                : task.Is("healthy") ? "healthy"
+            var state = task.Stopping is true ? "stopping"
+                : task.State != "TASK_RUNNING" ? task.State["TASK_".Length..].ToLowerInvariant()
+                : task.Healthy is false ? "unhealthy"
+                : task.Ready is false ? "unready"
+                : task.Healthy is true ? "healthy"
                 : "running";
-            var address = Join(":", task.Cell("host"), Join(",", task.Items("ports")))!;
-            table.Add(address, task.Is("outdated") ? $"{state},old" : state, task.Cell("id"), task.Cell("index"));
+            var address = Join(":", task.Host, Join(",", task.Ports))!;
+            table.Add(address, task.Outdated is true ? $"{state},old" : state, task.Id, Cell(task.Index));
         }
 
         return table.RowCount == 0 ? "" : table.Render();
     }
 
-    public static string Versions(IEnumerable<JsonElement> versions)
+    public static string Versions(IEnumerable<DefinitionAnswer> versions)
     {
         var table = new TextTable("VERSION", "COPIES", "IMAGE", "COMMAND");
         foreach (var one in versions)
         {
-            table.Add(one.Cell("version"), one.Cell("instances"), Image(one) ?? "-", Command(one) ?? "-");
+            table.Add(Cell(one.Version), Cell(one.Instances), Image(one) ?? "-", Command(one) ?? "-");
         }
 
         return table.Render();
     }
 
-    public static string Change(JsonElement change) => $"{change.Cell("id")}: " + change.Cell("action") switch
+    public static string Change(ServiceDifference change) => $"{change.Id}: " + change.Action switch
     {
         "none" => "no change",
         "replace" => "replace all copies",
@@ -70,56 +74,57 @@ internal static class ServiceText
         var other => other,
     };
 
-    public static string Plan(IEnumerable<JsonElement> changes) => string.Concat(
-        changes.SelectMany(change => change.Items("fields").Select(Difference).Prepend(Change(change)))
+    public static string Plan(IEnumerable<ServiceDifference> changes) => string.Concat(
+        changes.SelectMany(change => change.Fields.Select(Difference).Prepend(Change(change)))
             .Select(line => TerminalText.Escape(line) + "\n"));
 
-    public static IEnumerable<string> Progress(JsonElement deployment)
+    public static IEnumerable<string> Progress(DeploymentAnswer deployment)
     {
-        foreach (var one in deployment.Items("progress"))
+        foreach (var one in deployment.Progress ?? [])
         {
-            yield return Join(", ", $"{one.Cell("id")}: {one.Count("healthy")} of {one.Count("wanted")} healthy",
-                Some(one.Count("started") - one.Count("healthy"), "starting"), Some(one.Count("old"), "old"))!;
-            if (one.Field("lastFailure") is { } failure)
+            yield return Join(", ", $"{one.Id}: {one.Healthy} of {one.Wanted} healthy",
+                Some(one.Started - one.Healthy, "starting"), Some(one.Old, "old"))!;
+            if (one.LastFailure is { } failure)
             {
-                yield return $"{one.Cell("id")}: {Failure(failure)}";
+                yield return $"{one.Id}: {Failure(failure)}";
             }
         }
 
         static string? Some(int count, string what) => count > 0 ? $"{count} {what}" : null;
     }
 
-    public static string Outcome(JsonElement deployment) => deployment.Cell("state") switch
+    public static string Outcome(DeploymentAnswer deployment) => deployment.State switch
     {
-        "running" when deployment.Is("awaitsPromotion") =>
+        "running" when deployment.AwaitsPromotion is true =>
             "paused with healthy canaries; go on with 'mesos service promote' or 'mesos service rollback'",
-        "running" => Join(", deadline ", "under way", Time(deployment.Time("deadline")))!,
-        var state => Join(": ", state, deployment.Text("message"))!,
+        "running" => Join(", deadline ", "under way", Time(deployment.Deadline))!,
+        var state => Join(": ", state, deployment.Message)!,
     };
 
     /// <summary>Whether all wanted copies are healthy and have the current version.</summary>
-    public static bool IsComplete(JsonElement service) => Serving(service).Count(task => !task.Is("outdated")) >= service.Count("wanted");
+    public static bool IsComplete(ServiceAnswer service) => Serving(service).Count(task => task.Outdated is not true) >= service.Wanted;
 
-    private static IEnumerable<JsonElement> Serving(JsonElement service) => service.Items("tasks").Where(task =>
-        task.Cell("state") == "TASK_RUNNING" && !task.Is("stopping") && task.Cell("ready") != "no"
-        && (task.Is("healthy") || service.Items("healthChecks") is []));
+    private static IEnumerable<TaskAnswer> Serving(ServiceAnswer service) => service.Tasks.Where(task =>
+        task.State == "TASK_RUNNING" && task.Stopping is not true && task.Ready is not false
+        && (task.Healthy is true || service.HealthChecks is null or []));
 
-    private static string State(JsonElement service) =>
-        service.Text("failure") is not null ? "failed"
-        : service.Items("deployments") is not [] ? "deploying"
-        : service.Count("instances") == 0 ? "suspended"
+    private static string State(ServiceAnswer service) =>
+        service.Failure is not null ? "failed"
+        : service.Deployments is not [] ? "deploying"
+        : service.Instances == 0 ? "suspended"
         : IsComplete(service) ? "running"
         : Serving(service).Any() ? "degraded"
         : "down";
 
-    private static string Failure(JsonElement task) => Join(": ", $"{task.Cell("state")} on {task.Cell("host")}", task.Text("message"))!;
+    private static string Failure(FailureAnswer task) => Join(": ", $"{task.State} on {task.Host}", task.Message)!;
 
-    private static string Difference(JsonElement field) => (field.Field("from"), field.Field("to")) switch
+    private static string Difference(FieldDifference field) => (field.From, field.To) switch
     {
-        (null, var to) => $"  + {field.Cell("path")}: {Value(to)}",
-        (var from, null) => $"  - {field.Cell("path")}: {Value(from)}",
-        var (from, to) => $"  ~ {field.Cell("path")}: {Value(from)} -> {Value(to)}",
+        (null, var to) => $"  + {field.Path}: {Value(to)}",
+        (var from, null) => $"  - {field.Path}: {Value(from)}",
+        var (from, to) => $"  ~ {field.Path}: {Value(from)} -> {Value(to)}",
     };
 
-    private static string? Value(JsonElement? value) => value?.ValueKind == JsonValueKind.String ? $"\"{value}\"" : value?.GetRawText();
+    private static string? Value(JsonNode? value) =>
+        value?.GetValueKind() == JsonValueKind.String ? $"\"{value}\"" : value?.ToJsonString(Readable);
 }

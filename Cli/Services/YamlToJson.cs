@@ -52,6 +52,23 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         _ => scalar.Value,
     };
 
+    private static bool IsSyntaxError(Exception e) => e is YamlException or InvalidOperationException or ArgumentException;
+
+    private static bool IsValid(string yaml)
+    {
+        using var reader = new StringReader(yaml);
+        var parser = new Parser(reader);
+        try
+        {
+            while (parser.MoveNext()) continue;
+            return true;
+        }
+        catch (Exception e) when (IsSyntaxError(e))
+        {
+            return false;
+        }
+    }
+
     private void Parse()
     {
         using var reader = new StringReader(text);
@@ -84,14 +101,13 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                 _events.Add(parser.Current!);
             }
         }
-        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException)
+        catch (Exception e) when (IsSyntaxError(e))
         {
             var line = (int)Math.Max((e as YamlException)?.End.Line ?? 1, parser.Current?.End.Line ?? 1);
-            if (e.Message.Contains(" tab ", StringComparison.Ordinal))
-            {
-                // For a tab, the parser names an earlier line or none.
-                line += Math.Max(0, text.Split('\n').Skip(line - 1).ToList().FindIndex(one => one.TrimStart(' ').StartsWith('\t')));
-            }
+            // For a tab, the parser names an earlier line or none. The tab is the cause if the lines before it are valid.
+            var lines = text.Split('\n');
+            var tab = Array.FindIndex(lines, Math.Min(line - 1, lines.Length), one => one.TrimStart(' ').StartsWith('\t'));
+            if (tab >= 0 && IsValid(string.Join('\n', lines[..tab]))) line = tab + 1;
 
             throw file.Error(line,
                 $"invalid YAML: {e.Message} Indent with spaces, and quote a value that contains ': ' or starts with a sign such as '*'.");

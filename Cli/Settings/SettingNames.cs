@@ -22,7 +22,8 @@ internal static class SettingNames
             }
         }
 
-        throw new FlagException($"'{name}' is no setting" + (NearestName.Find(Flag.KeyOf(name), All) is { } near ? $"; did you mean {near}?" : ""));
+        throw new FlagException($"'{name}' is not a setting"
+            + (NearestName.Find(Flag.KeyOf(name), All) is { } near ? $"; did you mean {near}?" : ""));
     }
 
     /// <summary>The value, if it is one of this flag.</summary>

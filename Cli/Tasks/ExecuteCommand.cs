@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Processes;
 using MesosOrleans.Cli.Schedulers;
@@ -14,6 +15,7 @@ internal static class ExecuteCommand
 
     public static async Task<int> Run(string[] args)
     {
+        // An old silo needs the Orleans client, and by the time that is known, flags may have been read from pipes.
         if (!ManagedCli.IsRunning && NamesImage(args))
         {
             return await ManagedCli.Become("execute", args);
@@ -89,7 +91,7 @@ internal static class ExecuteCommand
 
     private static async Task<ISchedulerClient> Subscribe(
         FlagValues values, MasterHttp master, FrameworkInfo info, CancellationToken cancel) =>
-        ManagedCli.IsRunning && values.IsGiven(TaskFlags.Image)
+        ManagedCli.IsRunning && values.IsGiven(TaskFlags.Image) && !await master.Supports(ApiHeaders.CommandImageFeature, cancel)
             ? await GatewaySchedulerClient.Subscribe(values.Get(ClusterFlags.Master), master, info, cancel)
             : await HttpSchedulerClient.Subscribe(master, info, cancel);
 }

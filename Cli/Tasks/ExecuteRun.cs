@@ -59,7 +59,7 @@ internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, 
         }
 
         cancel.ThrowIfCancellationRequested();
-        throw new CliException("the events ended before the task");
+        throw new CliException("the master closed the event stream before the task ended; check 'mesos tasks --all'");
     }
 
     /// <summary>Ends the task; answers its last state, or null if it was never launched or does not end within the time.</summary>

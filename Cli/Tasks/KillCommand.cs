@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
-using MesosOrleans.Protocol;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Tasks;
@@ -11,6 +11,8 @@ namespace MesosOrleans.Cli.Tasks;
 /// <summary><c>mesos kill</c>: ends tasks of any framework; each framework hears of it as of any other end.</summary>
 internal static class KillCommand
 {
+    private const int MaxParallelKills = 16, MaxSecondsPerRequest = 5;
+
     private static readonly Flag<string?> Framework =
         Flag.Text("framework", "The tasks' framework: a name, or a full or partial ID.").FromCommandLineOnly();
 
@@ -38,46 +40,47 @@ internal static class KillCommand
         var state = await WorkNames.ReadState(master, values.Positional, interrupt.Token);
         // All are found before one is killed: a mistyped one leaves the others alone.
         var found = values.Positional.Select(text => TaskFinder.One(state, text, values.Get(Framework))).Distinct().ToList();
-        await using var connection = await MasterConnection.Connect(
-            values.Get(ClusterFlags.Master), new MasterConnectionOptions { Credential = master.Credential, Tls = master.Tls }, interrupt.Token);
-        var ends = await Task.WhenAll(found.Select(one => Kill(connection, one, values.Get(Wait), interrupt.Token)));
+        var usesGateway = (master.Credential is null && values.Get(TlsFlags.Certificate) is not null)
+            || !await master.Supports(ApiHeaders.KillFeature, interrupt.Token);
+        var options = new MasterConnectionOptions { Credential = master.Credential, Tls = master.Tls };
+        await using var gateway =
+            usesGateway ? await MasterConnection.Connect(values.Get(ClusterFlags.Master), options, interrupt.Token) : null;
+        ITaskKiller killer = gateway is null ? new HttpTaskKiller(master.Transport) : new GatewayTaskKiller(gateway);
+        var ends = await Kill(killer, found, values.Get(Wait), interrupt.Token);
         await Console.Out.WriteAsync(values.Get(ClusterFlags.Json)
             ? ListingText.JsonLines(ends.Select(end => end.Json))
             : string.Concat(ends.Select(end => TerminalText.Escape(end.Line) + "\n")));
         return ends.All(end => end.IsGood) ? ExitCodes.Ok : ExitCodes.Failed;
     }
 
-    private static async Task<Killed> Kill(MasterConnection connection, FoundTask one, TimeSpan wait, CancellationToken cancel)
+    private static async Task<List<Killed>> Kill(ITaskKiller killer, List<FoundTask> tasks, TimeSpan wait, CancellationToken cancel)
     {
-        var task = connection.Client.Task(new FrameworkId(one.Framework.Id), new TaskId(one.Task.Id));
-        if (!one.IsLive || !await task.Kill().WaitAsync(cancel))
+        // All kills go out before the first wait, which would otherwise use up the requests that a principal may have open.
+        List<bool> taken = [];
+        foreach (var some in tasks.Chunk(MaxParallelKills))
         {
-            return new Killed(one, one.Task.State, one.IsLive ? "the masters do not know it any more" : "it had ended before", IsGood: !one.IsLive);
+            taken.AddRange(await Task.WhenAll(some.Select(async one => one.IsLive && await killer.Kill(one, cancel))));
         }
 
-        if (wait == TimeSpan.Zero)
+        var (start, ends) = (TimeProvider.System.GetTimestamp(), new List<Killed>());
+        foreach (var (one, isTaken) in tasks.Zip(taken))
         {
-            return new Killed(one, one.Task.State, "told to end", IsGood: true);
+            ends.Add(!one.IsLive ? new(one, one.Task.State, "it had ended before", IsGood: true)
+                : !isTaken ? new(one, one.Task.State, "the masters do not know it any more", IsGood: false)
+                : wait == TimeSpan.Zero ? new(one, one.Task.State, "told to end", IsGood: true)
+                : await UntilEnd(one) is { Ended: true } end ? new(one, end.State, "it has ended", IsGood: true)
+                : new(one, one.Task.State, "told to end, and has not ended yet", IsGood: false));
         }
 
-        var end = await UntilEnd(task, wait, cancel);
-        return end is { } state && state.IsTerminal()
-            ? new Killed(one, state.WireName(), "it has ended", IsGood: true)
-            : new Killed(one, one.Task.State, "told to end, and has not ended yet", IsGood: false);
-    }
+        return ends;
 
-    // In pieces that are shorter than the time in which a call must be answered.
-    private static async Task<TaskState?> UntilEnd(MesosOrleans.Tasks.ITaskGrain task, TimeSpan wait, CancellationToken cancel)
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        while (true)
+        async Task<TaskStateAnswer?> UntilEnd(FoundTask one)
         {
-            var left = wait - TimeProvider.System.GetElapsedTime(start);
-            var piece = left < TimeSpan.FromSeconds(5) ? left : TimeSpan.FromSeconds(5);
-            var summary = await task.WaitForEnd(piece > TimeSpan.Zero ? piece : TimeSpan.Zero).WaitAsync(cancel);
-            if (summary is null || summary.State.IsTerminal() || left <= TimeSpan.Zero)
+            while (true)
             {
-                return summary?.State;
+                var left = (wait - TimeProvider.System.GetElapsedTime(start)).TotalSeconds;
+                var state = await killer.WaitForEnd(one, TimeSpan.FromSeconds(Math.Clamp(left, 0, MaxSecondsPerRequest)), cancel);
+                if (state is not { Ended: false } || left <= 0) return state;
             }
         }
     }

@@ -7,7 +7,7 @@ namespace MesosOrleans.Cli.Tasks;
 /// <summary>The variables of a task as people give them: a JSON object of texts. Pure.</summary>
 internal static class TaskEnvironment
 {
-    private const string Expected = "expected a JSON object of texts, for example {\"LANG\":\"C\"}";
+    private const string Expected = "expected a JSON object of strings, for example {\"LANG\":\"C\"}";
 
     /// <exception cref="FormatException">The text is something else.</exception>
     public static ImmutableArray<EnvironmentVariable> Parse(string json)
@@ -34,6 +34,6 @@ internal static class TaskEnvironment
         var isName = property.Name.Length > 0 && !property.Name.AsSpan().ContainsAny('=', '\0');
         return isName && property.Value.ValueKind == JsonValueKind.String && !property.Value.GetString()!.Contains('\0', StringComparison.Ordinal)
             ? new EnvironmentVariable(property.Name, property.Value.GetString()!)
-            : throw new FormatException($"'{property.Name}' is no variable with a text for its value: {Expected}");
+            : throw new FormatException($"'{property.Name}' needs a valid name and a string value: {Expected}");
     }
 }

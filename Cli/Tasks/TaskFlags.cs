@@ -20,7 +20,8 @@ internal static class TaskFlags
         "Resources that the task needs.").FromCommandLineOnly();
 
     public static readonly Flag<ImmutableArray<EnvironmentVariable>> Environment = Flag.Of("env",
-        new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of texts, for example {\"LANG\":\"C\"}", TaskEnvironment.Parse), "{}",
+        new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of strings, for example {\"LANG\":\"C\"}",
+            TaskEnvironment.Parse), "{}",
         "Environment variables of the task.").FromCommandLineOnly();
 
     public static readonly Flag<string?> Image = Flag.Optional("docker_image", FlagKinds.Word,

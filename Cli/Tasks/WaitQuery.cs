@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using MesosOrleans.Cli.Cluster;
-using MesosOrleans.Connection;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -32,7 +32,7 @@ internal sealed record WaitQuery(string Text)
         {
             return await master.Json($"master/explain?{Text}", cancel);
         }
-        catch (MasterUnreachableException e) when (e.InnerException is HttpRequestException { StatusCode: HttpStatusCode.NotFound })
+        catch (SiloException e) when (e.Status == HttpStatusCode.NotFound)
         {
             return null;
         }

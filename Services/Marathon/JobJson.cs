@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 
@@ -51,24 +52,17 @@ internal static class JobJson
         var definition = job.Definition;
         var json = TaskWriter.Write(definition.Task);
         json.Insert(0, "id", definition.Id);
-        return json.With(
-            ("cron", definition.Cron), ("timeZone", definition.TimeZone), ("enabled", definition.Enabled),
-            ("overlap", Lower(definition.Overlap)), ("missed", Lower(definition.Missed)),
-            ("startingDeadlineSeconds", definition.StartingDeadlineSeconds), ("timeLimitSeconds", definition.TimeLimitSeconds),
-            ("retries", definition.Retries), ("retryDelaySeconds", definition.RetryDelaySeconds), ("historyLimit", definition.HistoryLimit),
-            ("version", Time(definition.Version)), ("nextRunAt", Time(job.NextRunAt)), ("deleting", job.Deleting),
-            ("failure", job.Failure),
-            ("successCount", job.SuccessCount), ("lastSuccessAt", Time(job.LastSuccessAt)),
-            ("failureCount", job.FailureCount), ("lastFailureAt", Time(job.LastFailureAt)),
-            ("activeRuns", job.Active.ToJson(run => Write(job, run))),
-            ("history", job.History.Take(history).ToJson(run => Write(job, run))));
+        return json.WithAnswer(new JobAnswer(
+            definition.Id, definition.Cron, definition.TimeZone, definition.Enabled, Lower(definition.Overlap), Lower(definition.Missed),
+            definition.StartingDeadlineSeconds, definition.TimeLimitSeconds, definition.Retries, definition.RetryDelaySeconds,
+            definition.HistoryLimit, definition.Version, job.NextRunAt, job.Deleting, job.Failure, job.SuccessCount, job.LastSuccessAt,
+            job.FailureCount, job.LastFailureAt, [.. job.Active.Select(run => Write(job, run))],
+            [.. job.History.Take(history).Select(run => Write(job, run))]));
     }
 
-    public static JsonObject Write(Job job, JobRun run) => Fields(
-        ("id", run.Id), ("jobId", job.Definition.Id), ("state", Lower(run.State)), ("manual", run.Manual), ("attempts", run.Attempts),
-        ("plannedAt", Time(run.PlannedAt)), ("launchedAt", Time(run.LaunchedAt)), ("endedAt", Time(run.EndedAt)),
-        ("retryAt", Time(run.RetryAt)), ("taskId", run.TaskId), ("agentId", run.AgentId), ("host", run.Host), ("message", run.Message),
-        ("outcomeUnknown", run.OutcomeUnknown));
+    public static RunAnswer Write(Job job, JobRun run) => new(
+        run.Id, job.Definition.Id, Lower(run.State), run.Manual, run.Attempts, run.PlannedAt, run.LaunchedAt, run.EndedAt, run.RetryAt,
+        run.TaskId, run.AgentId, run.Host, run.Message, run.OutcomeUnknown);
 
     private static T Choice<T>(JsonFields fields, string name, T otherwise)
         where T : struct, Enum => fields.Choice(name, [.. Enum.GetValues<T>().Select(value => Lower(value))]) is { } word

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 
 namespace MesosOrleans.Services.Marathon;
 
@@ -7,17 +7,17 @@ internal sealed class MarathonException(int status, string message) : Exception(
 {
     public int Status => status;
 
-    public JsonObject Body { get; } = new() { ["message"] = message };
+    public ErrorDetail[]? Details { get; private init; }
+
+    public IdAnswer[]? Deployments { get; private init; }
+
+    public ErrorAnswer Body => new(Message, Details, Deployments);
 
     public static MarathonException NotFound(string kind, string id) => new(404, $"{kind} '{id}' does not exist");
 
     public static MarathonException Invalid(params IEnumerable<(string Path, string Error)> errors) => new(422, "Object is not valid")
     {
-        Body =
-        {
-            ["details"] = errors.GroupBy(one => one.Path, one => one.Error)
-                .ToJson(path => new JsonObject { ["path"] = path.Key, ["errors"] = path.ToJson(error => error) }),
-        },
+        Details = [.. errors.GroupBy(one => one.Path, one => one.Error).Select(path => new ErrorDetail(path.Key, [.. path]))],
     };
 
     public static MarathonException Of(ServiceResult result) => (result.Refusal, result.Message ?? "") switch
@@ -25,7 +25,7 @@ internal sealed class MarathonException(int status, string message) : Exception(
         (ServiceRefusal.Invalid, var text) => Invalid((result.Path ?? "/", text)),
         (ServiceRefusal.Locked, _) => new(409, "App is locked by one or more deployments. Override with the option '?force=true'.")
         {
-            Body = { ["deployments"] = result.LockedBy.ToJson(id => new JsonObject { ["id"] = id }) },
+            Deployments = [.. result.LockedBy.Select(id => new IdAnswer(id))],
         },
         (ServiceRefusal.NotFound, var text) => new(404, text),
         (ServiceRefusal.Forbidden, var text) => new(403, text),

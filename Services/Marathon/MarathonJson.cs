@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 
 namespace MesosOrleans.Services.Marathon;
 
@@ -41,8 +42,7 @@ internal static class MarathonJson
     public static JsonNode? WithinLimits(JsonNode? document) =>
         DefinitionLimits.Check(document) is { } error ? throw MarathonException.Invalid(error) : document;
 
-    public static string? Time(DateTimeOffset? time) =>
-        time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    public static string? Time(DateTimeOffset? time) => ApiJson.FormatTime(time);
 
     public static DateTimeOffset? ParseTime(string? text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
@@ -52,6 +52,19 @@ internal static class MarathonJson
     public static string Lower(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 
     public static JsonArray ToJson<T>(this IEnumerable<T> items, Func<T, JsonNode?> write) => [.. items.Select(write)];
+
+    /// <summary>Wraps a record of <see cref="ApiJson"/>, which is serialized when the document is written.</summary>
+    public static JsonNode? Node<T>(T answer) => JsonValue.Create(answer, ApiJson.Of<T>());
+
+    /// <summary>Adds the fields of a service's or job's answer to its definition.</summary>
+    public static JsonObject WithAnswer<T>(this JsonObject definition, T answer)
+        where T : TemplateAnswer
+    {
+        var fields = JsonSerializer.SerializeToNode(answer, ApiJson.Of<T>())!.AsObject();
+        var detached = fields.Select(field => (field.Key, field.Value)).ToArray();
+        fields.Clear();
+        return definition.With(detached);
+    }
 
     /// <summary>An object without the fields that are null.</summary>
     public static JsonObject Fields(params ReadOnlySpan<(string Name, JsonNode? Value)> fields) => new JsonObject().With(fields);

@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Web;
@@ -11,10 +12,11 @@ internal static class GatewaysEndpoint
     public static void MapGateways(this WebApplication app) =>
         app.Map("/master/gateways", Answer).WithHelp(
             "/master/gateways",
-            "Which cluster this is, where its silos take agents and frameworks, and where they answer HTTP (IP:PORT each).",
-            "known=VERSION&wait=DURATION (at most 1mins): while the silos are those of this version, the answer waits so long for others.");
+            "The cluster's ID, and the gateway and HTTP addresses of its silos.",
+            "known=VERSION&wait=DURATION (at most 1mins): waits up to DURATION for the list of silos to differ from VERSION.");
 
-    private static async Task<IResult> Answer(ISiloGateways silos, TimeProvider time, string? known, string? wait, CancellationToken cancelled)
+    private static async Task<IResult> Answer(
+        HttpContext http, ISiloGateways silos, TimeProvider time, string? known, string? wait, CancellationToken cancelled)
     {
         var longest = TimeSpan.Zero;
         try
@@ -40,6 +42,7 @@ internal static class GatewaysEndpoint
             }
         }
 
+        http.Response.Headers[ApiHeaders.Features] = ApiHeaders.AllFeatures;
         return JsonResult.Of(
             new GatewayDocument(silos.ClusterId, silos.ServiceId, silos.Gateways, silos.Masters, silos.Version, silos.MembersVersion),
             GatewayJson.Default.GatewayDocument, jsonp: null);

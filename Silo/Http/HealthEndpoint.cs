@@ -13,5 +13,5 @@ internal static class HealthEndpoint
             await leadership.Refresh(Patience);
             return Results.Text(leadership.Trouble is { } trouble ? $"{trouble}\n" : "");
         })
-        .WithHelp("/master/health", "200 while this silo answers, whether it leads or not; without a body, unless slaves cannot be admitted now: then it says why.");
+        .WithHelp("/master/health", "Answers 200 on any running silo. If agents cannot be admitted now, the body says why.");
 }

@@ -36,6 +36,7 @@ internal static class MesosEndpoints
         services.AddSingleton<SchedulerEndpoint>();
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
         services.AddSingleton<OperatorOperations>();
+        services.AddSingleton<KillEndpoints>();
         services.AddServiceAccess();
         services.AddSingleton<SessionCookie>();
         services.AddSingleton<QuotaEndpoint>();
@@ -70,9 +71,10 @@ internal static class MesosEndpoints
         app.MapMachines();
         app.MapMarathon();
         app.MapShutdown();
+        app.Services.GetRequiredService<KillEndpoints>().Map(app);
         app.MapOperations();
         app.Map(SchedulerEndpoint.Path, app.Services.GetRequiredService<SchedulerEndpoint>().Answer).WithHelp(
-            SchedulerEndpoint.Path, "The scheduler API of Mesos 1.x, by POST: frameworks of any language subscribe here, and are told by a stream of events.");
+            SchedulerEndpoint.Path, "The scheduler API of Mesos 1.x, by POST: frameworks subscribe, get events and send calls.");
         app.MapSessions();
         app.MapState();
         app.MapLater();

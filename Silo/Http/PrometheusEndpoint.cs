@@ -17,6 +17,6 @@ internal static class PrometheusEndpoint
             await leadership.Refresh(Patience);
             await next(http);
         }));
-        app.MapPrometheusScrapingEndpoint(Path).WithHelp(Path, "The instruments of this silo in the text format of Prometheus.");
+        app.MapPrometheusScrapingEndpoint(Path).WithHelp(Path, "This silo's metrics in the Prometheus text format.");
     }
 }

@@ -6,5 +6,5 @@ internal static class RedirectEndpoint
 {
     public static void MapRedirect(this WebApplication app) =>
         app.Map("/master/redirect", static async (Leadership leadership) => TypedResults.Redirect(await leadership.LeaderAddress(), preserveMethod: true))
-            .WithHelp("/master/redirect", "307 to the leader's address; to this silo while it knows no leader.");
+            .WithHelp("/master/redirect", "Redirects (307) to the leader, or to this silo if it knows no leader.");
 }

@@ -15,8 +15,8 @@ internal static partial class RegistryEndpoint
             JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(await Read(grains, time, log), Json.RegistryDocument, jsonp))
             .WithHelp(
                 "/registrar(1)/registry",
-                "The registry: the master that leads and the slaves that are admitted. {} until it is recovered.",
-                "jsonp=NAME: the answer as the script NAME(document);");
+                "The registry: the leading master and the admitted agents. It is {} until recovery ends.",
+                "jsonp=NAME: wraps the answer in NAME(...);");
 
     private static async Task<RegistryDocument> Read(IGrainFactory grains, TimeProvider time, ILogger log)
     {

@@ -18,7 +18,7 @@ internal static partial class ReplicasEndpoint
     public static void MapReplicas(this WebApplication app) =>
         app.MapPost(Path, Answer).WithHelp(
             Path,
-            "Adds, removes or resets a replica of the registry's log, by POST, and answers when it is done. Wants a principal of --credentials whom --acls allow change_log.",
+            "Adds, removes or resets a log replica, by POST, and answers when done. Needs a login and change_log in --acls.",
             $"A form in the body: change={string.Join('|', EnsembleOrder.Changes)}, replica=HOST:PORT/DATABASE or a connection string.");
 
     private static async Task<IResult> Answer(HttpContext http, FlagValues flags, AuthorizationService authorization, ILogger<EnsembleOrder> log)

@@ -33,8 +33,8 @@ internal static class RolesEndpoint
             JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
                 new RolesDocument([.. (await read(cluster, cancelled)).Select(Document)]), Json.RolesDocument, jsonp)).WithHelp(
             path,
-            "The roles with their weights, whose frameworks there are, and what they hold together.",
-            "jsonp=NAME: the answer as the script NAME(document);");
+            "The roles with their weights, frameworks and allocated resources.",
+            "jsonp=NAME: wraps the answer in NAME(...);");
 
     private static RoleDocument Document(RoleView role)
     {

@@ -20,7 +20,7 @@ internal static class ShutdownEndpoint
     private static void Map(WebApplication app, string path) =>
         app.MapPost(path, Answer).WithHelp(
             path,
-            "Ends a framework and its tasks, by POST. Wants a principal of --credentials, by Basic authentication for example, and asks --acls for shutdown_frameworks.",
+            "Ends a framework and its tasks, by POST. Needs a principal of --credentials, and shutdown_frameworks in --acls.",
             "A form in the body: frameworkId=ID.");
 
     private static async Task<IResult> Answer(HttpContext http, IGrainFactory grains)

@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Connection;
 using MesosOrleans.Web;
 
@@ -49,7 +50,11 @@ internal sealed class StartupServer : IHostedService, IAsyncDisposable
             kestrel.Listen(addresses.Listen, addresses.Http, listen => listen.UseTls(tls));
         });
         await using var app = builder.Build();
-        app.Run(http => ReadyEndpoint.Answer(http, Reason));
+        app.Run(http =>
+        {
+            http.Response.Headers[ApiHeaders.Refusal] = ApiHeaders.Starting;
+            return ReadyEndpoint.Answer(http, Reason);
+        });
         try
         {
             await app.StartAsync();

@@ -12,7 +12,7 @@ internal static class StateEndpoint
         app.Map("/master/state.json", Answer).WithHelp(
             "/master/state.json",
             "The masters, slaves, frameworks, tasks and offers as one JSON document.",
-            "jsonp=NAME: the answer as the script NAME(document);");
+            "jsonp=NAME: wraps the answer in NAME(...);");
 
     private static async Task Answer(HttpContext http, SiloFacts silo, ClusterReader cluster, ClusterMetrics metrics, TimeProvider time, string? jsonp)
     {

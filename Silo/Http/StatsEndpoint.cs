@@ -11,7 +11,7 @@ internal static class StatsEndpoint
         app.Map("/master/stats.json", Answer).WithHelp(
             "/master/stats.json",
             "The older statistics of the cluster, and the metrics, as one JSON object of numbers.",
-            "jsonp=NAME: the answer as the script NAME(document);");
+            "jsonp=NAME: wraps the answer in NAME(...);");
 
     private static async Task<IResult> Answer(ClusterMetrics metrics, ClusterReader cluster, string? jsonp, CancellationToken cancelled)
     {

@@ -27,8 +27,8 @@ internal static class TasksEndpoint
             .WithHelp(
             path,
             "Tasks by the time of their first status, the newest first.",
-            "limit=NUMBER (100). offset=NUMBER (0): how many are passed over. order=asc: the oldest first. "
-            + RegistryFilter.Framework.Help + "task_id=ID: only tasks with this ID. jsonp=NAME: the answer as the script NAME(document);");
+            "limit=NUMBER (100). offset=NUMBER (0): how many to skip. order=asc: the oldest first. "
+            + RegistryFilter.Framework.Help + "task_id=ID: only tasks with this ID. jsonp=NAME: wraps the answer in NAME(...);");
 
     private static async Task Answer(
         HttpContext http, ClusterReader cluster, TaskSelection tasks, Action<Utf8JsonWriter, TaskSummary> write, string? jsonp,

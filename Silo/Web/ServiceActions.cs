@@ -112,9 +112,9 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
                 result = await Scheduler.Change(new() { Edits = [edit(service.Definition)], Force = force, Principal = principal });
                 return result.Refusal == ServiceRefusal.Locked ? "another deployment is under way" : RefusalOf(result);
             }
-            catch (MarathonException invalid) when (invalid.Body["details"] is JsonArray details)
+            catch (MarathonException invalid) when (invalid.Details is { } details)
             {
-                return string.Join("; ", details.Select(detail => $"{detail!["path"]} {detail["errors"]![0]}"));
+                return string.Join("; ", details.Select(detail => $"{detail.Path} {detail.Errors[0]}"));
             }
         });
         if (result?.Refusal == ServiceRefusal.Locked

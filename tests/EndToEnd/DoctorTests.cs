@@ -52,7 +52,7 @@ public sealed class DoctorTests(LocalCluster cluster)
         var good = server.ConnectionString();
         var wrong = new DbConnectionStringBuilder { ConnectionString = good, ["Password"] = "hush" }.ConnectionString;
 
-        Assert.Equal(("Good", $"127.0.0.1:{server.Port}/postgres takes the login"), await Says(good));
+        Assert.Equal(("Good", $"127.0.0.1:{server.Port}/postgres accepts the login"), await Says(good));
         Assert.Equal(("Bad", $"127.0.0.1:{server.Port} refuses the login: password authentication failed for user \"postgres\""), await Says(wrong));
         Assert.Equal(("Bad", $"127.0.0.1:{server.Port} refuses the login: database \"missing\" does not exist"), await Says(server.ConnectionString("missing")));
 

@@ -81,7 +81,6 @@ public sealed class EverythingOnTests : IAsyncLifetime
         string master = $"--master=127.0.0.1:{_http}", credential = $"--credential={PathOf("ada")}";
         await Refused("does not answer at a port of TLS", [.. task, master, credential]);
         Assert.Equal(0, (await Mesos.Run([.. task, master, credential, .. Trust])).Code);
-        await Refused("no certificate for the gateway", [.. task, "--docker_image=none", master, credential, .. Trust]);
         await Refused("no secret", [.. task, master, .. Of("ada")]);
         await Refused("nobody's reading", ["state", master, .. Trust]);
         // What the other silo says it has heard of the first.

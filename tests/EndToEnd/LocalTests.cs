@@ -46,7 +46,7 @@ public sealed class LocalTests
 
         var answer = await Mesos.End(cluster.Command);
         Assert.Equal(1, answer.Code);
-        Assert.Contains("agent-2 has ended by itself", answer.Errors, StringComparison.Ordinal);
+        Assert.Contains("agent-2 exited unexpectedly", answer.Errors, StringComparison.Ordinal);
         Assert.Empty(TaskProcesses.With(cluster.Folder));
     }
 

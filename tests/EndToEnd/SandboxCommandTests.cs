@@ -56,10 +56,11 @@ public sealed class SandboxCommandTests(LocalCluster cluster)
         var outside = await Mesos.Run("cat", Master, "lonely-91", "../../../../../../../../../etc/passwd");
         var usage = await Mesos.Run("tail", Master);
 
-        Assert.Equal((1, "mesos cat: there is no task 'no-such-task'; 'mesos tasks --all' lists those that there are"), (task.Code, task.Errors));
+        Assert.Equal((1, "mesos cat: there is no task 'no-such-task'; 'mesos tasks --all' lists the tasks"), (task.Code, task.Errors));
         Assert.Equal(1, file.Code);
-        Assert.Contains("runs/latest/nothing; 'mesos ls TASK' lists what there is", file.Errors, StringComparison.Ordinal);
-        Assert.Equal((1, "mesos ls: there is no such file or directory in the sandbox; 'mesos ls TASK' lists what there is"), (folder.Code, folder.Errors));
+        Assert.Contains("runs/latest/nothing; 'mesos ls TASK' lists the files", file.Errors, StringComparison.Ordinal);
+        Assert.Equal((1, "mesos ls: there is no such file or directory in the sandbox; 'mesos ls TASK' lists the files"),
+            (folder.Code, folder.Errors));
         Assert.Equal((1, ""), (outside.Code, outside.Printed));
         Assert.Equal((2, "mesos tail: no task is named: expected TASK [FILE]; 'mesos tasks' lists them"), (usage.Code, usage.Errors));
     }

@@ -44,7 +44,7 @@ internal static class LoginEndpoints
         if (authentication.Check(shown, http.Connection.RemoteIpAddress) is { } delay)
         {
             await Task.Delay(delay, time, http.RequestAborted);
-            return Page(silo, form["to"], "This principal and this secret do not belong together.");
+            return Page(silo, form["to"], "The principal or the secret is wrong.");
         }
 
         cookie.Write(http, authentication.Succeed(shown.Principal));

@@ -15,20 +15,22 @@ internal static class SessionEndpoints
             http.Response.Headers.CacheControl = "no-store";
             var session = authentication.Give(http.Features.Get<Login>()!);
             return JsonResult.Of(new SessionDocument(session.Text, session.Lifetime.TotalSeconds), AuthenticationJson.Default.SessionDocument, jsonp: null);
-        }).WithHelp("/master/session", "Gives a principal of --credentials a session, to show as Bearer instead of the secret; for a session a new one, until the secret is wanted again.");
+        }).WithHelp("/master/session",
+            "Returns a Bearer token for a principal of --credentials. A token can be renewed here until its login expires.");
 
         app.MapExecTickets();
         app.Map("/master/passes", Passes).WithHelp(
             "/master/passes",
-            "Passes with which a principal who may read is answered by agents that authenticate over HTTP, by slave ID, as Bearer.",
-            "slave=ID: that one only.");
+            "Returns a Bearer token for each agent ID. It lets the caller read from an agent that has --authenticate_http.",
+            "slave=ID: only this agent.");
     }
 
     private static async Task<IResult> Passes(HttpContext http, IHttpCallers callers, IGrainFactory grains, AgentPasses passes, string? slave)
     {
         if (!callers.IsOn)
         {
-            return TypedResults.Text("This silo vouches for nobody: it was started without --authenticate_http.\n", statusCode: StatusCodes.Status400BadRequest);
+            return TypedResults.Text("This silo issues no passes; start it with --authenticate_http.\n",
+                statusCode: StatusCodes.Status400BadRequest);
         }
 
         var reader = http.User.Identity!.Name!;

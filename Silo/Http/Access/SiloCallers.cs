@@ -62,7 +62,7 @@ internal sealed class SiloCallers(
         }
 
         return TypedResults.Text(
-            "Say who you are: a principal of --credentials and its secret, by Basic authentication, or a session, as Bearer.\n",
+            "Authentication required: send a login from --credentials (Basic), or a token from /master/session (Bearer).\n",
             statusCode: StatusCodes.Status401Unauthorized).ExecuteAsync(http);
     }
 

@@ -71,6 +71,8 @@ internal static class SiloRoutes
         ["/dashboard/*"] = HttpAccess.Change,
 
         ["/master/api/v1/scheduler"] = HttpAccess.Framework,
+        ["/master/kill"] = HttpAccess.Framework,
+        ["/master/task_state"] = HttpAccess.Framework,
 
         ["/master/reserve"] = HttpAccess.Known,
         ["/master/unreserve"] = HttpAccess.Known,

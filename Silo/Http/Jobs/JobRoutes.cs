@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
@@ -48,7 +49,7 @@ internal sealed class JobRoutes(MarathonRequest request)
                     : job.Definition with { Enabled = parts[0] == "resume" };
                 return Json(JobJson.Write(await Change(job, new(JobAction.Put, id) { Definition = switched })));
             case ("GET", ["runs"]):
-                return Json(Fields(("runs", Runs(job).ToJson(run => JobJson.Write(job, run)))));
+                return Json(new RunList([.. Runs(job).Select(run => JobJson.Write(job, run))]));
             case ("POST", ["runs"]):
                 await RefuseArguments();
                 job = await Change(job, new(JobAction.StartRun, id));

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
@@ -19,9 +20,9 @@ internal sealed class AppRoutes(MarathonRequest request)
         ("GET", []) => await List(ServiceIds.Root),
         ("GET", [.. var group, "*"]) => await List(Id(group)),
         ("GET", [.. var group, "*", "tasks"]) => await new TaskRoutes(request).List(Id(group)),
-        ("GET", [.. [_, ..] id, "tasks"]) => Json(Fields(("tasks", StatusWriter.Tasks(await _scheduler.App(Id(id))).ToJson(one => one)))),
+        ("GET", [.. [_, ..] id, "tasks"]) => Json(Fields(("tasks", StatusWriter.Tasks(await _scheduler.App(Id(id))).ToJson(Node)))),
         ("GET", [.. [_, ..] id, "versions"]) =>
-            Json(Fields(("versions", (await _scheduler.Versions(Id(id))).ToJson(a => Time(a.Version))))),
+            Json(new VersionList([.. (await _scheduler.Versions(Id(id))).Select(app => app.Version)])),
         ("GET", [.. var id, "versions", var time]) when time.Contains(':') => Json(AppWriter.Write(await _scheduler.Version(Id(id), time))),
         ("GET", var id) => await Show(Id(id)),
         ("POST", []) => await Create(),

@@ -49,7 +49,7 @@ internal sealed class DeploymentRoutes(MarathonRequest request)
     {
         var view = await _scheduler.Read();
         var apps = view.Services.ToDictionary(app => app.Definition.Id);
-        return Json(view.Deployments.ToJson(deployment => DeploymentWriter.Write(deployment, apps.GetValueOrDefault)));
+        return Json(view.Deployments.Select(deployment => DeploymentWriter.Write(deployment, apps.GetValueOrDefault)).ToArray());
     }
 
     private async Task<IResult> Show(Deployment deployment)

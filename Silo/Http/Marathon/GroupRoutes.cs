@@ -66,7 +66,7 @@ internal sealed class GroupRoutes(MarathonRequest request)
                 : change;
         });
         return dryRun
-            ? Json(Fields(("steps", DeploymentWriter.Steps(result.Deployment!))))
+            ? Json(Fields(("steps", Node(DeploymentWriter.Steps(result.Deployment!)))))
             : Deployed(result, creates ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Web;
@@ -12,7 +13,7 @@ internal sealed class MarathonRequest(HttpContext http)
 {
     // Commands and messages stay readable with curl. The pipeline's nosniff keeps a browser from taking them for HTML.
     private static readonly JsonSerializerOptions Readable =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 256 };
+        new(ApiJson.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 256 };
 
     // Clients send force with every change.
     private readonly HashSet<string> _parameters = new(StringComparer.OrdinalIgnoreCase) { "force" };
@@ -29,8 +30,9 @@ internal sealed class MarathonRequest(HttpContext http)
 
     public DateTimeOffset Now => Service<TimeProvider>().GetUtcNow();
 
-    public static IResult Json(JsonNode body, int status = StatusCodes.Status200OK) =>
-        TypedResults.Text(body.ToJsonString(Readable), "application/json", statusCode: status);
+    /// <summary>Answers with a JSON tree, or with a record of <see cref="ApiJson"/>.</summary>
+    public static IResult Json<T>(T body, int status = StatusCodes.Status200OK) =>
+        TypedResults.Text((body as JsonNode ?? MarathonJson.Node(body)!).ToJsonString(Readable), "application/json", statusCode: status);
 
     /// <summary>Marathon's answer to a change.</summary>
     public static IResult Deployed(ServiceResult result, int status = StatusCodes.Status200OK) =>

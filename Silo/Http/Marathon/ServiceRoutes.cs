@@ -25,7 +25,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var last = await _scheduler.Ask(grain => grain.Deployments(id)) is [var newest, ..] && await _scheduler.Shows(newest)
             ? DeploymentWriter.WriteProgress(newest, other => other == id ? app : null)
             : null;
-        return Json(StatusWriter.Service(app, request.Now).With(("lastDeployment", last)));
+        return Json(StatusWriter.Service(app, request.Now, last));
     }
 
     private async Task<IResult> Apply()
@@ -41,9 +41,9 @@ internal sealed class ServiceRoutes(MarathonRequest request)
             return change with { DryRun = dryRun };
         });
         var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
-        var changes = result.Definitions.ToJson(app =>
+        var changes = result.Definitions.Select(app =>
             DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
-        return Json((dryRun ? [] : DeploymentWriter.Receipt(result.Deployment)).With(("changes", changes)));
+        return Json((dryRun ? new() : DeploymentWriter.Receipt(result.Deployment)) with { Changes = [.. changes] });
     }
 
     private async Task<ServiceResult> RollBack(string id)

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
@@ -23,8 +22,8 @@ internal sealed class TaskRoutes(MarathonRequest request)
         var states = request.Values("status").Concat(request.Values("status[]")).SelectMany(StatesOf).ToList();
         var apps = (await _scheduler.Read()).Services.Where(app => ServiceIds.IsBelow(app.Definition.Id, group));
         if (request.Http.Request.Headers.Accept == "text/plain") return Results.Text(string.Concat(apps.Select(StatusWriter.Backends)));
-        var tasks = apps.SelectMany(StatusWriter.Tasks).Where(task => states.Count == 0 || states.Contains((string)task["state"]!));
-        return Json(Fields(("tasks", new JsonArray([.. tasks]))));
+        var tasks = apps.SelectMany(StatusWriter.Tasks).Where(task => states.Count == 0 || states.Contains(task.State));
+        return Json(Fields(("tasks", tasks.ToJson(Node))));
     }
 
     public async Task<IResult> KillAll(string id)
@@ -77,7 +76,7 @@ internal sealed class TaskRoutes(MarathonRequest request)
         };
         if (kill is { Scale: true, Wipe: true }) throw new MarathonException(400, "You cannot use scale and wipe at the same time.");
         var result = await _scheduler.Command(grain => grain.Kill(kill));
-        var tasks = copies.Select(copy => StatusWriter.Task(copy.App, copy.Task));
+        var tasks = copies.Select(copy => Node(StatusWriter.Task(copy.App, copy.Task)));
         return kill.Scale ? Deployed(result) : Json(isSingle ? Fields(("task", tasks.First())) : Fields(("tasks", tasks.ToJson(t => t))));
     }
 

@@ -45,7 +45,7 @@ internal static class OperatorEndpoint
                     _ => Read(http, reads, call.Type!.Value, format),
                 });
             }
-        }).WithHelp(Path, "The operator API of Mesos 1.x, by POST: what the cluster is, and some changes. The body is a call, such as {\"type\": \"GET_STATE\"}.");
+        }).WithHelp(Path, "The operator API of Mesos 1.x, by POST: reads or changes the cluster. Example body: {\"type\": \"GET_STATE\"}.");
 
     private static async Task Read(HttpContext http, OperatorReads reads, MasterCallType type, MessageFormat format)
     {

@@ -138,9 +138,11 @@ internal sealed partial class OperatorStreams(
         }
     }
 
-    [LoggerMessage(4303, LogLevel.Warning, "More has ended in the cluster since it was read last than it remembers. The {Count} subscriptions to its events were ended; tools may subscribe again")]
+    [LoggerMessage(4303, LogLevel.Warning,
+        "Closed {Count} event streams, because more work ended between two reads than the history holds. Clients can subscribe again")]
     private static partial void LogMissed(ILogger log, int count);
 
-    [LoggerMessage(4302, LogLevel.Warning, "A tool at {Address} does not read the events that it has subscribed to. It was cut off; it may subscribe again")]
+    [LoggerMessage(4302, LogLevel.Warning,
+        "Closed the event stream of {Address}, because the client does not read it. It can subscribe again")]
     private static partial void LogOverrun(ILogger log, string? address);
 }

@@ -133,7 +133,7 @@ internal sealed partial class OperatorWrites(IGrainFactory grains, IHttpCallers 
     }
 
     private string? Objection(WeightPart weight) =>
-        string.IsNullOrEmpty(weight.Role) ? "A weight needs the 'role' that it is for"
+        string.IsNullOrEmpty(weight.Role) ? "Each weight needs a 'role'"
         : !(weight.Weight > 0 && double.IsFinite(weight.Weight)) ? $"Invalid weight '{weight.Weight}' of role '{weight.Role}': Weights must be positive"
         : FrameworkValidation.JudgeRole(weight.Role, settings);
 

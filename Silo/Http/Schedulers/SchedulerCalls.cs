@@ -47,6 +47,18 @@ internal static class SchedulerCalls
         _ => [],
     };
 
+    /// <summary>Gives the image to the command of each task in a LAUNCH operation.</summary>
+    public static AcceptMessage WithImage(AcceptMessage accept, string image)
+    {
+        return accept with { Operations = [.. accept.Operations.Select(OfOperation)] };
+
+        OperationMessage OfOperation(OperationMessage one) =>
+            one.Launch is { } launch ? one with { Launch = launch with { TaskInfos = [.. launch.TaskInfos.Select(OfTask)] } } : one;
+
+        TaskInfo OfTask(TaskInfo task) =>
+            task.Command is { } command ? task with { Command = command with { Container = new() { Image = image } } } : task;
+    }
+
     private static ImmutableArray<SchedulerCall> Accept(AcceptMessage accept)
     {
         var (tasks, operations) = accept.Operations is [{ Type: OperationType.Launch, Id: null } only]

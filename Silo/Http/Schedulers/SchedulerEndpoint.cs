@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
@@ -27,13 +28,26 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
 
     public async Task Answer(HttpContext http)
     {
+        // Read sends its own refusals, so the header must be there already.
+        http.Response.Headers[ApiHeaders.Refusal] = ApiHeaders.InvalidCall;
         if (await ApiCall.Read(http, SchedulerCallMessageCodec.Instance, SchedulerCallRules.Objection) is not { } call)
             return;
+        http.Response.Headers.Remove(ApiHeaders.Refusal);
+        if (http.Request.Headers[ApiHeaders.CommandImage] is [.., { } image] && call.Accept is { } accept)
+            call = call with { Accept = SchedulerCalls.WithImage(accept, Uri.UnescapeDataString(image)) };
         // Mesos looks at Accept for these two alone.
         if (call.Type is not (SchedulerCallType.Subscribe or SchedulerCallType.ReconcileOperations))
             await Carry(http, call);
         else if (await ApiCall.Accepted(http) is { } format)
             await (call.Type is SchedulerCallType.Subscribe ? Subscribe(http, call.Subscribe!, format) : Carry(http, call));
+    }
+
+    public static Task RefuseBusy(HttpContext http, FrameworkId framework)
+    {
+        http.Response.Headers[ApiHeaders.Refusal] = ApiHeaders.Busy;
+        // Released command lines recognize this answer by its first three words.
+        return ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable,
+            $"Too much waits that follows from earlier calls of framework {framework}; read its events, and try again");
     }
 
     private async Task Subscribe(HttpContext http, SubscribeMessage subscribe, MessageFormat format)
@@ -89,6 +103,7 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
             if (!first.IsEmpty)
                 await stream.Submit(first, waits: true);
             http.Response.Headers[StreamId] = key.Item2;
+            http.Response.Headers[ApiHeaders.Features] = ApiHeaders.AllFeatures;
             LogSubscribed(framework);
             await stream.Events.Answer(http, SchedulerEventMessage.Heartbeat, HeartbeatInterval, time);
             if (stream.Events.IsOverrun)
@@ -137,8 +152,7 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         var receipt = found.Verdict is StreamVerdict.Stands ? await Carry(http, call, id, found.Epoch, own) : Receipt.UnknownSession;
         if (receipt is Receipt.Busy)
         {
-            // The command line recognizes this answer by its first three words.
-            await ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable, $"Too much waits that follows from earlier calls of framework {id}; read its events, and try again");
+            await RefuseBusy(http, id);
             return;
         }
 
@@ -163,7 +177,7 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
     {
         if (call.Type is SchedulerCallType.Unknown)
         {
-            await ApiCall.Refuse(http, StatusCodes.Status501NotImplemented, "There is no such call");
+            await ApiCall.Refuse(http, StatusCodes.Status501NotImplemented, "The call's type is unknown; check its spelling");
             return Receipt.Taken;
         }
 

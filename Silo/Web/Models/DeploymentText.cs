@@ -18,11 +18,11 @@ internal static class DeploymentText
 
     /// <summary>The fields that differ, as in <c>mesos service plan</c>, but without the environment's values.</summary>
     public static IEnumerable<string> Differences(ServiceDefinition before, ServiceDefinition after) =>
-        from change in DeploymentWriter.Change(before, after, type: null)["fields"]!.AsArray()
-        let path = ((string)change!["path"]!).TrimStart('/')
-        select path.StartsWith("env", StringComparison.Ordinal) || (change["from"] ?? change["to"]) is not JsonValue
+        from change in DeploymentWriter.Change(before, after, type: null).Fields
+        let path = change.Path.TrimStart('/')
+        select path.StartsWith("env", StringComparison.Ordinal) || (change.From ?? change.To) is not JsonValue
             ? $"{path} changed"
-            : $"{path}: {change["from"] ?? "(none)"} → {change["to"] ?? "(none)"}";
+            : $"{path}: {change.From ?? "(none)"} → {change.To ?? "(none)"}";
 
     public static string Detail(Deployment deployment, ServicesModel model)
     {

@@ -39,7 +39,7 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
     private static string QueryOf(RightsRow row) => row.Route switch
     {
         "/ui/download" => "?framework=FRAMEWORK&task=TASK&path=stdout",
-        "/slave(1)/command" => "?framework_id=FRAMEWORK&task_id=TASK",
+        "/slave(1)/command" or "/master/kill" or "/master/task_state" => "?framework_id=FRAMEWORK&task_id=TASK",
         "/master/exec_ticket" => "?slave=AGENT",
         "/master/explain" => "?agent=AGENT",
         "/_blazor/*" => "initializers",

@@ -35,7 +35,7 @@ internal static class Apps
     {
         var refusal = Assert.Throws<MarathonException>(read);
         Assert.Equal(422, refusal.Status);
-        return [.. refusal.Body["details"]!.AsArray().Select(one => $"{one!["path"]} {one["errors"]![0]}").Order(StringComparer.Ordinal)];
+        return [.. refusal.Details!.Select(one => $"{one.Path} {one.Errors[0]}").Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Asserts that the actual document has all that the expected one has.</summary>

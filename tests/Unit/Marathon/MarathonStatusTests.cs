@@ -28,7 +28,7 @@ public sealed class MarathonStatusTests
         Assert.Equal(["TASK_RUNNING", "TASK_RUNNING"], States(outdated with { StableVersion = DateTimeOffset.UnixEpoch }));
         Assert.Equal("web\t80\th:7\n", StatusWriter.Backends(app));
 
-        static IEnumerable<string> States(ServiceStatus app) => StatusWriter.Tasks(app).Select(task => (string)task["state"]!);
+        static IEnumerable<string> States(ServiceStatus app) => StatusWriter.Tasks(app).Select(task => task.State);
     }
 
     [Fact]

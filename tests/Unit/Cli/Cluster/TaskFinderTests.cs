@@ -25,7 +25,7 @@ public sealed class TaskFinderTests
     public void Several_that_have_ended_are_named_instead_of_guessed()
     {
         var problem = Assert.Throws<CliException>(() => TaskFinder.One(ACluster.With("TASK_RUNNING", "TASK_RUNNING"), "000", "F1x"));
-        Assert.Equal("there is no task '000' of a framework 'F1x'; 'mesos tasks --all' lists those that there are", problem.Message);
+        Assert.Equal("there is no task '000' of a framework 'F1x'; 'mesos tasks --all' lists the tasks", problem.Message);
 
         var ended = ACluster.With("\"tasks\":[{\"id\":\"0001\"", "\"completed_tasks_too\":[{\"id\":\"0001\"");
         var several = Assert.Throws<CliException>(() => TaskFinder.One(ended, "000", null));

@@ -23,14 +23,14 @@ public sealed class DoctorRulesTests
     [InlineData(1, "cpu memory", true, nameof(Verdict.Warning), "version 1, without cpuacct, freezer")]
     [InlineData(2, "cpu memory io", true, nameof(Verdict.Good), "version 2 with cpu, memory")]
     [InlineData(2, "io", true, nameof(Verdict.Warning), "version 2, without cpu, memory")]
-    [InlineData(2, "cpu memory", false, nameof(Verdict.Warning), "version 2, but this user cannot make any")]
+    [InlineData(2, "cpu memory", false, nameof(Verdict.Warning), "version 2, but this user cannot create cgroups")]
     public void Cgroups_are_good_if_all_that_the_isolators_need_can_be_made(int version, string controllers, bool isWritable, string verdict, string says) =>
         Is(verdict, says, DoctorRules.Cgroups(version, controllers.Split(' '), isWritable));
 
     [Theory]
     [InlineData("20.10", "", nameof(Verdict.Good), "Docker 20.10 answers")]
     [InlineData(null, "runc", nameof(Verdict.Good), "no Docker engine answers; runc can run OCI images")]
-    [InlineData(null, "", nameof(Verdict.Warning), "neither does a Docker engine answer, nor is runc or crun in the PATH")]
+    [InlineData(null, "", nameof(Verdict.Warning), "no Docker engine answers, and the PATH has no runc or crun")]
     public void Containers_need_an_engine_or_a_runtime(string? docker, string runtimes, string verdict, string says) =>
         Is(verdict, says, DoctorRules.Containers(docker, runtimes.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
 
@@ -43,7 +43,7 @@ public sealed class DoctorRulesTests
         Is(verdict, says, DoctorRules.Disk("/w", free * Gigabyte, total * Gigabyte, isWritable));
 
     [Theory]
-    [InlineData(1.5, nameof(Verdict.Good), "m:1 has the same time, as far as can be seen")]
+    [InlineData(1.5, nameof(Verdict.Good), "m:1 has no measurable skew")]
     [InlineData(-61, nameof(Verdict.Bad), "the clock of m:1 is -61 s from this one")]
     [InlineData(3, nameof(Verdict.Bad), "the clock of m:1 is +3 s from this one")]
     public void A_clock_may_differ_by_two_seconds(double seconds, string verdict, string says) =>
@@ -68,7 +68,7 @@ public sealed class DoctorRulesTests
         ok    disk      /w: 50 GB free of 100 GB
         BAD   database  h:1 cannot be reached: refused
                         -> see that PostgreSQL runs there, listens on this address (listen_addresses), and that no firewall is between
-        2 checks: 1 bad, 0 to think about
+        2 checks: 1 bad, 0 with warnings
 
         """, DoctorText.Of([DoctorRules.Disk("/w", 50 * Gigabyte, 100 * Gigabyte, true), DoctorRules.Database("h:1", "refused")], Paint.Off));
 

@@ -1,17 +1,21 @@
-using System.Net;
+using MesosOrleans.Cli;
 using MesosOrleans.Cli.Schedulers;
 using MesosOrleans.Protocol;
+using MesosOrleans.Silo.Http.Schedulers;
 using MesosOrleans.Tests.Support;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
+using MesosOrleans.Values;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
+using static MesosOrleans.Tests.Unit.Cli.Transport.FakeSilo;
 
 namespace MesosOrleans.Tests.Unit.Cli.Schedulers;
 
 public sealed class SchedulerApiTests
 {
+    private static readonly Subscription OldStream = new("stream", TakesImages: false);
+
     private readonly FakeTimeProvider _time = new();
 
     [Theory]
@@ -26,11 +30,47 @@ public sealed class SchedulerApiTests
             http.Response.StatusCode = Interlocked.Increment(ref requests) == 1 ? status : 202;
             return http.Response.WriteAsync(text);
         });
-        using var api = new SchedulerApi(null, null, _time);
+        using var transport = TransportTo(_time, silo);
+        var api = new SchedulerApi(transport, _time);
 
-        var failure = await FailureOf(api.Call(new(silo.Urls.Single()), "stream", new() { Type = SchedulerCallType.Revive }, default));
+        var failure = await FailureOf(api.Call(new(silo.Urls.Single()), OldStream, new() { Type = SchedulerCallType.Revive }, default));
 
         Assert.Equal(isRepeated ? (2, null) : (1, text), (requests, failure?.Message));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_silos_busy_answer_is_recognized_by_its_header_alone_and_by_its_text_alone(bool byHeader)
+    {
+        using var body = new MemoryStream();
+        using var services = new ServiceCollection().AddLogging().BuildServiceProvider();
+        var busy = new DefaultHttpContext { RequestServices = services, Response = { Body = body } };
+        await SchedulerEndpoint.RefuseBusy(busy, new("f"));
+        var requests = 0;
+        await using var silo = await Serve(async http =>
+        {
+            if (Interlocked.Increment(ref requests) > 1) return;
+            http.Response.StatusCode = busy.Response.StatusCode;
+            if (byHeader) http.Response.Headers["Mesos-Refusal"] = busy.Response.Headers["Mesos-Refusal"];
+            else await http.Response.Body.WriteAsync(body.ToArray());
+        });
+        using var transport = TransportTo(_time, silo);
+
+        var failure = await FailureOf(new SchedulerApi(transport, _time).Call(new(silo.Urls.Single()), OldStream, new(), default));
+
+        Assert.Equal((2, null), (requests, failure));
+    }
+
+    [Fact]
+    public async Task A_task_with_an_image_is_not_sent_to_a_silo_that_would_drop_the_image()
+    {
+        await using var silo = await Serve(_ => Task.CompletedTask);
+        using var transport = TransportTo(_time, silo);
+        var command = new CommandInfo { Value = "true", Container = new() { Image = "alpine" } };
+        var task = new TaskInfo { Name = "t", TaskId = new("t"), SlaveId = new("s"), Resources = Resources.Empty, Command = command };
+        var call = new SchedulerCallMessage { Accept = new() { Operations = [new() { Launch = new() { TaskInfos = [task] } }] } };
+        var api = new SchedulerApi(transport, _time);
+
+        await Assert.ThrowsAsync<CliException>(() => api.Call(new(silo.Urls.Single()), OldStream, call, default));
     }
 
     [Fact]
@@ -42,21 +82,12 @@ public sealed class SchedulerApiTests
             await http.Response.Body.FlushAsync();
             await Task.Delay(Timeout.Infinite, http.RequestAborted);
         });
-        using var api = new SchedulerApi(null, null, _time);
+        using var transport = TransportTo(_time, silo);
+        var api = new SchedulerApi(transport, _time);
 
         var reading = api.Subscribe(new(silo.Urls.Single()), new() { Name = "test" }, default).CountAsync().AsTask();
 
         Assert.IsAssignableFrom<OperationCanceledException>(await FailureOf(reading));
-    }
-
-    private static async Task<WebApplication> Serve(RequestDelegate answer)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        var app = builder.Build();
-        app.Run(answer);
-        await app.StartAsync();
-        return app;
     }
 
     private async Task<Exception?> FailureOf(Task request)

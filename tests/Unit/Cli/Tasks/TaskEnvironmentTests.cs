@@ -20,6 +20,6 @@ public sealed class TaskEnvironmentTests
     [InlineData("""{"A=B":"x"}""")]
     [InlineData("""{"A":"\u0000"}""")]
     public void Anything_else_is_refused_with_an_example(string json) => Assert.EndsWith(
-        """expected a JSON object of texts, for example {"LANG":"C"}""",
+        """expected a JSON object of strings, for example {"LANG":"C"}""",
         Assert.Throws<FormatException>(() => { TaskEnvironment.Parse(json); }).Message, StringComparison.Ordinal);
 }

@@ -31,8 +31,8 @@ public sealed class JobJsonTests
     [InlineData("'id':'other', 'instances':2", "/id /instances")]
     public void An_invalid_job_is_refused_with_the_path_of_each_error(string fields, string paths)
     {
-        var details = Assert.Throws<MarathonException>(() => Answer(With(fields))).Body["details"]!.AsArray();
-        Assert.Equal(paths, string.Join(' ', details.Select(detail => detail!["path"])));
+        var details = Assert.Throws<MarathonException>(() => Answer(With(fields))).Details!;
+        Assert.Equal(paths, string.Join(' ', details.Select(detail => detail.Path)));
     }
 
     private static JsonObject With(string fields) => JsonNode.Parse($"{{'cmd':'true', {fields}}}".Replace('\'', '"'))!.AsObject();

@@ -29,8 +29,10 @@ internal static class EventWriter
         return fields.With(("eventType", type), ("timestamp", Time(e.At)));
     }
 
-    private static JsonObject Status(ServiceTask task) =>
-        StatusWriter.Placement(task).With(("taskId", task.Id), ("taskStatus", task.State.WireName()), ("message", task.Message ?? ""));
+    private static JsonObject Status(ServiceTask task) => Fields(
+        ("appId", task.ServiceId), ("slaveId", task.AgentId), ("host", task.Host), ("ports", task.Ports.ToJson(port => port)),
+        ("ipAddresses", Node(StatusWriter.Addresses(task))), ("version", Time(task.Version)),
+        ("taskId", task.Id), ("taskStatus", task.State.WireName()), ("message", task.Message ?? ""));
 
     private static JsonObject Instance(ServiceTask task) =>
         Fields(("appId", task.ServiceId), ("instanceId", task.InstanceId), ("taskId", task.Id), ("version", Time(task.Version)));
@@ -41,12 +43,12 @@ internal static class EventWriter
         return Instance(task).With(("healthCheck", check is null ? null : AppWriter.Write(check)));
     }
 
-    private static JsonObject Step(Deployment one) => Fields(("plan", Plan(one)), ("currentStep", DeploymentWriter.CurrentStep(one)));
+    private static JsonObject Step(Deployment one) => Fields(("plan", Plan(one)), ("currentStep", Node(DeploymentWriter.CurrentStep(one))));
 
     private static JsonObject Outcome(Deployment one) => Fields(("id", one.Id), ("plan", Plan(one)), ("reason", one.Message));
 
     // This is Marathon's light plan. marathon-python also needs the two root groups, but not their contents.
     private static JsonObject Plan(Deployment deployment) => Fields(
-        ("id", deployment.Id), ("version", Time(deployment.Version)), ("steps", DeploymentWriter.Steps(deployment)),
+        ("id", deployment.Id), ("version", Time(deployment.Version)), ("steps", Node(DeploymentWriter.Steps(deployment))),
         ("original", Fields(("id", ServiceIds.Root))), ("target", Fields(("id", ServiceIds.Root))));
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Protocol;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 
@@ -38,43 +39,48 @@ internal static class StatusWriter
             ("tasksStaged", app.Tasks.Count(IsStaged)), ("tasksRunning", app.Tasks.Count(IsRunning)),
             ("tasksHealthy", app.Tasks.Count(task => task.Healthy is true)),
             ("tasksUnhealthy", app.Tasks.Count(task => task.Healthy is false)),
-            ("deployments", app.DeploymentId is { } id ? new JsonArray(Fields(("id", id))) : []),
-            ("tasks", embed.HasFlag(Embed.Tasks) ? new JsonArray([.. Tasks(app)]) : null),
-            ("readinessCheckResults", embed.HasFlag(Embed.Readiness) ? Readiness(app) : null),
-            ("lastTaskFailure", embed.HasFlag(Embed.LastTaskFailure) ? Failure(app.LastFailure) : null),
+            ("deployments", Node(Deployments(app))),
+            ("tasks", embed.HasFlag(Embed.Tasks) ? Tasks(app).ToJson(Node) : null),
+            ("readinessCheckResults", embed.HasFlag(Embed.Readiness) ? Node(Readiness(app)) : null),
+            ("lastTaskFailure", embed.HasFlag(Embed.LastTaskFailure) ? Node(Failure(app.LastFailure)) : null),
             ("taskStats", embed.HasFlag(Embed.TaskStats) ? Statistics(app, now) : null));
 
     /// <summary>The document of <c>/v2/services</c>, which has every task in its real state.</summary>
-    public static JsonObject Service(ServiceStatus app, DateTimeOffset now)
+    public static JsonObject Service(ServiceStatus app, DateTimeOffset now, DeploymentAnswer? lastDeployment = null)
     {
-        return App(app, Embed.LastTaskFailure, now, extras: true).With(
-            ("wanted", app.Wanted), ("waiting", app.Queue?.Count ?? 0), ("delayedUntil", Time(app.Queue?.DelayedUntil)),
-            ("stableVersion", Time(app.StableVersion)), ("failure", app.Failure), ("holdReason", app.HoldReason),
-            ("tasks", new JsonArray([.. app.Tasks.Select(task => Copy(task, false)), .. app.Stopping.Select(task => Copy(task, true))])),
-            ("reserved", app.Reserved.ToJson(task => Task(app.Definition, task).With(("index", task.Index)))));
+        return App(app, Embed.None, now, extras: true).WithAnswer(new ServiceAnswer(
+            app.Definition.Id, Deployments(app), Failure(app.LastFailure), app.Wanted, Waiting: app.Queue?.Count ?? 0,
+            app.Queue?.DelayedUntil, app.StableVersion, app.Failure, app.HoldReason,
+            Tasks: [.. app.Tasks.Select(task => Copy(task, false)), .. app.Stopping.Select(task => Copy(task, true))],
+            Reserved: [.. app.Reserved.Select(task => Task(app.Definition, task) with { Index = task.Index })], lastDeployment));
 
-        JsonObject Copy(ServiceTask task, bool stopping) => Task(app.Definition, task).With(
-            ("healthy", task.Healthy), ("ready", task.Ready), ("outdated", task.ConfigVersion != app.Definition.ConfigVersion),
-            ("stopping", stopping), ("message", task.Message), ("index", task.Index));
+        TaskAnswer Copy(ServiceTask task, bool stopping) => Task(app.Definition, task) with
+        {
+            Healthy = task.Healthy,
+            Ready = task.Ready,
+            Outdated = task.ConfigVersion != app.Definition.ConfigVersion,
+            Stopping = stopping,
+            Message = task.Message,
+            Index = task.Index,
+        };
     }
 
     /// <summary>
     /// The tasks for load balancers. traefik routes to every TASK_RUNNING, healthy or not. So while another copy can serve, one that has
     /// never passed its checks is listed as TASK_STARTING.
     /// </summary>
-    public static IEnumerable<JsonObject> Tasks(ServiceStatus app)
+    public static IEnumerable<TaskAnswer> Tasks(ServiceStatus app)
     {
         var anyServes = app.Tasks.Any(task => IsRunning(task) && task.Healthy is not false && !IsUnproven(app, task));
         return app.Tasks.Select(task =>
             Task(app.Definition, anyServes && IsUnproven(app, task) ? task with { State = TaskState.Starting } : task));
     }
 
-    public static JsonObject Task(ServiceDefinition app, ServiceTask task) => Placement(task).With(
-        ("id", task.Id), ("state", task.State.WireName()), ("role", task.Role), ("servicePorts", app.Task.Ports.ToJson(one => one.Port)),
-        ("stagedAt", Time(task.StagedAt)), ("startedAt", Time(task.StartedAt)),
-        ("healthCheckResults", task.Health.IsEmpty ? null : task.Health.ToJson(result => Health(task, result))),
-        ("localVolumes", app.Volumes.Zip(task.VolumeIds).ToJson(volume => Fields(
-            ("runSpecId", app.Id), ("containerPath", volume.First.ContainerPath), ("persistenceId", volume.Second)))));
+    public static TaskAnswer Task(ServiceDefinition app, ServiceTask task) => new(
+        task.ServiceId, task.AgentId, task.Host, task.Ports, Addresses(task), task.Version, task.Id, task.State.WireName(), task.Role,
+        ServicePorts: [.. app.Task.Ports.Select(one => one.Port)], task.StagedAt, task.StartedAt,
+        task.Health.IsEmpty ? null : [.. task.Health.Select(result => Health(task, result))],
+        [.. app.Volumes.Zip(task.VolumeIds, (volume, id) => new VolumeAnswer(app.Id, volume.ContainerPath, id))]);
 
     /// <summary>The text for HAProxy scripts: a line for each service port, with the app, the port and the copies that serve.</summary>
     public static string Backends(ServiceStatus app)
@@ -84,19 +90,15 @@ internal static class StatusWriter
             $"{name}\t{port.Port}{string.Concat(tasks.Where(t => index < t.Ports.Length).Select(t => $"\t{t.Host}:{t.Ports[index]}"))}\n"));
     }
 
-    /// <summary>The fields that a task shares with its status events.</summary>
-    public static JsonObject Placement(ServiceTask task) => Fields(
-        ("appId", task.ServiceId), ("slaveId", task.AgentId), ("host", task.Host), ("ports", task.Ports.ToJson(port => port)),
-        ("ipAddresses", task.IpAddresses.ToJson(ip => Fields(("ipAddress", ip), ("protocol", ip.Contains(':') ? "IPv6" : "IPv4")))),
-        ("version", Time(task.Version)));
+    public static AddressAnswer[] Addresses(ServiceTask task) =>
+        [.. task.IpAddresses.Select(ip => new AddressAnswer(ip, ip.Contains(':') ? "IPv6" : "IPv4"))];
 
-    public static JsonArray Readiness(ServiceStatus? app) => app is { DeploymentId: not null, Definition.ReadinessCheck: { } check }
-        ? app.Tasks.ToJson(task => Fields(("name", check.Name), ("taskId", task.Id), ("ready", task.Ready is not false)))
+    public static ReadinessAnswer[] Readiness(ServiceStatus? app) => app is { DeploymentId: not null, Definition.ReadinessCheck: { } check }
+        ? [.. app.Tasks.Select(task => new ReadinessAnswer(check.Name, task.Id, task.Ready is not false))]
         : [];
 
-    public static JsonObject? Failure(TaskFailure? failure) => failure is not { Task: var task } ? null : Fields(
-        ("appId", task.ServiceId), ("host", task.Host), ("message", task.Message ?? ""), ("state", task.State.WireName()),
-        ("taskId", task.Id), ("timestamp", Time(failure.At)), ("version", Time(task.Version)), ("slaveId", task.AgentId));
+    public static FailureAnswer? Failure(TaskFailure? failure) => failure is not { Task: var task } ? null
+        : new(task.ServiceId, task.Host, task.Message ?? "", task.State.WireName(), task.Id, failure.At, task.Version, task.AgentId);
 
     public static JsonObject Queue(ServiceDefinition app, LaunchQueue queue, DateTimeOffset now)
     {
@@ -126,10 +128,10 @@ internal static class StatusWriter
             || (task.Healthy is null && !app.Definition.HealthChecks.IsEmpty
                 && (task.ConfigVersion == app.Definition.ConfigVersion || !(task.ConfigVersion <= app.StableVersion))));
 
-    private static JsonObject Health(ServiceTask task, HealthResult result) => Fields(
-        ("alive", result.Alive), ("consecutiveFailures", result.ConsecutiveFailures), ("firstSuccess", Time(result.FirstSuccess)),
-        ("lastSuccess", Time(result.LastSuccess)), ("lastFailure", Time(result.LastFailure)),
-        ("lastFailureCause", result.LastFailureCause), ("instanceId", task.InstanceId));
+    private static IdAnswer[] Deployments(ServiceStatus app) => app.DeploymentId is { } id ? [new(id)] : [];
+
+    private static HealthAnswer Health(ServiceTask task, HealthResult one) =>
+        new(one.Alive, one.ConsecutiveFailures, one.FirstSuccess, one.LastSuccess, one.LastFailure, one.LastFailureCause, task.InstanceId);
 
     private static JsonObject Statistics(ServiceStatus app, DateTimeOffset now)
     {

@@ -1,0 +1,32 @@
+using System.Net;
+using MesosOrleans.Api;
+
+namespace MesosOrleans.Cli.Transport;
+
+/// <summary>A silo has refused a request. Callers decide by the status and the answer, because the message is only for the user.</summary>
+internal sealed class SiloException(SiloAnswer answer, string? message = null) : CliException(message ?? ReasonOf(answer))
+{
+    public SiloAnswer Answer => answer;
+
+    public HttpStatusCode Status => answer.Status;
+
+    /// <summary>The body of a refusal below <c>/v2</c>, or null for any other body.</summary>
+    public ErrorAnswer? Error => ErrorOf(answer);
+
+    private static string ReasonOf(SiloAnswer answer) => ErrorOf(answer)?.Message
+        ?? (answer.MediaType != "text/html" && answer.Text.Trim() is { Length: > 0 } text
+            ? text
+            : answer.Unexpected($"status {(int)answer.Status}").Message);
+
+    private static ErrorAnswer? ErrorOf(SiloAnswer answer)
+    {
+        try
+        {
+            return answer.MediaType == "application/json" ? answer.Read<ErrorAnswer>() : null;
+        }
+        catch (CliException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using System.Net;
+using MesosOrleans.Api;
+using MesosOrleans.Authentication;
+using MesosOrleans.Cli.Local;
+using MesosOrleans.Connection;
+using MesosOrleans.Flags;
+
+namespace MesosOrleans.Cli.Transport;
+
+/// <summary>
+/// Finds the silos, logs in and retries. A refusal is a <see cref="SiloException"/>, and an outage a
+/// <see cref="MasterUnreachableException"/>. A change is repeated only if no silo can have taken it: reserving twice reserves double.
+/// </summary>
+internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Credential? credential, TimeProvider time) : IDisposable
+{
+    private const int LargeBodyBytes = 64 << 10;
+
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(1);
+
+    /// <summary>A command that waits outlasts a failover, but a script must not hang on a cluster that is gone.</summary>
+    private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(10);
+
+    private readonly HttpClient _http = NewClient(tls);
+    private IReadOnlyList<Uri>? _silos;
+    private LocalLogin? _local;
+
+    /// <summary>A directory for a long session, which also learns of silos that join. The caller disposes it.</summary>
+    public GatewayDirectory NewDirectory() => new(locator.Listed, tls) { Locator = locator.Listed.Count == 0 ? locator : null };
+
+    /// <summary>The principal that changes are made as, or null if there is no login.</summary>
+    public async Task<string?> Principal(CancellationToken cancel) =>
+        (credential ?? (_local ??= await FindLocalLogin(cancel))?.Credential)?.Principal;
+
+    /// <summary>Asks the first silo that answers. Without a credential, a 401 is retried with the login of <c>mesos local</c>.</summary>
+    public async Task<SiloAnswer> Send(SiloRequest request, CancellationToken cancel)
+    {
+        try
+        {
+            return await SendToFirst(request, cancel);
+        }
+        catch (SiloException e) when (e.Status == HttpStatusCode.Unauthorized && credential is null)
+        {
+            if (await Principal(cancel) is null) throw;
+            return await SendToFirst(request, cancel);
+        }
+    }
+
+    /// <summary>Reads for a command that follows work, and waits through an outage.</summary>
+    public async Task<SiloAnswer> Poll(string path, CancellationToken cancel)
+    {
+        var began = time.GetTimestamp();
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                return await Send(new(HttpMethod.Get, path), cancel);
+            }
+            catch (MasterUnreachableException) when (time.GetElapsedTime(began) < OutageTimeout)
+            {
+                if (isFirst) await Console.Error.WriteLineAsync("the masters do not answer; waiting for them");
+                await Task.Delay(OutagePause, time, cancel);
+            }
+        }
+    }
+
+    /// <summary>Asks one silo, again while it is busy. The caller disposes the response, and handles a failed connection.</summary>
+    public async Task<HttpResponseMessage> SendTo(Uri silo, SiloRequest request, CancellationToken cancel)
+    {
+        var login = credential ?? (_local?.Address == silo ? _local.Credential : null);
+        for (var retries = 0; ; retries++)
+        {
+            using var message = MessageOf(silo, request, login);
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(request.Timeout);
+            SiloAnswer refusal;
+            try
+            {
+                var until = request.IsStream ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
+                var response = await _http.SendAsync(message, until, deadline.Token);
+                if (response.IsSuccessStatusCode) return response;
+                using (response) refusal = await SiloAnswer.Of(response, deadline.Token);
+            }
+            catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
+            {
+                throw deadline.IsCancellationRequested
+                    ? new HttpRequestException($"no answer within {request.Timeout.TotalSeconds} s", e)
+                    : new HttpRequestException(HttpRequestError.ConnectionError, "the connection timed out", e);
+            }
+
+            if (refusal.Status == HttpStatusCode.Unauthorized) throw new SiloException(refusal, LoginAdvice(login));
+            var isBusy = refusal is { Status: HttpStatusCode.TooManyRequests } or { Refusal: ApiHeaders.Busy };
+            if (!isBusy || retries == request.MaxBusyRetries) throw new SiloException(refusal);
+            await Task.Delay(BusyPause, time, cancel);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static HttpClient NewClient(TlsIdentity? tls)
+    {
+        var handler = tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
+        handler.ConnectTimeout = ConnectTimeout;
+        // An event stream never ends, so an abandoned one is closed and not drained.
+        handler.MaxResponseDrainSize = 0;
+        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    private static HttpRequestMessage MessageOf(Uri silo, SiloRequest request, Credential? login)
+    {
+        var message = new HttpRequestMessage(request.Method, new Uri(silo, request.Path));
+        if (request.Body is { } body) message.Content = new ByteArrayContent(body) { Headers = { ContentType = new(request.MediaType) } };
+        // A silo closes the connection on a body that is too large, and a client that is still sending would miss the reason.
+        message.Headers.ExpectContinue = request.Body?.Length > LargeBodyBytes;
+        message.Headers.Add("Accept", request.MediaType);
+        if (login is not null) message.Headers.Add("Authorization", BasicHeader.Write(login));
+        foreach (var (name, value) in request.Headers.Where(header => header.Value is not null)) message.Headers.Add(name, value);
+        return message;
+    }
+
+    private static string LoginAdvice(Credential? login) => login is null
+        ? "the master needs a login from its --credentials: give --credential=PATH, or set it with 'mesos config credential PATH'"
+        : $"Master refused authentication of principal {login.Principal}; check the principal and secret in --credential";
+
+    private async Task<SiloAnswer> SendToFirst(SiloRequest request, CancellationToken cancel)
+    {
+        Exception? outage = null, notFound = null;
+        var isRead = request.Method == HttpMethod.Get;
+        var silos = _local is { } local ? [local.Address] : _silos ??= await locator.Resolve(cancel);
+        foreach (var silo in silos)
+        {
+            try
+            {
+                using var response = await SendTo(silo, request, cancel);
+                return await SiloAnswer.Of(response, cancel);
+            }
+            catch (SiloException e) when (isRead && e.Status is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests)
+            {
+                outage ??= e;
+            }
+            catch (SiloException e) when (request.TriesNextOnNotFound && e.Status == HttpStatusCode.NotFound)
+            {
+                notFound ??= e;
+            }
+            catch (HttpRequestException e) when (isRead || e.HttpRequestError
+                is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError)
+            {
+                outage ??= e;
+            }
+            catch (HttpRequestException)
+            {
+                throw new CliException($"the master at {silo.Authority} did not answer, so the request may or may not have taken effect; "
+                    + "check before you repeat it");
+            }
+        }
+
+        if (notFound is not null && outage is not SiloException) throw notFound;
+
+        // The next request asks ZooKeeper again, because other silos may have replaced these.
+        _silos = null;
+        throw new MasterUnreachableException(silos, outage!);
+    }
+
+    private async Task<LocalLogin?> FindLocalLogin(CancellationToken cancel)
+    {
+        try
+        {
+            var answer = await SendToFirst(new(HttpMethod.Get, "master/flags"), cancel);
+            var path = answer.Json().GetProperty("flags").GetProperty(SecurityFlags.Credentials.Name).GetString();
+            return LocalCredential.Find(path, answer.Url) is var (login, address) ? new(login, address) : null;
+        }
+        catch (Exception e) when (e is CliException or KeyNotFoundException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The login of <c>mesos local</c>, and the only address that may receive it.</summary>
+    private sealed record LocalLogin(Credential Credential, Uri Address);
+}

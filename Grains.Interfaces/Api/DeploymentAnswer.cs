@@ -1,0 +1,29 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+
+namespace MesosOrleans.Api;
+
+/// <summary>The answer of <c>/v2/deployments/ID</c>. Marathon's list of deployments leaves out the optional parameters.</summary>
+internal sealed record DeploymentAnswer(
+    string Id, DateTimeOffset Version, [property: JsonRequired] string[] AffectedApps, string[] AffectedPods, StepAnswer[] Steps,
+    ActionAnswer[] CurrentActions, int CurrentStep, int TotalSteps,
+    string? State = null, string? Message = null, bool? AwaitsPromotion = null, DateTimeOffset? Deadline = null,
+    DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null);
+
+internal sealed record StepAnswer(ActionAnswer[] Actions);
+
+internal sealed record ActionAnswer(string Action, string App, ReadinessAnswer[]? ReadinessCheckResults = null);
+
+internal sealed record ReadinessAnswer(string Name, string TaskId, bool Ready);
+
+internal sealed record ProgressAnswer(string Id, int Wanted, int Started, int Healthy, int Old, int Waiting, FailureAnswer? LastFailure);
+
+/// <summary>The answer to a change. Only <c>POST /v2/services</c> lists the changes, and its dry run has no deployment.</summary>
+internal sealed record ChangeAnswer(DateTimeOffset? Version = null, string? DeploymentId = null, ServiceDifference[]? Changes = null);
+
+internal sealed record ServiceDifference(string Id, string Action, FieldDifference[] Fields);
+
+internal sealed record FieldDifference(
+    string Path,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] JsonNode? From,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] JsonNode? To);

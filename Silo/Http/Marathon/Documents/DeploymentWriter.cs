@@ -1,0 +1,75 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Api;
+using static MesosOrleans.Services.Marathon.MarathonJson;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Writes deployments, and the plans of changes.</summary>
+internal static class DeploymentWriter
+{
+    public static DeploymentAnswer Write(Deployment one, Func<string, ServiceStatus?> find) => new(
+        one.Id, one.Version, AffectedApps: [.. one.Actions.Select(action => action.ServiceId)], AffectedPods: [], Steps(one),
+        [
+            .. CurrentActions(one).Where(_ => one.State == DeploymentState.Running)
+                .Select(action => Action(action) with { ReadinessCheckResults = StatusWriter.Readiness(find(action.ServiceId)) }),
+        ],
+        one.CurrentStep, one.TotalSteps);
+
+    /// <summary>Adds the progress and outcome, which Marathon does not report.</summary>
+    public static DeploymentAnswer WriteProgress(Deployment one, Func<string, ServiceStatus?> find) => Write(one, find) with
+    {
+        State = Lower(one.State),
+        Message = one.Message,
+        AwaitsPromotion = one.AwaitsPromotion,
+        Deadline = one.Deadline,
+        EndedAt = one.EndedAt,
+        RevertedBy = one.RevertedBy,
+        Reverts = one.Reverts,
+        Progress = [.. one.Actions.Select(action => find(action.ServiceId)).OfType<ServiceStatus>().Select(app => Progress(one, app))],
+    };
+
+    public static ChangeAnswer Receipt(Deployment one) => new(one.Version, one.Id);
+
+    public static StepAnswer[] Steps(Deployment deployment) => [.. deployment.Actions.GroupBy(action => action.Step).Select(Step)];
+
+    public static StepAnswer CurrentStep(Deployment deployment) => Step(CurrentActions(deployment));
+
+    /// <summary>What a change does to one service, field by field.</summary>
+    public static ServiceDifference Change(ServiceDefinition? before, ServiceDefinition after, DeploymentActionType? type)
+    {
+        var fields = before is null ? [] : Differences("", AppWriter.WriteSettings(before), AppWriter.WriteSettings(after)).ToArray();
+        var action = before is null ? "create"
+            : type == DeploymentActionType.Restart ? "replace"
+            : before.Instances != after.Instances ? "scale"
+            : fields.Length > 0 ? "update"
+            : "none";
+        return new(after.Id, action, fields);
+    }
+
+    private static IEnumerable<FieldDifference> Differences(string path, JsonNode? from, JsonNode? to) => (from, to) switch
+    {
+        (JsonObject old, JsonObject next) =>
+            old.Concat(next).Select(one => one.Key).Distinct().SelectMany(name => Differences($"{path}/{name}", old[name], next[name])),
+        (JsonArray old, JsonArray next) when old.Count == next.Count =>
+            old.SelectMany((item, index) => Differences($"{path}({index})", item, next[index])),
+        _ when JsonNode.DeepEquals(from, to) => [],
+        _ => [new(path, from, to)],
+    };
+
+    private static ProgressAnswer Progress(Deployment deployment, ServiceStatus app)
+    {
+        var current = app.Tasks.Where(task => task.ConfigVersion == app.Definition.ConfigVersion).ToList();
+        return new(
+            app.Definition.Id, app.Wanted, Started: current.Count,
+            Healthy: current.Count(task => StatusWriter.IsServing(app.Definition, task)),
+            Old: app.Tasks.Length - current.Count + app.Stopping.Length, Waiting: app.Queue?.Count ?? 0,
+            app.LastFailure?.At >= deployment.Version ? StatusWriter.Failure(app.LastFailure) : null);
+    }
+
+    private static IEnumerable<DeploymentAction> CurrentActions(Deployment deployment) =>
+        deployment.Actions.Where(action => action.Step == deployment.CurrentStep);
+
+    private static StepAnswer Step(IEnumerable<DeploymentAction> actions) => new([.. actions.Select(Action)]);
+
+    private static ActionAnswer Action(DeploymentAction action) => new($"{action.Type}Application", action.ServiceId);
+}
