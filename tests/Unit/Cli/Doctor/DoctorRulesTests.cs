@@ -67,7 +67,7 @@ public sealed class DoctorRulesTests
         """
         ok    disk      /w: 50 GB free of 100 GB
         BAD   database  h:1 cannot be reached: refused
-                        -> see that PostgreSQL runs there, listens on this address (listen_addresses), and that no firewall is between
+                        -> check that PostgreSQL runs and listens on this address (listen_addresses), and check the firewall
         2 checks: 1 bad, 0 with warnings
 
         """, DoctorText.Of([DoctorRules.Disk("/w", 50 * Gigabyte, 100 * Gigabyte, true), DoctorRules.Database("h:1", "refused")], Paint.Off));
