@@ -55,14 +55,6 @@ internal sealed record Deployment
     public int TotalSteps => Actions.IsEmpty ? 0 : Actions[^1].Step;
 }
 
-internal enum DeploymentState
-{
-    Running,
-    Succeeded,
-    Failed,
-    Cancelled,
-}
-
 [GenerateSerializer, Immutable, Alias("mesos.DeploymentAction")]
 internal sealed record DeploymentAction
 {
@@ -79,12 +71,4 @@ internal sealed record DeploymentAction
     /// <summary>The service's version before the change.</summary>
     [Id(3)]
     public DateTimeOffset? From { get; init; }
-}
-
-internal enum DeploymentActionType
-{
-    Start,
-    Scale,
-    Restart,
-    Stop,
 }

@@ -111,14 +111,3 @@ internal sealed record ServiceResult
     [Id(6)]
     public ImmutableArray<ServiceTask> Tasks { get => field.IsDefault ? [] : field; init; }
 }
-
-internal enum ServiceRefusal
-{
-    NotFound,
-    Exists,
-    Stale,
-    Locked,
-    Invalid,
-    Forbidden,
-    Unavailable,
-}

@@ -118,14 +118,6 @@ internal sealed record UnreachableStrategy
     public double ExpungeAfterSeconds { get; init; }
 }
 
-internal enum ProbeProtocol
-{
-    Http,
-    Https,
-    Tcp,
-    Command,
-}
-
 [GenerateSerializer, Immutable, Alias("mesos.ServiceHealthCheck")]
 internal sealed record ServiceHealthCheck
 {
@@ -214,13 +206,6 @@ internal sealed record PersistentVolume
     /// <summary>The largest mount disk to take, in MB.</summary>
     [Id(4)]
     public double? MaxSize { get; init; }
-}
-
-internal enum PersistentVolumeType
-{
-    Root,
-    Path,
-    Mount,
 }
 
 /// <summary>A group that was declared. The parents in a service's ID are groups too, without being stored.</summary>

@@ -28,20 +28,6 @@ internal sealed record ServiceEvent
     public string? Uri { get; init; }
 }
 
-/// <summary>A copy that becomes ready or is withdrawn also has a <see cref="StatusUpdate"/>.</summary>
-internal enum ServiceEventType
-{
-    DefinitionChanged,
-    ServiceTerminated,
-    StatusUpdate,
-    HealthChanged,
-    HealthCheckFailed,
-    DeploymentStepStarted,
-    DeploymentStepSucceeded,
-    DeploymentSucceeded,
-    DeploymentFailed,
-}
-
 [GenerateSerializer, Immutable, Alias("mesos.ServiceEvents")]
 internal sealed record ServiceEvents
 {

@@ -215,17 +215,3 @@ internal sealed record LaunchQueue
     [Id(4)]
     public int UsedOffers { get; init; }
 }
-
-/// <summary>Why an offer does not fit, in Marathon's words.</summary>
-internal enum OfferMismatch
-{
-    UnfulfilledRole,
-    UnfulfilledConstraint,
-    NoCorrespondingReservationFound,
-    AgentMaintenance,
-    InsufficientCpus,
-    InsufficientMemory,
-    InsufficientDisk,
-    InsufficientGpus,
-    InsufficientPorts,
-}

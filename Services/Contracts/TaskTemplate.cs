@@ -104,14 +104,3 @@ internal sealed record PlacementConstraint
     [Id(2)]
     public string? Value { get; init; }
 }
-
-internal enum ConstraintOperator
-{
-    Unique,
-    Cluster,
-    Is,
-    Like,
-    Unlike,
-    MaxPer,
-    GroupBy,
-}

@@ -23,14 +23,6 @@ internal static class JobsGrainKey
     public static IJobsGrain Jobs(this IGrainFactory grains) => grains.GetGrain<IJobsGrain>(0);
 }
 
-internal enum JobAction
-{
-    Put,
-    Delete,
-    StartRun,
-    StopRun,
-}
-
 [GenerateSerializer, Immutable, Alias("mesos.JobChange")]
 internal sealed record JobChange([property: Id(0)] JobAction Action, [property: Id(1)] string Id)
 {

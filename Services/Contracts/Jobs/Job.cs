@@ -135,17 +135,3 @@ internal sealed record JobRun
 
     public bool HasTask => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
 }
-
-internal enum JobRunState
-{
-    Waiting,
-    Starting,
-    Running,
-    Unreachable,
-    Stopping,
-    Succeeded,
-    Failed,
-    Stopped,
-    Skipped,
-    Missed,
-}

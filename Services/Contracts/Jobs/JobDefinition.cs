@@ -58,18 +58,3 @@ internal sealed record JobDefinition
     [Id(14)]
     public bool IsRecovered { get; init; }
 }
-
-/// <summary>What happens when a run is due while another is active.</summary>
-internal enum OverlapPolicy
-{
-    Forbid,
-    Allow,
-    Replace,
-}
-
-/// <summary>What happens when the latest due run is past its starting deadline.</summary>
-internal enum MissedRunPolicy
-{
-    Skip,
-    Run,
-}
