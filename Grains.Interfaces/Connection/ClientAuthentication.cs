@@ -31,7 +31,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
 
     /// <summary>Why the masters do not take the caller, for good: there is no credential, or it was refused. Null: they do, or may still.</summary>
     public string? Refusal { get; private set; } = credential is null
-        ? "the masters want to know who this is, and no credential was given: use --credential=PATH"
+        ? "the masters require authentication, and no credential was given: use --credential=PATH"
         : null;
 
     /// <summary>Authenticates, and keeps doing so.</summary>

@@ -51,7 +51,7 @@ public sealed partial class GrainDoorService(
             case DoorVerdict.Open when ActionOf(rule, context) is { } action && !authorization.AllowsAll(action, principal):
                 // A refusal ends an agent and its tasks, so one whose session has only expired must get the chance to renew it.
                 throw principal is null
-                    ? new NotAuthenticatedException($"--acls allows {action} only to some principals: authenticate, or authenticate anew")
+                    ? new NotAuthenticatedException($"--acls allows {action} only to some principals: authenticate with a credential")
                     : new NotAuthorizedException($"--acls does not allow {action} to principal {principal}");
             default:
                 return context.Invoke();

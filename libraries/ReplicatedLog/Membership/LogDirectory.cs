@@ -97,7 +97,7 @@ public sealed class LogDirectory(IReadOnlyList<string> configured, Func<string, 
         var told = await Task.WhenAll(ensemble.Members.Union(ensemble.Former).Select(name => Tell(name, ensemble, cancellation)));
         var known = told.Count(name => name is not null && ensemble.Members.Contains(name));
         return known >= ensemble.Quorum ? Log(ensemble, true) : throw new NoQuorumException(
-            $"Only {known} replicas could be told of {ensemble}; {ensemble.Quorum} are needed.");
+            $"Only {known} replicas stored {ensemble}; {ensemble.Quorum} are needed.");
     }
 
     /// <summary>How a replica stands; null if it does not answer, and then why not.</summary>

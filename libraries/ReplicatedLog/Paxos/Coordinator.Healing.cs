@@ -141,7 +141,7 @@ public sealed partial class Coordinator
     {
         // A number names one life only: whoever loses a second one under the same coordinator waits for the next.
         if (Seen()[line.Name]?.Incarnation.Number >= Proposal)
-            throw new NoQuorumException($"{line.Name} has lost what it knew for a second time; another election brings it back.");
+            throw new NoQuorumException($"{line.Name} has lost its data for a second time; another election brings it back.");
 
         line.Missed(0);
         var next = new Incarnation(Proposal, _draw());
