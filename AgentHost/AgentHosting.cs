@@ -93,8 +93,6 @@ internal static class AgentHosting
         builder.Services
             .AddSystemd()
             .AddSingleton(TimeProvider.System)
-            .AddHostedService<NativeHeapService>()
-            .AddHostedService<StartGarbageService>()
             .AddMesosPipeline()
             .AddSingleton(identity)
             .AddSingleton(end)

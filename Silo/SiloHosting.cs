@@ -62,8 +62,6 @@ internal static class SiloHosting
 
         services.AddHostedService<DowntimeService>();
         services.AddHostedService<WakerService>();
-        services.AddHostedService<NativeHeapService>();
-        services.AddHostedService<StartGarbageService>();
         services.AddHostedService(provider =>
             new CollectorService(provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<CollectorService>>())
             {

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MesosOrleans.Silo.Memory;
 
 /// <summary>
-/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>, old at the <see cref="OldGarbagePace"/>.
+/// Keeps the collector of a large heap from delaying calls: young garbage goes at the <see cref="CollectorPace"/>.
 /// With <see cref="LowersPriority"/>, on Linux, the threads that collect old garbage in the background give way to the others.
 /// A server has up to one of them for each processor, and as equals they take half of the machine while they work.
 /// </summary>
@@ -17,7 +17,6 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
     public const string ThreadName = ".NET BGC";
 
     private readonly CollectorPace _pace = new();
-    private readonly OldGarbagePace _oldPace = new();
     private int _fullCollections;
 
     /// <summary>
@@ -40,12 +39,6 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
             GC.Collect(1, GCCollectionMode.Forced, blocking: false, compacting: true);
         }
 
-        var (background, blocking) = (Old(GCKind.Background), Old(GCKind.FullBlocking));
-        if (_oldPace.Due(background.Number > blocking.Number ? background : blocking, Old(GCKind.Any)) is var due and not FullCollection.None)
-        {
-            GC.Collect(2, GCCollectionMode.Forced, blocking: due == FullCollection.Compacting, compacting: due == FullCollection.Compacting);
-        }
-
         // The threads are made when a full collection needs them.
         if (LowersPriority && GC.CollectionCount(2) is var full && full != _fullCollections && OperatingSystem.IsLinux())
         {
@@ -64,14 +57,6 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         {
             Look();
         }
-    }
-
-    /// <summary>After the last collection of this kind; with the large objects, which are old from the start.</summary>
-    private static OldHeap Old(GCKind kind)
-    {
-        var after = GC.GetGCMemoryInfo(kind);
-        var (old, large) = (after.GenerationInfo[2], after.GenerationInfo[3]);
-        return new OldHeap(after.Index, old.SizeAfterBytes - old.FragmentationAfterBytes + large.SizeAfterBytes - large.FragmentationAfterBytes, old.FragmentationAfterBytes);
     }
 
     private void GiveWay()

@@ -41,27 +41,6 @@ public sealed class CollectorServiceTests
     }
 
     [Fact]
-    public async Task A_heap_that_has_grown_is_collected_whole_after_its_rest()
-    {
-        using var service = new CollectorService(TimeProvider.System, NullLogger<CollectorService>.Instance) { LargeHeap = long.MaxValue };
-        // .NET may collect it while it grows; then the attempt shows nothing.
-        await Eventually.Holds("it is collected while nothing is allocated", () =>
-        {
-            var bytes = GC.GetTotalMemory(forceFullCollection: true);
-            byte[][] grown = [.. Enumerable.Range(0, (int)(bytes / 4 / 1024)).Select(_ => new byte[1024])];
-            GC.Collect(1);
-            GC.Collect(1);
-            service.Look();
-            var full = GC.CollectionCount(2);
-            for (var rest = TimeSpan.Zero; rest.TotalSeconds < 2.0 * bytes / OldGarbagePace.BytesPerSecond; rest += CollectorPace.Period)
-                service.Look();
-
-            GC.KeepAlive(grown);
-            return GC.CollectionCount(2) != full;
-        });
-    }
-
-    [Fact]
     public async Task The_threads_that_collect_in_the_background_give_way_on_request_once_the_heap_is_large_and_no_others()
     {
         var time = new FakeTimeProvider();
