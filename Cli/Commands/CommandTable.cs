@@ -165,6 +165,8 @@ internal static class CommandTable
     {
         CliException known => known,
         FlagException flag => new CliException(flag.Message, ExitCodes.BadUsage),
+        MasterUnreachableException { InnerException: HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded } } =>
+            new CliException($"{problem.Message}. The server closed the connection: if it uses TLS, give --tls_ca"),
         MasterUnreachableException or NotAuthenticatedException or NotAuthorizedException or CredentialsException or TlsException => new CliException(problem.Message),
         IOException or UnauthorizedAccessException or WorkDirectoryException => new CliException(problem.Message),
         _ => null,

@@ -36,7 +36,8 @@ internal static class DescribeCommand
         var reader = new DescriptionReader(client, name, interrupt.Token);
         var found = kind switch
         {
-            "service" => await reader.OfService() ?? throw Missing("'mesos service list' lists them"),
+            "service" => await reader.OfService(name) ?? await reader.OfServiceInGroup()
+                ?? throw Missing("'mesos service list' lists them"),
             "job" => await reader.OfJob() ?? throw Missing("'mesos job list' lists them"),
             "task" => await reader.OfTask() ?? throw Missing("'mesos tasks --all' lists them"),
             "agent" => await reader.OfAgent(exactly: false) ?? throw Missing("'mesos agents' lists them"),

@@ -24,16 +24,21 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
     private JsonElement? _state;
 
     /// <summary>Whole names come before parts of IDs, because the ID of a service's task contains the service's name.</summary>
-    public async Task<Description?> OfAnything() => await Task.WhenAll(OfService(), OfJob()) switch
+    public async Task<Description?> OfAnything() => await Task.WhenAll(OfService(name), OfJob()) switch
     {
         [not null, not null] => throw new CliException($"'{name}' is both a service and a job; write 'service {name}' or 'job {name}'"),
-        var both => both[0] ?? both[1] ?? await OfAgent(exactly: true) ?? await OfTask() ?? await OfAgent(exactly: false),
+        var both => both[0] ?? both[1] ?? await OfAgent(exactly: true) ?? await OfServiceInGroup()
+            ?? await OfTask() ?? await OfAgent(exactly: false),
     };
 
-    public async Task<Description?> OfService()
+    /// <summary>The last part of a service's name counts if it is unique, as in the commands that take a task.</summary>
+    public async Task<Description?> OfServiceInGroup() => (await WorkNames.List(master, "services", cancel))
+        .Where(one => one.Id.EndsWith("/" + name, StringComparison.Ordinal)).ToList() is [var only] ? await OfService(only.Id) : null;
+
+    public async Task<Description?> OfService(string id)
     {
-        if (await WaitQuery.ForService(name).Ask(master, cancel) is not { } why) return null;
-        var service = await master.Get($"v2/services/{name.Trim('/')}", cancel);
+        if (await WaitQuery.ForService(id).Ask(master, cancel) is not { } why) return null;
+        var service = await master.Get($"v2/services/{id.Trim('/')}", cancel);
         return new("service", service.Json(), ServiceText.Status(service.Read<ServiceAnswer>()), why);
     }
 

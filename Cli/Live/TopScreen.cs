@@ -20,7 +20,7 @@ internal static class TopScreen
         var header = new Grid().AddColumns(2)
             .AddRow(new Text("Master"),
                 Escaped($"{StateTables.AddressOf(state.Leader ?? state.Pid)}{(state.Cluster is null ? "" : $" ({state.Cluster})")}"))
-            .AddRow(new Text("Slaves"), new Text($"{state.ActivatedSlaves} active, {state.DeactivatedSlaves} removed"))
+            .AddRow(new Text("Slaves"), new Text($"{state.ActivatedSlaves} active, {state.DeactivatedSlaves} inactive"))
             .AddRow(new Text("Tasks"), new Text(
                 $"{state.Frameworks.Sum(framework => framework.Tasks.Length)} now; ended: {state.Finished} finished, {state.Failed} failed, {state.Killed} killed, {state.Lost} lost"))
             .AddRow(new Text("CPUs"), Bar(model.CpusHeld, model.CpusTotal, ""))

@@ -213,7 +213,8 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
                     _unansweredSubscriptions--;
                     return;
                 case { Error: { } error }:
-                    throw new CliException($"the masters ended this framework: {error.Message}");
+                    throw new CliException($"the masters ended this framework: {error.Message}"
+                        + (_subscribed.Task.IsCompleted ? "" : "; check --role, --user and --credential"));
             }
         }
     }

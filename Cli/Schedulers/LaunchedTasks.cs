@@ -43,6 +43,7 @@ internal sealed class LaunchedTasks
             // The commands use the states of Mesos 0.19, in which a refused task is lost.
             State = update.State is ToldState.Error ? TaskState.Lost : (TaskState)update.State,
             Message = update.Message,
+            Reason = update.Reason,
             SlaveId = update.SlaveId,
             Timestamp = update.Timestamp ?? 0,
         };

@@ -47,6 +47,7 @@ internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, 
                     Tell(status);
                     if (status.State == TaskState.Running && values.Get(ExecuteFlags.KillAfter) is { } delay)
                         _killing ??= KillAfter(delay);
+                    if (status.Reason == TaskStatusReason.TaskUnauthorized) Say("use --user to name a user that the ACLs allow");
                     if (status.State.IsTerminal())
                     {
                         return status;

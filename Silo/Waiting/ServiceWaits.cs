@@ -53,7 +53,8 @@ internal static class ServiceWaits
         if (!service.Reserved.IsEmpty)
         {
             var homes = service.Reserved.Select(copy => copy.AgentId).ToHashSet();
-            var elsewhere = Obstacle.Has("resource", "volume", "no volume of a waiting copy");
+            var hosts = string.Join(", ", service.Reserved.Select(copy => copy.Host).Distinct().Take(3));
+            var elsewhere = Obstacle.Has("resource", "volume", $"no volume of a waiting copy (data is on {hosts}; see 'mesos machines')");
             var owners = service.Reserved.Select(copy => copy.InstanceId).ToHashSet<string?>();
             return demand with
             {

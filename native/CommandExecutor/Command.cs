@@ -85,7 +85,7 @@ internal sealed class Command
                 if (pid < 0 && Marshal.GetLastPInvokeError() != Native.Interrupted) pid = Native.waitpid(-1, &status, Native.NoHang);
                 if (Running.Remove(pid, out var command)) command._ended.TrySetResult(TaskExit.OfRawStatus(status));
                 if (pid >= 0 || Marshal.GetLastPInvokeError() == Native.Interrupted) continue;
-                foreach (var lost in Running.Values) lost._ended.TrySetResult(TaskExit.Lost("Command has ended, and nobody knows how"));
+                foreach (var lost in Running.Values) lost._ended.TrySetResult(TaskExit.Lost("Command ended with an unknown status"));
                 Running.Clear();
                 _isReaping = false;
                 return;

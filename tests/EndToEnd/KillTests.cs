@@ -34,6 +34,7 @@ public sealed class KillTests : IDisposable
         await silo.Line("silo ready: ");
         await using var agent = TestProgram.Start("AgentHost", [.. AgentFlags, .. tls, "--hostname=127.0.0.1"]);
 
+        Assert.Contains("--tls_ca", (await Mesos.Run(["tasks", $"--master=127.0.0.1:{_port}"])).Errors, StringComparison.Ordinal);
         await ImageReachesAgent(tls[0]);
         await Kills(tls[0], $"--credential={login}");
         await Kills(tls);

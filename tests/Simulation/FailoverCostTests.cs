@@ -36,7 +36,8 @@ public sealed class FailoverCostTests(ITestOutputHelper output)
         var before = cluster.Network.Calls;
         cluster.Silos.Crash(0);
         RunUntil(() => cluster.Silos.Slaves.Count(slave => slave is { Silo.Alive: true, HasSession: true, HasTold: true }) == slaves
-            && users.All(user => cluster.Silos.Find(user.Id) is { HasTold: true, Machine: { Active: true, Reconciler.KnowsAllTasks: true } }));
+            && users.All(user =>
+                cluster.Silos.Find(user.Id) is { HasTold: true, Machine: { Active: true, Reconciler.KnowsAllTasks: true } }));
 
         Assert.Equal(machines.Sum(machine => machine.Count), cluster.Silos.Frameworks.Sum(grain => grain.Machine.Unfinished().Count()));
         output.WriteLine($"{slaves} slaves and {frameworks} frameworks: {cluster.Network.Calls - before} calls");

@@ -38,6 +38,15 @@ public sealed class AgentStartTests : IDisposable
         Assert.DoesNotContain("Waiting for a master", agent.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_agent_warns_of_a_umask_that_keeps_other_users_out()
+    {
+        await using var agent = TestProgram.StartCommand(["/bin/sh", "-c", "umask 077; exec \"$@\"", "sh",
+            "dotnet", TestProgram.PathOf("AgentHost"), $"--master={_master}", "--port=0", $"--work_dir={_folder.Path}/agent"]);
+
+        Assert.Contains("umask 022", await agent.Says("umask 0077"), StringComparison.Ordinal);
+    }
+
     private TestProgram Start(string recovery, params string[] flags)
     {
         var containerizer = _folder.File("containerizer", $"#!/bin/sh\n{recovery}\n");

@@ -41,12 +41,15 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
 
         Assert.DoesNotContain("banner", await Says("shop", 0, "shop_web", "tasks"), StringComparison.Ordinal);
         await Says("shop", 0, "shop/web", "describe", "shop/web");
+        await Says("shop", 0, "1 of 1 healthy", "describe", "web");
         await Says("shop", 0, "hello", "logs", "shop/web");
         await Eventually.Holds("the masters authorize an exec", async () =>
             await _teams.Mesos("shop", "exec", "web", "--", "sh", "-c", $"[ $(id -un) = {TeamCluster.ShopUser} ]") is (0, _));
         await Says("shop", 0, TeamCluster.ShopUser, "ps");
         string[] owner = [$"--user={TeamCluster.ShopUser}", "--role=shop"];
         await Says("shop", 0, $"({TeamCluster.ShopUser})", "execute", [.. owner, "--name=once", "--command=id"]);
+        await Says("shop", 1, "--role", "execute", "--name=once", "--command=id");
+        await Says("shop", 1, "use --user", "execute", "--role=shop", "--name=once", "--command=id");
         using var folder = new TemporaryFolder();
         await Says("shop", 0, "", "batch", [.. owner, $"--out={folder.Path}", folder.File("lines", "id")]);
         await Says("ads", 1, "there is no task", "logs", "shop/web");

@@ -40,7 +40,7 @@ public sealed class TopTests
 
         var text = Drawn(model, lines: 5);
         Assert.Contains("127.0.0.1:5050", text, StringComparison.Ordinal);
-        Assert.Contains("1 active, 2 removed", text, StringComparison.Ordinal);
+        Assert.Contains("1 active, 2 inactive", text, StringComparison.Ordinal);
         Assert.Contains("0.1 of 2.5 held", text, StringComparison.Ordinal);
         Assert.Matches(@"0001 +line 1 +batch +vm +- +0\.1 +1 MB +0:04\.0", text);
         Assert.Contains("… and 1 more", Drawn(model, lines: 0), StringComparison.Ordinal);
