@@ -82,7 +82,7 @@ internal sealed partial class ExecutorEndpoint(
                 await Answer(context, calls.Message(call.FrameworkId, call.ExecutorId, call.Message!.Data));
                 break;
             default:
-                await ApiCall.Refuse(context, StatusCodes.Status501NotImplemented, "There is no such call");
+                await ApiCall.Refuse(context, StatusCodes.Status501NotImplemented, "The call's type is unknown; check its spelling");
                 break;
         }
     }

@@ -40,7 +40,7 @@ public sealed class SchedulerChecksTests(SharedCluster shared)
             ("POST", Json, Call("REVIVE", sdk.Scheduler.FrameworkId.Value), null, 403, "Framework is not connected via HTTP"),
             ("POST", Json, Call("REVIVE", mine), null, 400, "All non-subscribe calls should include the 'Mesos-Stream-Id' header"),
             ("POST", Json, Call("REVIVE", mine), "x", 400, $"The stream ID 'x' included in this request didn't match the stream ID currently associated with framework ID {mine}"),
-            ("POST", Json, Call("UNKNOWN", mine), stream, 501, "There is no such call"),
+            ("POST", Json, Call("UNKNOWN", mine), stream, 501, "The call's type is unknown; check its spelling"),
             ("POST", Json, Call("UPDATE_FRAMEWORK", mine, Info($"\"id\":{{\"value\":\"{mine}\"}},\"checkpoint\":true,")), stream, 400, "'FrameworkInfo.checkpoint' cannot change"),
             ("POST", Json, Call("UPDATE_FRAMEWORK", mine, Info($"\"id\":{{\"value\":\"{mine}\"}},\"webui_url\":\"http://ui\",")), stream, 200, ""),
             ("POST", Json, Call("REVIVE", mine), stream, 202, ""),

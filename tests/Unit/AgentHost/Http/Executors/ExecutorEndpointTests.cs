@@ -67,7 +67,7 @@ public sealed class ExecutorEndpointTests
         { "POST", Json, Update("TASK_RUNNING", $"\"uuid\":\"{Uuid}\",\"source\":\"SOURCE_EXECUTOR\""), true, "SchedulerBehind", 503, "The scheduler has not acknowledged 10000 updates of this task; send this one again later" },
         { "POST", Json, Update("TASK_RUNNING", $"\"uuid\":\"{Uuid}\",\"source\":\"SOURCE_EXECUTOR\""), true, "Accepted", 202, "" },
         { "POST", Json, Call("SUBSCRIBE", ",\"subscribe\":{}"), true, "UnknownFramework", 400, "Framework cannot be found" },
-        { "POST", Json, Call("UNKNOWN", ""), true, "NotReady", 501, "There is no such call" },
+        { "POST", Json, Call("UNKNOWN", ""), true, "NotReady", 501, "The call's type is unknown; check its spelling" },
     };
 
     private static string Message => Call("MESSAGE", ",\"message\":{\"data\":\"aGk=\"}");
