@@ -6,5 +6,6 @@ namespace MesosOrleans.AgentHost.Http;
 internal static class HealthEndpoint
 {
     public static void MapHealth(this IEndpointRouteBuilder app) =>
-        app.Map("/slave(1)/health", () => TypedResults.Ok()).WithHelp("/slave(1)/health", "200 while this agent answers, whether it is registered or not.");
+        app.Map("/slave(1)/health", () => TypedResults.Ok())
+            .WithHelp("/slave(1)/health", "Answers 200 on any running agent, even before it has registered.");
 }

@@ -27,7 +27,7 @@ internal static class MetricsEndpoint
     {
         app.Map("/metrics/snapshot", Snapshot).WithHelp("/metrics/snapshot", "The metrics of this agent and its machine as one JSON object of numbers.", SnapshotQuery.Help);
         app.Map("/slave(1)/stats.json", Stats).WithHelp(
-            "/slave(1)/stats.json", "The older statistics of this agent, and the metrics.", "jsonp=NAME: the answer as the script NAME(document);");
+            "/slave(1)/stats.json", "The older statistics of this agent, and the metrics.", "jsonp=NAME: wraps the answer in NAME(...);");
 
         IResult Snapshot(string? timeout, string? jsonp)
         {

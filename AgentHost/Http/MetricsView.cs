@@ -9,7 +9,7 @@ namespace MesosOrleans.AgentHost.Http;
 /// <summary>What the metrics need to know of the agent beside its machine.</summary>
 /// <param name="Uptime">Since the process was started.</param>
 /// <param name="IsRegistered">A master is found, registered or not (facts: metrics, section 3).</param>
-/// <param name="RecoveryErrors">What was passed over when the last state was read.</param>
+/// <param name="RecoveryErrors">Unreadable checkpoints that recovery skipped.</param>
 internal sealed record AgentStanding(TimeSpan Uptime, bool IsRegistered, int RecoveryErrors);
 
 /// <summary>The agent's numbers under Mesos's names (facts: metrics, sections 3 and 8; Mesos 0.19 <c>src/slave/http.cpp</c>).</summary>
@@ -20,25 +20,25 @@ internal static class MetricsView
     /// <summary>Every key, without its <c>slave/</c>: whether it only rises, and what it says.</summary>
     public static readonly ImmutableArray<(string Name, bool IsCounter, string What, Reading Read)> Metrics =
     [
-        ("uptime_secs", false, "Since the start of this agent.", (_, agent) => agent.Uptime.TotalSeconds),
-        ("registered", false, "1 as soon as masters are found, registered or not.", (_, agent) => agent.IsRegistered ? 1 : 0),
-        ("recovery_errors", true, "What was passed over when the last state was read.", (_, agent) => agent.RecoveryErrors),
-        ("frameworks_active", false, "Frameworks with something on this slave.", (machine, _) => machine.Table.Frameworks.Count()),
+        ("uptime_secs", false, "Uptime of this agent.", (_, agent) => agent.Uptime.TotalSeconds),
+        ("registered", false, "1 once the agent has found a master, as in Mesos.", (_, agent) => agent.IsRegistered ? 1 : 0),
+        ("recovery_errors", true, "Unreadable checkpoints that recovery skipped.", (_, agent) => agent.RecoveryErrors),
+        ("frameworks_active", false, "Frameworks with tasks or executors here.", (machine, _) => machine.Table.Frameworks.Count()),
         ("tasks_staging", false, "Tasks that wait for their executor.",
             (machine, _) => Executors(machine).Sum(executor => executor.Queued.Count)),
         ("tasks_starting", false, "Tasks that are being started.", (machine, _) => Launched(machine, TaskState.Starting)),
         ("tasks_running", false, "Tasks that run.",
             (machine, _) => Launched(machine, TaskState.Running) + Launched(machine, TaskState.Killing)),
-        ("tasks_finished", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Finished)),
-        ("tasks_failed", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Failed)),
-        ("tasks_killed", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Killed)),
-        ("tasks_lost", true, "Tasks that ended so.", (machine, _) => machine.Counters.Count(TaskState.Lost)),
-        ("valid_status_updates", true, "Updates that were taken.", (machine, _) => machine.Sessions.Traffic.ValidUpdates),
-        ("invalid_status_updates", true, "Updates for frameworks that are unknown or end.",
+        ("tasks_finished", true, "Tasks that finished.", (machine, _) => machine.Counters.Count(TaskState.Finished)),
+        ("tasks_failed", true, "Tasks that failed.", (machine, _) => machine.Counters.Count(TaskState.Failed)),
+        ("tasks_killed", true, "Tasks that were killed.", (machine, _) => machine.Counters.Count(TaskState.Killed)),
+        ("tasks_lost", true, "Tasks that were lost.", (machine, _) => machine.Counters.Count(TaskState.Lost)),
+        ("valid_status_updates", true, "Status updates that were accepted.", (machine, _) => machine.Sessions.Traffic.ValidUpdates),
+        ("invalid_status_updates", true, "Status updates for unknown or terminating frameworks.",
             (machine, _) => machine.Sessions.Traffic.InvalidUpdates),
-        ("valid_framework_messages", true, "Messages between schedulers and executors that went on.",
+        ("valid_framework_messages", true, "Messages forwarded between schedulers and executors.",
             (machine, _) => machine.Sessions.Traffic.ValidMessages),
-        ("invalid_framework_messages", true, "Messages for whom nobody is there.",
+        ("invalid_framework_messages", true, "Messages dropped because their receiver is absent.",
             (machine, _) => machine.Sessions.Traffic.InvalidMessages),
     ];
 

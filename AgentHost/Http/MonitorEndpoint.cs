@@ -17,8 +17,8 @@ internal static class MonitorEndpoint
         void Map(string path, Func<ContainerUsage, MonitorDocument> document) =>
             app.Map(path, async Task<IResult> (HttpRequest request, string? jsonp) => JsonResult.ProblemOf(jsonp)
                 ?? JsonResult.Of([.. (await Sample(request)).Select(document)], MonitorJson.Readable.MonitorDocumentArray, jsonp)).WithHelp(
-                path, "What every container uses and may use, measured no longer ago than --resource_monitoring_interval.",
-                "container_id=ID: only this container. jsonp=NAME: the answer as the script NAME(document);");
+                path, "Each container's usage and limits, at most --resource_monitoring_interval old.",
+                "container_id=ID: only this container. jsonp=NAME: wraps the answer in NAME(...);");
 
         async Task<IEnumerable<ContainerUsage>> Sample(HttpRequest request)
         {

@@ -9,7 +9,7 @@ internal static class StateEndpoint
     public static void MapState(this IEndpointRouteBuilder app, AgentService agent, ExecutorService executors)
     {
         const string Summary = "The slave with its flags, and its frameworks, executors and tasks, as one JSON document.";
-        const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
+        const string Jsonp = "jsonp=NAME: wraps the answer in NAME(...);";
         app.Map("/slave(1)/state.json", IResult (HttpContext http, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
                 executors.Read(machine => StateView.Of(machine, agent.Identity, AgentView.RightsOf(http))),
                 AgentJson.Readable.StateDocument, jsonp))

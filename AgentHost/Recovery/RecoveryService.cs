@@ -216,7 +216,7 @@ internal sealed partial class RecoveryService(
     [LoggerMessage(300, LogLevel.Information, "Recovered slave {SlaveId}: {Frameworks} frameworks, {Tasks} tasks, in {Milliseconds} ms")]
     private static partial void LogRecovered(ILogger log, string slaveId, int frameworks, int tasks, long milliseconds);
 
-    [LoggerMessage(301, LogLevel.Information, "Recovers no tasks: {Reason}; {Runs} former runs end")]
+    [LoggerMessage(301, LogLevel.Information, "The agent recovers no tasks, and ends {Runs} executor runs: {Reason}")]
     private static partial void LogAnew(ILogger log, string reason, int runs);
 
     [LoggerMessage(302, LogLevel.Warning, "Checkpoint: {Note}")]

@@ -20,7 +20,7 @@ namespace MesosOrleans.AgentHost.Executors;
 /// </summary>
 internal sealed class AgentMachine
 {
-    private const string NothingFound = "Nothing of its container was found after the restart of the agent";
+    private const string NothingFound = "The task's container was not found after the agent restarted";
 
     private readonly AgentRules _rules;
     private readonly ExecutorDeadlines _deadlines = new();

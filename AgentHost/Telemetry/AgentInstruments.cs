@@ -21,7 +21,8 @@ internal sealed class AgentInstruments
         MetricsView.AddTo(meter, take);
         LaterAgentMetrics.AddTo(meter, later);
         MachineInstruments.AddTo(meter);
-        ContainerStart = meter.CreateHistogram("mesos.container.start.duration", "s", "From an executor's turn until its container runs, with what is fetched for it.", tags: null, Buckets);
+        ContainerStart = meter.CreateHistogram(
+            "mesos.container.start.duration", "s", "Time to start a container, including fetching.", tags: null, Buckets);
     }
 
     public Histogram<double> ContainerStart { get; }

@@ -70,7 +70,7 @@ internal static class KillCommand
                 : wait == TimeSpan.Zero ? new(one, one.Task.State, "told to end", IsGood: true)
                 : await UntilEnd(one) is { Ended: true } end ? new(one, end.State, "it has ended", IsGood: true)
                 : one.Task.State == "TASK_UNREACHABLE" ? new(one, one.Task.State, "it is killed when its agent returns", IsGood: false)
-                : new(one, one.Task.State, "told to end, and has not ended yet", IsGood: false));
+                : new(one, one.Task.State, "the kill was sent, but the task has not ended yet", IsGood: false));
         }
 
         return ends;

@@ -65,7 +65,7 @@ public sealed class Authenticatee
         var offered = mechanisms.ToArray();
         if (_state != State.Ready)
         {
-            return Wrong("the mechanisms were told twice");
+            return Wrong("the master sent its authentication mechanisms twice");
         }
 
         if (offered.Contains(ScramSha256.Name, StringComparer.Ordinal))
@@ -86,13 +86,13 @@ public sealed class Authenticatee
     /// <summary>The masters have answered.</summary>
     public AuthenticateeMove Hear(AuthenticationReply reply) => (_state, reply) switch
     {
-        (State.Over or State.Ready, _) => Wrong("an answer came before there was a question"),
+        (State.Over or State.Ready, _) => Wrong("the master sent an authentication step out of order"),
         (_, AuthenticationReply.Failed) => End(new AuthenticateeMove.Refused()),
         (_, AuthenticationReply.Error error) => Wrong(error.Message),
         (State.ScramStarted, AuthenticationReply.Step step) => Prove(Text(step.Data)),
         (State.ScramProved, AuthenticationReply.Completed done) => IsSigned(Text(done.Data))
             ? End(new AuthenticateeMove.Authenticated(done.Session))
-            : Wrong("the master does not know the secret: it is not one of ours"),
+            : Wrong("the master does not know the secret; check that --master names the right cluster"),
         (State.CramStarted, AuthenticationReply.Step step) => Answer(Text(step.Data)),
         (State.CramAnswered, AuthenticationReply.Completed done) => End(new AuthenticateeMove.Authenticated(done.Session)),
         _ => Wrong($"{reply.GetType().Name} came out of order"),

@@ -161,7 +161,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
         }
     }
 
-    [LoggerMessage(11, LogLevel.Warning, "Authentication did not come to an end, trying again: {Reason}")]
+    [LoggerMessage(11, LogLevel.Warning, "Authentication did not finish, trying again: {Reason}")]
     private static partial void LogAgain(ILogger log, string reason);
 
     [LoggerMessage(12, LogLevel.Error, "{Reason}")]

@@ -22,7 +22,7 @@ public static class MasterAddress
                 || port == 0
                 || !Uri.TryCreate($"{(isTls ? "https" : "http")}://{bare}/", UriKind.Absolute, out var address))
             {
-                throw new FormatException($"'{part}' is no address of a master: expected HOST:PORT, for example 127.0.0.1:5050");
+                throw new FormatException($"'{part}' is not a master's address: expected HOST:PORT, for example 127.0.0.1:5050");
             }
 
             addresses.Add(address);

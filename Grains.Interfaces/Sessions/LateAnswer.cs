@@ -46,7 +46,7 @@ internal static class LateAnswer
         }
 
         _ = Seen(call);
-        throw new TimeoutException("the call is taken for lost; its outcome is unknown");
+        throw new TimeoutException("the call got no answer, so its outcome is unknown");
     }
 
     /// <summary>Ends with the task or the time, and does not say which.</summary>

@@ -245,12 +245,12 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
             {
                 if (ExecutorCompatibility.Difference(running, executor) is { } difference)
                 {
-                    return $"Executor {executor.ExecutorId} runs already with another {difference}";
+                    return $"Executor {executor.ExecutorId} is already running with another {difference}";
                 }
             }
             else if (!startsExecutor)
             {
-                return $"Executor {executor.ExecutorId} exited before the task came to it";
+                return $"Executor {executor.ExecutorId} exited before it received the task";
             }
             else
             {

@@ -62,14 +62,14 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
     {
         State.CramChallenged => CheckCram(Text(data)),
         State.ScramChallenged => CheckProof(Text(data)),
-        _ => Wrong("an answer came without a challenge before it"),
+        _ => Wrong("the client sent a response before any challenge"),
     };
 
     private AuthenticationReply Challenge(string first)
     {
         if (!ScramText.TryReadFirst(first, out var principal, out var clientNonce))
         {
-            return Wrong("the first message is malformed, or wants more than a name and a nonce");
+            return Wrong("the first SCRAM message is malformed or uses an unsupported extension");
         }
 
         Claimed = principal;

@@ -31,7 +31,7 @@ public sealed class AuthenticatorGrain(AuthenticationService authentication, Tim
         {
             case AuthenticationReply.Completed or AuthenticationReply.Failed when !authentication.Judges(_exchange.Claimed!):
                 DeactivateOnIdle();
-                return new AuthenticationReply.Error("too many have failed to authenticate in this name: it is judged again in a minute");
+                return new AuthenticationReply.Error("this principal has had too many failed logins; try again in a minute");
             case AuthenticationReply.Completed completed:
                 DeactivateOnIdle();
                 return completed with { Session = authentication.Succeed(_exchange.Principal!) };

@@ -44,7 +44,7 @@ public sealed class MemberSeal(SessionSigner own, ISessionKeys members)
         ArgumentNullException.ThrowIfNull(purpose);
         if (whole.Length <= IdLength || whole.Length < IdLength + 1 + (whole[IdLength] * BoxLength) + LockLength)
         {
-            throw new CryptographicException("This was not sealed by a silo of this cluster: it is too short.");
+            throw new CryptographicException("The sealed data is too short to come from a silo of this cluster.");
         }
 
         var boxes = whole.Slice(IdLength + 1, whole[IdLength] * BoxLength);
@@ -63,7 +63,7 @@ public sealed class MemberSeal(SessionSigner own, ISessionKeys members)
             }
         }
 
-        throw new CryptographicException("This was sealed by no silo of this cluster, or before this silo was a member of it.");
+        throw new CryptographicException("The data was sealed by another cluster, or before this silo joined.");
     }
 
     private Head HeadFor(IReadOnlyList<string> living)

@@ -23,7 +23,7 @@ internal static partial class FrameworkLog
     public static partial void LogSessionEnded(ILogger log, string frameworkId, string epoch);
 
     [LoggerMessage(306, LogLevel.Warning,
-        "Framework {FrameworkId}: what slave {SlaveId} tells shows that another activation has taken over; this one ends")]
+        "Framework {FrameworkId}: a report of slave {SlaveId} shows a newer activation, so this one ends")]
     public static partial void LogFenced(ILogger log, string frameworkId, string slaveId);
 
     [LoggerMessage(308, LogLevel.Warning,

@@ -12,11 +12,11 @@ public sealed class LatencyInstruments
     {
         ArgumentNullException.ThrowIfNull(meter);
         Histogram<double> Seconds(string name, string what) => meter.CreateHistogram("mesos." + name, "s", what, tags: null, Buckets);
-        Launch = Seconds("launch.duration", "From the moment that a task is on record until it is known to run.");
-        Offer = Seconds("offer.duration", "From the first reason for an allocation until the offers that came of it stand in the ledger of their slave, or, where its report was the reason, are in the answer to that.");
+        Launch = Seconds("launch.duration", "Time from accepting a task until it is reported running.");
+        Offer = Seconds("offer.duration", "Time from the event that triggers an allocation until its offers reach the agent's grain.");
         Allocation = Seconds("allocation.duration", "One run of the allocator.");
         Append = Seconds("log.append.duration", "One append to the registry's log, on a quorum.");
-        Grain = Seconds("grain.call.duration", "One call from this silo to a grain, most of it in the grain's queue; by the kind of grain.");
+        Grain = Seconds("grain.call.duration", "Duration of this silo's grain calls, including queueing, by grain type.");
     }
 
     public Histogram<double> Launch { get; }

@@ -31,7 +31,8 @@ public sealed class MasterInstruments
         Counter<long> CountCalls(string name, string what) => Count("messages_" + name, $"Calls: {what}.");
 
         Latency = new LatencyInstruments(meter);
-        meter.CreateObservableGauge("master.event_queue_size", static () => ThreadPool.PendingWorkItemCount, null, "Turns of grains and other work that wait for a thread.");
+        meter.CreateObservableGauge(
+            "master.event_queue_size", static () => ThreadPool.PendingWorkItemCount, null, "Work items that wait for a thread.");
         SlavesActive = Hold("slaves_active", "Registered slaves whose agent answers.");
         SlavesInactive = Hold("slaves_inactive", "Registered slaves whose agent does not answer.");
         FrameworksActive = Hold("frameworks_active", "Frameworks whose scheduler is subscribed and wants offers.");
@@ -39,12 +40,13 @@ public sealed class MasterInstruments
         OutstandingOffers = Hold("outstanding_offers", "Offers that were not answered yet.");
         _tasksNow =
         [
-            Hold("tasks_staging", "Tasks that were sent and have not said anything."), Hold("tasks_starting", "Tasks that are being started."), Hold("tasks_running", "Tasks that run."),
+            Hold("tasks_staging", "Launched tasks without a status update yet."), Hold("tasks_starting", "Tasks that are being started."),
+            Hold("tasks_running", "Tasks that run."),
         ];
         _tasksEnded =
         [
-            Count("tasks_finished", "Known tasks that ended so."), Count("tasks_failed", "Known tasks that ended so."), Count("tasks_killed", "Known tasks that ended so."),
-            Count("tasks_lost", "Known tasks that ended so, or whose slave is gone."),
+            Count("tasks_finished", "Tasks that finished."), Count("tasks_failed", "Tasks that failed."),
+            Count("tasks_killed", "Tasks that were killed."), Count("tasks_lost", "Tasks that were lost, also with their agent."),
         ];
         CpusTotal = HoldAmount("cpus", "Processors of all registered slaves.");
         MemTotal = HoldAmount("mem", "Memory of all registered slaves.", "By");
@@ -58,38 +60,38 @@ public sealed class MasterInstruments
         ReregisterFramework = CountCalls("reregister_framework", "a scheduler subscribes again");
         UnregisterFramework = CountCalls("unregister_framework", "a scheduler ends its framework");
         DeactivateFramework = CountCalls("deactivate_framework", "a scheduler wants no more offers");
-        KillTask = CountCalls("kill_task", "a task shall end");
-        Acknowledgements = CountCalls("status_update_acknowledgement", "a scheduler has an update");
+        KillTask = CountCalls("kill_task", "a kill is requested");
+        Acknowledgements = CountCalls("status_update_acknowledgement", "a scheduler acknowledges an update");
         LaunchTasks = CountCalls("launch_tasks", "offers are used or declined");
-        ReviveOffers = CountCalls("revive_offers", "a scheduler forgets its filters");
+        ReviveOffers = CountCalls("revive_offers", "a scheduler revives offers");
         ReconcileTasks = CountCalls("reconcile_tasks", "a scheduler asks for states of tasks");
-        ResourceRequest = CountCalls("resource_request", "a scheduler says what it would like");
-        FrameworkToExecutor = CountCalls("framework_to_executor", "a scheduler speaks to an executor");
+        ResourceRequest = CountCalls("resource_request", "a scheduler requests resources");
+        FrameworkToExecutor = CountCalls("framework_to_executor", "a scheduler sends a message to an executor");
         RegisterSlave = CountCalls("register_slave", "an agent asks to be admitted");
         ReregisterSlave = CountCalls("reregister_slave", "an agent registers again");
         UnregisterSlave = CountCalls("unregister_slave", "an agent asks to be removed");
-        Authenticate = CountCalls("authenticate", "somebody begins to show who they are");
-        AuthenticationFailures = Count("authentication_failures", "Exchanges in which a wrong secret or an unknown principal was shown.");
-        StatusUpdates = CountCalls("status_update", "a task of an agent has changed");
-        ExitedExecutor = CountCalls("exited_executor", "an executor of an agent is no more");
-        Dropped = Count("dropped_messages", "Messages for a session that is over, or of which too many waited.");
-        ValidMessages = Count("valid_framework_to_executor_messages", "Messages to executors that went on to their agent.");
-        InvalidMessages = Count("invalid_framework_to_executor_messages", "Messages to executors of slaves that are gone or do not answer, or of which too many waited.");
-        ValidUpdates = Count("valid_status_updates", "Updates of tasks that the slave is known to have.");
-        InvalidUpdates = Count("invalid_status_updates", "Updates of unknown tasks, which go on to their framework just the same, or of a session that is over.");
-        ValidAcknowledgements = Count("valid_status_update_acknowledgements", "Acknowledgements that went on to their agent.");
+        Authenticate = CountCalls("authenticate", "a client begins to authenticate");
+        AuthenticationFailures = Count("authentication_failures", "Logins with a wrong secret or an unknown principal.");
+        StatusUpdates = CountCalls("status_update", "an agent sends a status update");
+        ExitedExecutor = CountCalls("exited_executor", "an agent reports an executor's exit");
+        Dropped = Count("dropped_messages", "Messages dropped because their session had ended or a queue was full.");
+        ValidMessages = Count("valid_framework_to_executor_messages", "Messages to executors that were forwarded.");
+        InvalidMessages = Count("invalid_framework_to_executor_messages", "Messages to executors that were dropped.");
+        ValidUpdates = Count("valid_status_updates", "Status updates of known tasks.");
+        InvalidUpdates = Count("invalid_status_updates", "Status updates of unknown tasks (still forwarded) or of ended sessions.");
+        ValidAcknowledgements = Count("valid_status_update_acknowledgements", "Acknowledgements that were forwarded to their agent.");
         InvalidAcknowledgements = Count("invalid_status_update_acknowledgements", "Acknowledgements for slaves that are gone.");
         SlaveRegistrations = Count("slave_registrations", "Slaves that were admitted.");
         SlaveReregistrations = Count("slave_reregistrations", "Slaves that came back to masters that did not know them.");
         SlaveRemovals = Count("slave_removals", "Slaves that were removed for ever.");
-        RecoverySlaveRemovals = Count("recovery_slave_removals", "Slaves that did not come back in time after a loss of the masters.");
+        RecoverySlaveRemovals = Count("recovery_slave_removals", "Agents that did not re-register in time after a failover.");
         FrameworksConnected = Hold("frameworks_connected", "Frameworks whose scheduler is subscribed.");
         FrameworksDisconnected = Hold("frameworks_disconnected", "Frameworks that wait for their scheduler.");
         OperatorStreams = Hold("operator_event_stream_subscribers", "Subscribers of the operator API's events.");
         CpusOffered = HoldAmount("cpus_offered", "Processors in outstanding offers.");
         MemOffered = HoldAmount("mem_offered", "Memory in outstanding offers.", "By");
         DiskOffered = HoldAmount("disk_offered", "Disk in outstanding offers.", "By");
-        ValidExecutorMessages = Count("valid_executor_to_framework_messages", "Messages of executors that went on to their scheduler.");
+        ValidExecutorMessages = Count("valid_executor_to_framework_messages", "Messages of executors that were forwarded.");
         InvalidExecutorMessages = Count("invalid_executor_to_framework_messages", "Messages of executors that were dropped.");
         UnhealthyRemovals = Count("slave_removals/reason_unhealthy", "Slaves that timed out and were removed or marked unreachable.");
         UnregisteredRemovals = Count("slave_removals/reason_unregistered", "Slaves that were removed at their agent's request.");
@@ -101,12 +103,13 @@ public sealed class MasterInstruments
         _declineOffers = CountCalls("decline_offers", "offers are declined");
         _suppressOffers = CountCalls("suppress_offers", "a scheduler suppresses offers");
         _reconcileOperations = CountCalls("reconcile_operations", "a scheduler asks for states of operations");
-        _executorToFramework = CountCalls("executor_to_framework", "an executor speaks to its scheduler");
+        _executorToFramework = CountCalls("executor_to_framework", "an executor sends a message to its scheduler");
         StagedTasks = Count("staged_tasks", "Launches.");
         _updates =
         [
-            Count("started_tasks", "Updates of that state from slaves."), Count("finished_tasks", "Updates of that state from slaves."), Count("failed_tasks", "Updates of that state from slaves."),
-            Count("killed_tasks", "Updates of that state from slaves."), Count("lost_tasks", "Updates of that state from slaves."),
+            Count("started_tasks", "TASK_STARTING updates."), Count("finished_tasks", "TASK_FINISHED updates."),
+            Count("failed_tasks", "TASK_FAILED updates."), Count("killed_tasks", "TASK_KILLED updates."),
+            Count("lost_tasks", "TASK_LOST updates."),
         ];
     }
 

@@ -15,7 +15,7 @@ public sealed class ProcessInstruments
     public ProcessInstruments(IMeterFactory meters, Func<TimeSpan> age, Func<bool> elected)
     {
         var meter = meters.Create(MeterName);
-        meter.CreateObservableGauge("master.uptime_secs", () => age().TotalSeconds, null, "Since the start of this silo.");
+        meter.CreateObservableGauge("master.uptime_secs", () => age().TotalSeconds, null, "Uptime of this silo.");
         meter.CreateObservableGauge("master.elected", () => elected() ? 1L : 0L, null, "1 on the silo that leads: the one that hosts the registrar.");
         MachineInstruments.AddTo(meter);
     }

@@ -16,9 +16,11 @@ public sealed class RegistrarInstruments : IRegistryTimings
     private readonly LatencyInstruments _latency;
     private readonly (string Name, string What, Func<SampleStatistics, double> Of)[] _statistics =
     [
-        ("min", "The shortest append of the last day.", all => all.Min), ("max", "The longest of them.", all => all.Max),
-        ("p50", "Half of them are shorter.", all => all.P50), ("p90", "90% of them are shorter.", all => all.P90), ("p95", "95% of them are shorter.", all => all.P95),
-        ("p99", "99% of them are shorter.", all => all.P99), ("p999", "99.9% of them are shorter.", all => all.P999), ("p9999", "99.99% of them are shorter.", all => all.P9999),
+        ("min", "The shortest append of the last day.", all => all.Min), ("max", "The longest append of the last day.", all => all.Max),
+        ("p50", "Median append time.", all => all.P50), ("p90", "90th percentile of append time.", all => all.P90),
+        ("p95", "95th percentile of append time.", all => all.P95), ("p99", "99th percentile of append time.", all => all.P99),
+        ("p999", "99.9th percentile of append time.", all => all.P999),
+        ("p9999", "99.99th percentile of append time.", all => all.P9999),
     ];
 
     private volatile Func<RegistrarFigures>? _serving;
@@ -36,9 +38,9 @@ public sealed class RegistrarInstruments : IRegistryTimings
         Gauge("queued_operations", "Operations that wait for the next append.", () => _serving?.Invoke().QueuedOperations ?? 0);
         meter.CreateObservableGauge(
             "master.slaves_unreachable", () => Measure(_serving?.Invoke().UnreachableSlaves ?? 0), null, "Agents that are unreachable.");
-        Gauge("registry_size_bytes", "The registry as Mesos's message.", () => _serving?.Invoke().RegistryBytes);
-        Gauge("state_fetch", "The last recovery of the registry.", () => _serving is null ? null : Volatile.Read(ref _fetch), "s");
-        Gauge("state_store", "The last append.", () => _serving is null ? null : Volatile.Read(ref _store), "s");
+        Gauge("registry_size_bytes", "Size of the registry in Mesos's encoding.", () => _serving?.Invoke().RegistryBytes);
+        Gauge("state_fetch", "Duration of the last recovery.", () => _serving is null ? null : Volatile.Read(ref _fetch), "s");
+        Gauge("state_store", "Duration of the last append.", () => _serving is null ? null : Volatile.Read(ref _store), "s");
         Gauge("state_store/appends", "Appends of the last day.", () => OfStores(all => all.Count));
         foreach (var (name, what, of) in _statistics)
             Gauge("state_store/" + name, what, () => OfStores(of), "s");

@@ -16,7 +16,7 @@ public sealed partial class RegistrarGrain
     [LoggerMessage(514, LogLevel.Error, "The registrar's log failed; this activation ends")]
     private static partial void LogAborted(ILogger log, Exception reason);
 
-    [LoggerMessage(515, LogLevel.Information, "Waiting until {Deadline:u} for {Slaves} slaves to show that they live")]
+    [LoggerMessage(515, LogLevel.Information, "Waiting until {Deadline:u} for {Slaves} slaves to re-register")]
     private static partial void LogWaiting(ILogger log, int slaves, DateTimeOffset deadline);
 
     [LoggerMessage(516, LogLevel.Warning, "{Slaves} slaves did not come back in time: removing them")]
@@ -31,10 +31,10 @@ public sealed partial class RegistrarGrain
     [LoggerMessage(519, LogLevel.Warning, "Waking slaves and frameworks failed for {Count} of them, trying again in a second")]
     private static partial void LogWakeFailed(ILogger log, int count, Exception reason);
 
-    [LoggerMessage(520, LogLevel.Warning, "Slave {SlaveId} is not removed: who asked for it serves it no more")]
+    [LoggerMessage(520, LogLevel.Warning, "Slave {SlaveId} is not removed, because the request came from a replaced activation")]
     private static partial void LogSuperseded(ILogger log, string slaveId);
 
-    [LoggerMessage(521, LogLevel.Warning, "Refused: principal {Principal} wants to come back as slave {SlaveId}, which is another's")]
+    [LoggerMessage(521, LogLevel.Warning, "Refused: principal {Principal} tried to re-register slave {SlaveId} of another principal")]
     private static partial void LogForeign(ILogger log, string slaveId, string principal);
 
     [LoggerMessage(522, LogLevel.Information, "The new framework {FrameworkId} could not be woken ahead; its subscription does that")]

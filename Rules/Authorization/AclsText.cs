@@ -61,7 +61,7 @@ public static class AclsText
             var action = ActionOf(part.Name);
             if (acls.Rules.ContainsKey(action))
             {
-                throw Bad($"{action} is there under two names");
+                throw Bad($"{action} appears under two names; keep one");
             }
 
             acls = acls with { Rules = acls.Rules.Add(action, Rules(action, part.Value)) };
@@ -90,13 +90,13 @@ public static class AclsText
 
     private static ImmutableArray<Acl> Rules(AclAction action, JsonElement list) => list.ValueKind == JsonValueKind.Array
         ? [.. list.EnumerateArray().Select((rule, index) => Rule(action, rule, $"{action}[{index}]"))]
-        : throw Bad($"{action} is no list of rules");
+        : throw Bad($"{action} must be a list of rules");
 
     private static Acl Rule(AclAction action, JsonElement rule, string where)
     {
         if (rule.ValueKind != JsonValueKind.Object)
         {
-            throw Bad($"{where} is no object");
+            throw Bad($"{where} must be an object");
         }
 
         var unknown = rule.EnumerateObject().FirstOrDefault(part => !action.Subjects.Contains(part.Name) && part.Name != action.Object);
@@ -107,7 +107,7 @@ public static class AclsText
 
         if (action.IsHttp && !action.Subjects.Any(subject => rule.TryGetProperty(subject, out _)))
         {
-            throw Bad($"{where} says for nobody: expected one of {string.Join(", ", action.Subjects)}");
+            throw Bad($"{where} names no subject: expected one of {string.Join(", ", action.Subjects)}");
         }
 
         var acl = new Acl([.. action.Subjects.Select(subject => EntityOf(rule, subject, where))], EntityOf(rule, action.Object, where));
@@ -130,7 +130,7 @@ public static class AclsText
 
         if (entity.ValueKind != JsonValueKind.Object)
         {
-            throw Bad($"{where}.{name} is no object with values or a type");
+            throw Bad($"{where}.{name} must be an object with values or a type");
         }
 
         var place = $"{where}.{name}";

@@ -235,7 +235,7 @@ internal sealed class MesosAgentMirror
         else if (executor is not null && !launch.StartsExecutor && !_executors.ContainsKey(KeyOf(executor)))
         {
             // The agent would start the executor again, and nobody would count its resources.
-            var why = ($"Executor {executor.ExecutorId} exited before the task came to it", TaskStatusReason.ExecutorTerminated);
+            var why = ($"Executor {executor.ExecutorId} exited before it received the task", TaskStatusReason.ExecutorTerminated);
             tasks.ForEach(task => Lose(framework, task.TaskId, why, now));
         }
         else

@@ -97,7 +97,7 @@ public static class LaunchValidation
     private static string? LimitsAreValid(in LaunchRequest launch) => ResourceLimits.Validate(launch.Task);
 
     private static string? Unsound(Resources resources) =>
-        !resources.IsCanonical ? "entries that are out of order, or there twice"
+        !resources.IsCanonical ? "entries that are out of order or repeated"
         : resources == resources.Allocatable ? OperationValidation.ValidateMounts(resources)
         : (resources - resources.Allocatable).Entries[0].ToString();
 }

@@ -73,7 +73,7 @@ public static class SlaveValidation
     {
         if (!resources.IsCanonical)
         {
-            return "entries that are out of order, or there twice";
+            return "entries that are out of order or repeated";
         }
 
         foreach (var entry in resources.Entries)

@@ -21,7 +21,7 @@ public static class FrameHead
     {
         if (head.Length < sizeof(uint) + sizeof(long))
         {
-            return "its head is too short";
+            return "its header is too short";
         }
 
         var flags = BinaryPrimitives.ReadUInt32LittleEndian(head);
@@ -42,7 +42,7 @@ public static class FrameHead
         client ??= sender.ToArray();
         if ((flags & HasCacheInvalidation) != 0)
         {
-            return "it says where grains are, which is not for clients to say";
+            return "it contains grain locations, which only silos may send";
         }
 
         return IsAnswer(head) || ClientNames.MayCall(targetType)

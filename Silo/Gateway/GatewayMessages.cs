@@ -36,13 +36,13 @@ internal sealed class GatewayMessages(Turnstile turnstile, TimeProvider time)
                 held = now;
                 if (!_held.TryHold(before, now))
                 {
-                    throw new RefusedFrameException($"it is not whole yet, and {HeldMax >> 20} MiB wait for the rest of such messages");
+                    throw new RefusedFrameException($"it is incomplete, and incomplete messages already fill {HeldMax >> 20} MiB");
                 }
             });
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested)
         {
-            throw new RefusedFrameException($"it was not whole after {Patience.TotalSeconds:0} seconds");
+            throw new RefusedFrameException($"it was still incomplete after {Patience.TotalSeconds:0} seconds");
         }
         finally
         {

@@ -16,11 +16,11 @@ internal sealed partial class FatalEnd(ILogger<FatalEnd> log) : IFatalErrorHandl
     {
         var reason = context ?? exception?.Message ?? "no reason was given";
         LogEnd(log, exception, reason);
-        Console.Error.WriteLine($"mesos silo: this silo must not go on and ends: {reason}");
+        Console.Error.WriteLine($"mesos silo: this silo stops after a fatal error: {reason}");
         _exit(ExitCode);
     }
 
-    [LoggerMessage(301, LogLevel.Critical, "This silo must not go on and ends: {Reason}")]
+    [LoggerMessage(301, LogLevel.Critical, "This silo stops after a fatal error: {Reason}")]
     private static partial void LogEnd(ILogger log, Exception? exception, string reason);
 
     [DllImport("libc")]

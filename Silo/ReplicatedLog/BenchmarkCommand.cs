@@ -50,7 +50,7 @@ internal static class BenchmarkCommand
         foreach (var (number, line) in CommentedText.Entries(SavedText.Read(path)))
         {
             if (!BytesText.TryParse(line, out var size) || size > AppendMax)
-                throw new StoreException($"{path}, line {number}: '{line}' is no size of an append: expected for example 512B or 4KB, at most 64MB");
+                throw new StoreException($"{path}, line {number}: '{line}' is not a size: expected for example 512B or 4KB, at most 64MB");
             sizes.Add(size);
         }
 

@@ -67,7 +67,9 @@ internal static class LogCommand
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            return await Fail(command.Flags, $"not done within --timeout={DurationText.Format(flags.Get(LogFlags.Timeout)!.Value)}; the same command again goes on", ExitCodes.TimedOut);
+            return await Fail(command.Flags,
+                $"not done within --timeout={DurationText.Format(flags.Get(LogFlags.Timeout)!.Value)}; repeat the command to resume",
+                ExitCodes.TimedOut);
         }
         catch (Exception problem) when (IsExpected(problem))
         {

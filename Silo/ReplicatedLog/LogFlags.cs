@@ -12,7 +12,7 @@ internal static class LogFlags
 
     private static readonly FlagKind<long> Position = new("POSITION", "a position of the log, for example 17", text =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
-            ? position : throw new FormatException($"'{text}' is no position: expected a whole number of 0 or more, for example 17"));
+            ? position : throw new FormatException($"'{text}' is not a position: expected a whole number of 0 or more, for example 17"));
 
     public static readonly Flag<string?> WorkDir = Flag.Optional("work_dir", FlagKinds.Path,
         "Work directory of a silo that keeps its log in a file. Unused if databases are given.");

@@ -11,7 +11,7 @@ internal sealed record AboutProcess(IReadOnlyDictionary<string, string> Flags, D
 /// <summary><c>/version</c> and <c>/flags</c>, as Mesos has them since 0.28.</summary>
 internal static class AboutEndpoints
 {
-    private const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
+    private const string Jsonp = "jsonp=NAME: wraps the answer in NAME(...);";
 
     private static readonly AboutJson Json = new(JsonAnswer.Options());
 

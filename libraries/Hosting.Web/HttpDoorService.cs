@@ -82,7 +82,7 @@ internal sealed partial class HttpDoorService(RouteRules rules, IHttpCallers cal
 
     private static Task Refuse(HttpContext http, string text) => TypedResults.Text(text, statusCode: StatusCodes.Status403Forbidden).ExecuteAsync(http);
 
-    [LoggerMessage(621, LogLevel.Warning, "Refused over HTTP: {Path} has no rule that says who may ask it")]
+    [LoggerMessage(621, LogLevel.Warning, "Refused over HTTP: {Path} has no access rule")]
     private static partial void LogClosed(ILogger log, string path);
 }
 

@@ -11,9 +11,11 @@ internal sealed class LimitInstruments
     public LimitInstruments(IMeterFactory meters)
     {
         var meter = meters.Create(MeterName);
-        RefusedConnections = meter.CreateCounter<long>("limits.refused_connections", null, "Connections of an address that has as many as --max_open_per_client allows.");
-        RefusedRequests = meter.CreateCounter<long>("limits.refused_requests", null, "HTTP requests that were too large, or of a principal that has as many as --max_open_per_client allows.");
-        RefusedSecrets = meter.CreateCounter<long>("limits.refused_secrets", null, "HTTP requests to an agent that showed a wrong secret or an unknown principal; a silo counts them as master.authentication_failures.");
+        RefusedConnections = meter.CreateCounter<long>("limits.refused_connections", null, "Connections refused by --max_open_per_client.");
+        RefusedRequests = meter.CreateCounter<long>(
+            "limits.refused_requests", null, "HTTP requests refused for their size or by --max_open_per_client.");
+        RefusedSecrets = meter.CreateCounter<long>(
+            "limits.refused_secrets", null, "Failed HTTP logins at an agent. A silo counts its own as master.authentication_failures.");
     }
 
     public Counter<long> RefusedConnections { get; }

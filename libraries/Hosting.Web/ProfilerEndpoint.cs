@@ -10,12 +10,12 @@ internal static class ProfilerEndpoint
     public static void MapProfiler(this WebApplication app)
     {
         app.Map("/profiler/start", IResult (Profiler profiler) => profiler.Start() is { } problem ? Bad(problem) : TypedResults.Text("Profiler started.\n")).WithHelp(
-            "/profiler/start", "Begins to sample what this process does.", "400 unless the process was started with LIBPROCESS_ENABLE_PROFILER=1, and while it runs.");
+            "/profiler/start", "Starts the profiler.", "Answers 400 if it already runs, or without LIBPROCESS_ENABLE_PROFILER=1.");
         app.Map("/profiler/stop", async Task<IResult> (Profiler profiler, CancellationToken cancelled) =>
             await profiler.Stop(cancelled) is { } samples
                 ? TypedResults.Stream(samples, "application/octet-stream", FileName)
                 : Bad("Profiler not running.")).WithHelp(
-            "/profiler/stop", "Ends the sampling: a file that dotnet-trace and PerfView read.", "400 while it does not run.");
+            "/profiler/stop", "Stops the profiler, and returns a file for dotnet-trace or PerfView.", "Answers 400 if it is not running.");
     }
 
     private static ContentHttpResult Bad(string problem) => TypedResults.Text(problem + "\n", statusCode: StatusCodes.Status400BadRequest);

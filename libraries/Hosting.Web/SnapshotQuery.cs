@@ -7,7 +7,7 @@ internal static class SnapshotQuery
 {
     /// <summary>What <c>/help</c> says of them.</summary>
     public const string Help = "timeout=DURATION (such as 5secs): metrics that take longer are left out. "
-        + "jsonp=NAME: the answer as the script NAME(document);";
+        + "jsonp=NAME: wraps the answer in NAME(...);";
 
     /// <summary>400 if one is wrong; to be asked before work is done for the answer.</summary>
     /// <param name="timeout">A duration, or null.</param>

@@ -10,5 +10,5 @@ internal static class SystemEndpoint
             ?? JsonResult.Of(MachineReadings.Stats(), NumbersJson.Default.SortedDictionaryStringDouble, jsonp)).WithHelp(
             "/system/stats.json",
             "The load, processors and memory of the machine; unavailable values are left out.",
-            "jsonp=NAME: the answer as the script NAME(document);");
+            "jsonp=NAME: wraps the answer in NAME(...);");
 }

@@ -33,10 +33,10 @@ internal sealed record ExecutorArguments(IReadOnlyList<string>? Words, bool IsGr
             case ["--override", _, ..]:
                 return new ExecutorArguments([.. args.Skip(1)]);
             case ["--override"]:
-                error = "--override needs the words that shall be run";
+                error = "--override needs a command";
                 return null;
             default:
-                error = $"expected --group, or --override and the words that shall be run, got '{string.Join(' ', args)}'; see --help";
+                error = $"expected --group, or --override and a command, got '{string.Join(' ', args)}'; see --help";
                 return null;
         }
     }

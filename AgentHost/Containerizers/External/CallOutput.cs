@@ -40,7 +40,7 @@ internal sealed class CallOutput
             if (_length > length)
             {
                 _length = length.Value + 1;
-                Objection = $"more follows its one frame of {length - HostFrame.HeaderLength} bytes";
+                Objection = $"extra data follows the frame of {length - HostFrame.HeaderLength} bytes";
             }
         }
         catch (MessageException e)

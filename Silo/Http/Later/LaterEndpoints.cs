@@ -14,7 +14,7 @@ namespace MesosOrleans.Silo.Http.Later;
 /// </summary>
 internal static class LaterEndpoints
 {
-    private const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
+    private const string Jsonp = "jsonp=NAME: wraps the answer in NAME(...);";
 
     public static void MapLater(this WebApplication app)
     {

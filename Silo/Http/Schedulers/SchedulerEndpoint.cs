@@ -47,7 +47,7 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         http.Response.Headers[ApiHeaders.Refusal] = ApiHeaders.Busy;
         // Released command lines recognize this answer by its first three words.
         return ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable,
-            $"Too much waits that follows from earlier calls of framework {framework}; read its events, and try again");
+            $"Too much waits in the queues of framework {framework}. Read and acknowledge its events, then repeat the call");
     }
 
     private async Task Subscribe(HttpContext http, SubscribeMessage subscribe, MessageFormat format)

@@ -16,18 +16,18 @@ internal static class BrowseEndpoint
 {
     public static void MapBrowse(this IEndpointRouteBuilder app, AttachedFiles files)
     {
-        const string Jsonp = "jsonp=NAME: the answer as the script NAME(document);";
+        const string Jsonp = "jsonp=NAME: wraps the answer in NAME(...);";
         foreach (var route in FileRoutes.Of("browse"))
         {
             app.Map(route, (HttpContext http, string? path, string? jsonp) =>
                 JsonResult.ProblemOf(jsonp) ?? Browse(http, files, path, jsonp))
-                .WithHelp(route, "What is in a directory that may be shown.", "path=PATH: its virtual path. " + Jsonp);
+                .WithHelp(route, "Lists a directory of a sandbox or log.", "path=PATH: its virtual path. " + Jsonp);
         }
 
         foreach (var route in FileRoutes.Of("debug"))
         {
             app.Map(route, (HttpContext http, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Debug(http, files, jsonp))
-                .WithHelp(route, "The virtual paths, and where they really are.", Jsonp);
+                .WithHelp(route, "Maps the virtual paths to real ones.", Jsonp);
         }
     }
 

@@ -27,9 +27,9 @@ internal static class FilesEndpoint
         {
             app.Map(route, (HttpContext http, string? path, string? offset, string? length, string? jsonp) =>
                 Read(http, files, path, offset, length, jsonp)).WithHelp(
-                route, "A page of a file, of at most 64 KiB; its size in bytes as offset where no offset is asked for.",
+                route, "Reads up to 64 KiB of a file. Without an offset, it returns the file's size as the offset.",
                 "path=PATH: its virtual path. offset=BYTES. length=BYTES. file=first|last|ID: reads across rotations. "
-                + "jsonp=NAME: the answer as the script NAME(document);");
+                + "jsonp=NAME: wraps the answer in NAME(...);");
         }
 
         foreach (var route in FileRoutes.Of("download"))

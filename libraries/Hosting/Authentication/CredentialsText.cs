@@ -42,7 +42,9 @@ public static class CredentialsText
 
         var principals = new HashSet<string>(StringComparer.Ordinal);
         var twice = found.FirstOrDefault(credential => !principals.Add(credential.Principal));
-        return twice is null ? found : throw new FormatException($"principal '{twice.Principal}' is there twice; each has one secret");
+        return twice is null
+            ? found
+            : throw new FormatException($"principal '{twice.Principal}' appears twice; give each principal one secret");
     }
 
     /// <summary>The one that an agent's or a framework's file holds.</summary>
@@ -89,18 +91,18 @@ public static class CredentialsText
         }
         catch (InvalidOperationException)
         {
-            throw new FormatException($"the JSON holds half of a surrogate pair, which is no text; {Expected}");
+            throw new FormatException($"the JSON has an unpaired surrogate escape; {Expected}");
         }
     }
 
     private static JsonElement.ArrayEnumerator Items(JsonElement list) => list.ValueKind == JsonValueKind.Array
         ? list.EnumerateArray()
-        : throw new FormatException($"'credentials' is no list; {Expected}");
+        : throw new FormatException($"'credentials' must be a list; {Expected}");
 
     private static Credential One(JsonElement item, string which) =>
         item.ValueKind == JsonValueKind.Object && Text(item, "principal") is { Length: > 0 } principal && Text(item, "secret") is { Length: > 0 } secret
             ? new Credential(principal, secret)
-            : throw new FormatException($"{which} has no principal or no secret, as texts that are not empty; {Expected}");
+            : throw new FormatException($"{which} needs a principal and a secret, both non-empty strings; {Expected}");
 
     private static string? Text(JsonElement item, string name) =>
         item.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;

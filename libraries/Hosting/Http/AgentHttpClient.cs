@@ -39,7 +39,7 @@ public sealed class AgentHttpClient(HttpClient http, string scheme, string missi
         }
         catch (JsonException problem)
         {
-            throw new IOException($"what answers at {address} is no agent: {problem.Message}", problem);
+            throw new IOException($"the server at {address} is not an agent: {problem.Message}", problem);
         }
     }
 

@@ -16,7 +16,7 @@ public static class MachineInstruments
         Gauge("load_15min", "The machine's load over a quarter of an hour.", static () => MachineReadings.Load(2));
         Gauge("cpus", "The machine's processors.", MachineReadings.Cpus);
         Gauge("mem_total_bytes", "The machine's memory.", MachineReadings.MemoryTotal);
-        Gauge("mem_free_bytes", "The machine's memory that nobody uses.", MachineReadings.MemoryFree);
+        Gauge("mem_free_bytes", "The machine's free memory.", MachineReadings.MemoryFree);
     }
 
     private static Measurement<T>[] Known<T>(T? value) where T : struct => value is { } known ? [new Measurement<T>(known)] : [];

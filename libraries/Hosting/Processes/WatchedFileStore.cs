@@ -98,10 +98,10 @@ public sealed partial class WatchedFileStore<T>
         return (file.LastWriteTimeUtc, file.Length);
     }
 
-    [LoggerMessage(1, LogLevel.Information, "What {Path} says is in force: it is new or has changed")]
+    [LoggerMessage(1, LogLevel.Information, "Loaded {Path}, which is new or has changed")]
     private static partial void LogRead(ILogger log, string path);
 
-    [LoggerMessage(2, LogLevel.Warning, "What {Path} said before stays in force, since it cannot be read again: {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "The previous content of {Path} stays in force, because it cannot be reloaded: {Reason}")]
     private static partial void LogKept(ILogger log, string path, string reason);
 
     [LoggerMessage(3, LogLevel.Warning, "{Warning}")]

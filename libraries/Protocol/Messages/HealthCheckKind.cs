@@ -22,14 +22,14 @@ public static class HealthCheckKind
     {
         HealthCheckType.Command => check.Command is null or { Shell: false, Value.Length: 0 } ? $"a {name} by command needs a command" : null,
         HealthCheckType.Http => check.Http is not { } http ? $"a {name} by HTTP needs a port"
-            : !IsPort(http.Port) ? $"the port {http.Port} of the {name} is none: expected 1 to {PortMax}"
+            : !IsPort(http.Port) ? $"the port {http.Port} of the {name} is invalid: expected 1 to {PortMax}"
             : http.Scheme is not (null or "http" or "https") ? $"the scheme '{http.Scheme}' of the {name} is not known: expected http or https"
             : http.Path is { Length: > 0 } path && path[0] != '/' ? $"the path '{path}' of the {name} does not begin with a slash"
             : null,
         HealthCheckType.Tcp => check.Tcp is not { } tcp ? $"a {name} by TCP needs a port"
-            : !IsPort(tcp.Port) ? $"the port {tcp.Port} of the {name} is none: expected 1 to {PortMax}"
+            : !IsPort(tcp.Port) ? $"the port {tcp.Port} of the {name} is invalid: expected 1 to {PortMax}"
             : null,
-        _ => $"the {name} is of no kind that is known: expected a command, HTTP or TCP",
+        _ => $"the {name} has an unknown type: expected a command, HTTP or TCP",
     };
 
     /// <summary>The same of a check that is told and not judged.</summary>

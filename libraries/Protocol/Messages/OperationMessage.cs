@@ -69,7 +69,7 @@ internal sealed record OperationMessage
         OperationType.ShrinkVolume => Part(ShrinkVolume, "shrink_volume").ToOperation(),
         OperationType.CreateDisk or OperationType.DestroyDisk => throw new MessageException(
             "'accept.operations' has one of type CREATE_DISK or DESTROY_DISK, but resource providers are not supported"),
-        _ => throw new MessageException("'accept.operations' has one of type that is unknown: use LAUNCH or RESERVE, for example"),
+        _ => throw new MessageException("'accept.operations' has an operation of an unknown type: use LAUNCH or RESERVE, for example"),
     }) with
     { Id = Id?.Value is "" ? null : Id };
 

@@ -67,7 +67,7 @@ public static class ResourcesText
         }
         if (!ValueText.TryRead(WithoutExponent(token[(colon + 1)..]), out var value, out var reason))
         {
-            error = $"Bad value for resources in {token}: {reason} What is {Expected}";
+            error = $"Bad value for resources in {token}: {reason.TrimEnd('.')}; {Expected}";
             return false;
         }
         error = Objection(token, value);

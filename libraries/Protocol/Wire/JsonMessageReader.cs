@@ -27,7 +27,7 @@ internal ref struct JsonMessageReader
     public void End()
     {
         if (_json.Read())
-            throw new JsonException("more follows the JSON value");
+            throw new JsonException("extra data follows the JSON value");
     }
 
     public readonly void BeginMessage()

@@ -38,7 +38,8 @@ public sealed record Ensemble(
     /// <exception cref="ArgumentException">It is no member, or the last one.</exception>
     public Ensemble Without(string member) => Members.Contains(member)
         ? Of(Log, Version + 1, Members.Remove(member), null, Members, null)
-        : throw new ArgumentException($"{member} is no replica of the log; its replicas are {string.Join(", ", Members)}.", nameof(member));
+        : throw new ArgumentException(
+            $"{member} is not a replica of the log; its replicas are {string.Join(", ", Members)}.", nameof(member));
 
     public bool Equals(Ensemble? other) => other is not null && Id == other.Id && Quorum == other.Quorum && Members.SequenceEqual(other.Members)
         && Former.SequenceEqual(other.Former) && Newcomer == other.Newcomer;

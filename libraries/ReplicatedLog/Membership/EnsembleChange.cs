@@ -94,7 +94,7 @@ public sealed class EnsembleChange(
     private static void RequireMember(string member, Ensemble log)
     {
         if (!log.Members.Contains(member))
-            throw new EnsembleChangeException($"{member} is no replica of the log; its replicas are {string.Join(", ", log.Members)}.");
+            throw new EnsembleChangeException($"{member} is not a replica of the log; its replicas are {string.Join(", ", log.Members)}.");
     }
 
     private static void Require(int whole, Ensemble next, string with)

@@ -64,7 +64,8 @@ public sealed partial class Coordinator
         }
 
         var line = _lines.FirstOrDefault(line => line.Name == member)
-            ?? throw new ArgumentException($"{member} is no replica of the log; its replicas are {string.Join(", ", _ensemble.Members)}.", nameof(member));
+            ?? throw new ArgumentException(
+                $"{member} is not a replica of the log; its replicas are {string.Join(", ", _ensemble.Members)}.", nameof(member));
         var metadata = all.First(health => health.Name == member).Metadata ?? throw new NoQuorumException($"{member} does not answer.");
         await BeginLife(line, metadata, cancellation);
     }

@@ -89,7 +89,7 @@ public sealed class PostgresDatabase : IAsyncDisposable
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidCastException or OverflowException)
         {
             // Npgsql's message may repeat a part of a password.
-            throw new StoreException("The connection string has a word that Npgsql does not know, or a value that it does not take. "
+            throw new StoreException("The connection string has an unknown keyword or an invalid value. "
                 + "Put a value with ; or = in double quotes; docs/operating/postgresql.md lists the options.");
         }
     }

@@ -61,7 +61,7 @@ public sealed class HealthCheckTests
             TestFramework.Command("none", "sleep 600") with { HealthCheck = Quick with { Http = new HttpCheck { Port = 0 } } });
 
         var refused = await framework.Reaches("none", TaskState.Lost);
-        Assert.Equal("Task has an invalid health check: the port 0 of the health check is none: expected 1 to 65535", refused.Message);
+        Assert.Equal("Task has an invalid health check: the port 0 of the health check is invalid: expected 1 to 65535", refused.Message);
         await framework.Until("the word that both are well", () => Told(framework, "tcp").Contains((TaskState.Running, true)) && Told(framework, "http").Contains((TaskState.Running, true)));
         await framework.Until("what the check has found", () => framework.StatusesOf("asked") is [.., { CheckStatus.Command.ExitCode: 3 }]);
         listener.Stop();

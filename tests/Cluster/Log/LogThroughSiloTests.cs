@@ -27,7 +27,7 @@ public sealed class LogThroughSiloTests
 
         await Change(1, "requires a login", "add", second, null);
         await Change(1, "no rule of --acls allows principal bob change_log", "add", second, "bob");
-        await Change(1, "is no replica of the log", "remove", $"127.0.0.1:{server.Port}/second", "ada");
+        await Change(1, "is not a replica of the log", "remove", $"127.0.0.1:{server.Port}/second", "ada");
         Assert.Contains("one replica decides", await Run(0, "", ["log", "status", $"--log_replicas={first}"]), StringComparison.Ordinal);
 
         Assert.Contains("Version 2: 2 of 2 decide", await Change(0, "", "add", second, "ada"), StringComparison.Ordinal);

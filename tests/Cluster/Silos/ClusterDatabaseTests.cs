@@ -14,7 +14,7 @@ public sealed class ClusterDatabaseTests
 
     [Theory]
     [InlineData(2, $"Host;{Password}", "expected a connection string of PostgreSQL")]
-    [InlineData(1, $"Host=127.0.0.1;hidden=1;{Password}", "has a word that Npgsql does not know")]
+    [InlineData(1, $"Host=127.0.0.1;hidden=1;{Password}", "has an unknown keyword")]
     [InlineData(2, "postgresql://u:hidden@127.0.0.1/d?sslmode=full", "the URI option sslmode takes one of")]
     public async Task A_database_that_cannot_be_used_is_refused(int exitCode, string connection, string says)
     {

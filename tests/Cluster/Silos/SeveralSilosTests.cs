@@ -110,7 +110,9 @@ public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : ICl
         cluster.Silos[sleeper].Signal("CONT");
 
         Assert.Equal(1, await cluster.Silos[sleeper].Exit());
-        Assert.Contains("mesos silo: this silo must not go on and ends: I have been told I am dead", cluster.Silos[sleeper].Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "mesos silo: this silo stops after a fatal error: I have been told I am dead",
+            cluster.Silos[sleeper].Errors, StringComparison.Ordinal);
         await framework.Finish("after");
         Assert.NotEqual(sleeper, await cluster.LeaderSeenBy(witness));
         await framework.KillAll(ids);

@@ -16,9 +16,9 @@ public sealed class CommandExecutorTests
 
     [Theory]
     [InlineData(null, "--help")]
-    [InlineData("--override needs the words that shall be run", "--override")]
-    [InlineData("expected --group, or --override and the words that shall be run, got 'sleep 1'; see --help", "sleep", "1")]
-    [InlineData("expected --group, or --override and the words that shall be run, got '--overide x'; see --help", "--overide", "x")]
+    [InlineData("--override needs a command", "--override")]
+    [InlineData("expected --group, or --override and a command, got 'sleep 1'; see --help", "sleep", "1")]
+    [InlineData("expected --group, or --override and a command, got '--overide x'; see --help", "--overide", "x")]
     public void Other_arguments_are_refused_in_words(string? error, params string[] args)
     {
         Assert.Null(ExecutorArguments.Parse(args, out var said));

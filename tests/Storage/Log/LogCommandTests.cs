@@ -95,8 +95,8 @@ public sealed class LogCommandTests : IAsyncLifetime
         await Initialize(other);
         await Fails(1, "holds another log", "add-replica", $"--replica={other}");
         await Fails(1, "are one database", "add-replica", $"--replica=localhost:{_server.Port}/a");
-        await Fails(1, "is no replica of the log", "remove-replica", $"--replica={Name("d")}");
-        await Fails(1, "is no replica of the log", "reset-replica", $"--replica={Name("d")}");
+        await Fails(1, "is not a replica of the log", "remove-replica", $"--replica={Name("d")}");
+        await Fails(1, "is not a replica of the log", "reset-replica", $"--replica={Name("d")}");
         await Fails(1, "database \"missing\" does not exist", "add-replica", $"--replica={Name("missing")}");
         await Fails(2, "expected one replica", "add-replica", "--replica=not-a-secret");
         await Fails(1, "is the last replica of the log", "remove-replica", $"--log_replicas={other}", $"--replica={Name("other")}");

@@ -40,13 +40,13 @@ public sealed class CredentialsTextTests
     [InlineData("a\0 \0b\0", "save the file as UTF-8")]
     [InlineData(" \n", "no credential")]
     [InlineData("""{"credentials": []}""", "no credential")]
-    [InlineData("""{"credentials": 7}""", "no list")]
-    [InlineData("""{"credentials": [{"principal": "ada"}]}""", "credential 1 has no principal or no secret")]
+    [InlineData("""{"credentials": 7}""", "must be a list")]
+    [InlineData("""{"credentials": [{"principal": "ada"}]}""", "credential 1 needs a principal and a secret")]
     [InlineData("""{"credentials": [{"principal": "ada", "secret": "s3cret", "secret": "hush"}]}""", "has a name twice")]
-    [InlineData("""{"principal": "\ud800", "secret": "s3cret"}""", "half of a surrogate pair")]
-    [InlineData("""{"principal": "ada", "secret": "hush", "\udc00": 1}""", "half of a surrogate pair")]
+    [InlineData("""{"principal": "\ud800", "secret": "s3cret"}""", "unpaired surrogate")]
+    [InlineData("""{"principal": "ada", "secret": "hush", "\udc00": 1}""", "unpaired surrogate")]
     [InlineData("{\n\"principal\": hush}", "malformed at line 2")]
-    [InlineData("ada s3cret\nada hush", "principal 'ada' is there twice")]
+    [InlineData("ada s3cret\nada hush", "principal 'ada' appears twice")]
     public void What_is_wrong_is_named_by_its_place_and_no_secret_is_told(string text, string message)
     {
         var refusal = Assert.Throws<FormatException>(() => CredentialsText.Parse(text)).Message;

@@ -34,7 +34,7 @@ public sealed class GatewayMessagesTests
         Assert.False(passing.IsCompleted);
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Equal("it was not whole after 30 seconds", (await Assert.ThrowsAsync<RefusedFrameException>(() => passing)).Message);
+        Assert.Equal("it was still incomplete after 30 seconds", (await Assert.ThrowsAsync<RefusedFrameException>(() => passing)).Message);
     }
 
     [Fact]

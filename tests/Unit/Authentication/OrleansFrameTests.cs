@@ -72,7 +72,7 @@ public sealed class OrleansFrameTests(RecordedGateway gateway) : IClassFixture<R
         await Eventually.Holds("a call is forwarded to the next activation", async () =>
         {
             await Task.WhenAll(grain.Deactivate(), grain.Sender());
-            return Verdicts().Contains("it says where grains are, which is not for clients to say");
+            return Verdicts().Contains("it contains grain locations, which only silos may send");
         });
     }
 

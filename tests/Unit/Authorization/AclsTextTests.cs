@@ -70,10 +70,10 @@ public sealed class AclsTextTests
     [InlineData("[]", "expected an object")]
     [InlineData("""{"permissive": "yes"}""", "permissive is neither")]
     [InlineData("""{"run_task": []}""", "did you mean run_tasks?")]
-    [InlineData("""{"run_tasks": {}}""", "run_tasks is no list")]
-    [InlineData("""{"run_tasks": [7]}""", "run_tasks[0] is no object")]
+    [InlineData("""{"run_tasks": {}}""", "run_tasks must be a list")]
+    [InlineData("""{"run_tasks": [7]}""", "run_tasks[0] must be an object")]
     [InlineData("""{"run_tasks": [{"principal": {"type": "ANY"}}]}""", "run_tasks[0] has no 'principal'")]
-    [InlineData("""{"run_tasks": [{"principals": ["ads"]}]}""", "run_tasks[0].principals is no object")]
+    [InlineData("""{"run_tasks": [{"principals": ["ads"]}]}""", "run_tasks[0].principals must be an object")]
     [InlineData("""{"run_tasks": [{"principals": {"type": "ALL"}}]}""", "unknown type")]
     [InlineData("""{"run_tasks": [{"principals": {"values": [7]}}]}""", "run_tasks[0].principals.values is not a list of strings")]
     [InlineData("""{"run_tasks": [{"principals": {"value": ["ads"]}}]}""", "run_tasks[0].principals has the unknown key 'value'")]
@@ -83,7 +83,7 @@ public sealed class AclsTextTests
     [InlineData("""{"run_tasks": [{"principals": {"type": "ANY", "values": ["ads"]}}]}""", "which the type ANY ignores")]
     [InlineData("""{"run_tasks": [], "run_tasks": []}""", "Invalid ACLs format")]
     [InlineData("""{"receive_offers": [], "register_frameworks": []}""", "under two names")]
-    [InlineData("""{"http_get": [{"urls": {"type": "ANY"}}]}""", "http_get[0] says for nobody")]
+    [InlineData("""{"http_get": [{"urls": {"type": "ANY"}}]}""", "http_get[0] names no subject")]
     [InlineData("""{"run_tasks": [{"principals": {"values": ["ads "]}}]}""", "principals.values has white space around 'ads '")]
     public void What_is_wrong_is_told_with_its_place(string text, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => AclsText.Parse(text)).Message, StringComparison.Ordinal);

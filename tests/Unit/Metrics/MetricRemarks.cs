@@ -11,15 +11,15 @@ public static class MetricRemarks
     public static readonly FrozenDictionary<string, string> ByKey = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["master/uptime_secs"] = OfTheAskedSilo,
-        ["master/elected"] = OfTheAskedSilo + ": so the leader is found as before",
-        ["master/event_queue_size"] = "turns of grains and other work that wait for a thread, of all silos: there is no one mailbox",
-        ["master/dropped_messages"] = "for a session that is over (its sender subscribes again), or beyond 10,000 that wait; no silo drops anything because it does not lead",
-        ["master/messages_status_update_acknowledgement"] = "all acknowledgements: there is no way past the masters",
+        ["master/elected"] = OfTheAskedSilo + ", so it identifies the leader",
+        ["master/event_queue_size"] = "work items that wait for a thread, summed over all silos",
+        ["master/dropped_messages"] = "messages of an ended session, or beyond a queue of 10,000; a standby silo drops none",
+        ["master/messages_status_update_acknowledgement"] = "all acknowledgements, because each passes through the masters",
         ["master/slaves_inactive"] = "any slave whose agent does not answer",
-        ["master/invalid_status_update_acknowledgements"] = "a slave that does not answer keeps its place in the row, so of it they are valid",
-        ["registrar/registry_size_bytes"] = "of Mesos's message, which here is not what is stored",
+        ["master/invalid_status_update_acknowledgements"] = "acknowledgements for a disconnected agent are queued, and count as valid",
+        ["registrar/registry_size_bytes"] = "the size in Mesos's encoding, which differs from the stored size",
         ["registrar/state_fetch_ms"] = "the last recovery of the log",
         ["registrar/state_store_ms"] = "the last append to the log",
-        ["scheduler/event_queue_size"] = "not here: a scheduler is a part of its framework's program, which has no HTTP of ours",
+        ["scheduler/event_queue_size"] = "absent, because the SDK serves no HTTP",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 }

@@ -128,7 +128,8 @@ public sealed class AgentLedgerTests
 
     [Fact]
     public void A_task_for_an_executor_that_has_exited_meanwhile_does_not_start_it_again() => Assert.Equal(
-        "Executor e exited before the task came to it", _ledger.Launch(Framework, TaskOf(ASlave.Executor("e", "cpus:0.5"), "a", "cpus:0.5")));
+        "Executor e exited before it received the task",
+        _ledger.Launch(Framework, TaskOf(ASlave.Executor("e", "cpus:0.5"), "a", "cpus:0.5")));
 
     [Fact]
     public void An_executor_that_does_not_fit_with_its_first_task_is_not_started()
@@ -148,7 +149,8 @@ public sealed class AgentLedgerTests
         _ledger.Launch(Framework, TaskOf(executor, "a", "cpus:0.5"), startsExecutor: true);
 
         Assert.Equal(
-            "Executor e runs already with another name: '' and not 'x'", _ledger.Launch(Framework, TaskOf(executor with { Name = "x" }, "b", "cpus:0.5")));
+            "Executor e is already running with another name: '' and not 'x'",
+            _ledger.Launch(Framework, TaskOf(executor with { Name = "x" }, "b", "cpus:0.5")));
     }
 
     [Fact]

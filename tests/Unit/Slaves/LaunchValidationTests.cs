@@ -54,7 +54,7 @@ public sealed class LaunchValidationTests
     {
         Assert.Null(Judge(ASlave.Task("t") with { HealthCheck = new HealthCheck { Tcp = new TcpCheck { Port = 80 } } }));
         Assert.Equal(
-            "Task has an invalid health check: the health check is of no kind that is known: expected a command, HTTP or TCP",
+            "Task has an invalid health check: the health check has an unknown type: expected a command, HTTP or TCP",
             Judge(ASlave.Task("t") with { HealthCheck = new HealthCheck() }));
         Assert.Equal(
             "Task has an invalid check: a check by TCP needs a port", Judge(ASlave.Task("t") with { Check = new CheckInfo { Type = HealthCheckType.Tcp } }));

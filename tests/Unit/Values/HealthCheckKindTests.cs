@@ -10,7 +10,7 @@ public sealed class HealthCheckKindTests
         { new HealthCheck { Http = new HttpCheck { Port = 80 } }, null },
         { new HealthCheck { Tcp = new TcpCheck { Port = 80 } }, null },
         { new HealthCheck { Command = new CommandInfo { Value = "true" } }, null },
-        { new HealthCheck(), "no kind" },
+        { new HealthCheck(), "unknown type" },
         { new HealthCheck { Type = HealthCheckType.Http }, "needs a port" },
         { new HealthCheck { Type = HealthCheckType.Command, Tcp = new TcpCheck { Port = 80 } }, "needs a command" },
         { new HealthCheck { Http = new HttpCheck { Port = 0 } }, "expected 1 to 65535" },

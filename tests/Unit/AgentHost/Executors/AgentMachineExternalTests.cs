@@ -110,7 +110,7 @@ public sealed class AgentMachineExternalTests
 
         agent.Step((machine, now, effects) => machine.Vanished(AnAgent.Container(1), now, effects));
 
-        Assert.Equal(["e1 TASK_RUNNING", "e1 TASK_LOST: Nothing of its container was found after the restart of the agent"], agent.Told);
+        Assert.Equal(["e1 TASK_RUNNING", "e1 TASK_LOST: The task's container was not found after the agent restarted"], agent.Told);
         Assert.Equal(TaskStatusReason.SlaveRestarted, agent.Reports[^1].Status.Reason);
         agent.Acknowledge("e1");
         Assert.Empty(agent.Machine.Table.Frameworks);

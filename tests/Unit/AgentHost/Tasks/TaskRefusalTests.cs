@@ -26,7 +26,7 @@ public sealed class TaskRefusalTests
 
     [Fact]
     public void A_health_check_that_cannot_be_carried_out_is_refused() =>
-        Assert.Contains("no kind", TaskRefusal.Of(ATask.With() with { HealthCheck = new HealthCheck() }), StringComparison.Ordinal);
+        Assert.Contains("unknown type", TaskRefusal.Of(ATask.With() with { HealthCheck = new HealthCheck() }), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("", "x")]

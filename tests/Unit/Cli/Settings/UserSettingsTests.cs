@@ -29,7 +29,7 @@ public sealed class UserSettingsTests : IDisposable
 
     [Theory]
     [InlineData("mastre", "x", "'mastre' is not a setting; did you mean master?")]
-    [InlineData("master", "nowhere", "'nowhere' is no address of a master")]
+    [InlineData("master", "nowhere", "'nowhere' is not a master's address")]
     [InlineData("json", "true", "'json' is not a setting")] // It says what a single command shall do.
     public void A_setting_that_no_program_could_use_is_refused(string name, string value, string says) =>
         Assert.Contains(says, Assert.Throws<FlagException>(() => SettingNames.Checked(name, value)).Message, StringComparison.Ordinal);

@@ -39,7 +39,7 @@ public sealed class SchedulerCallsTests
         { Call("ACCEPT", """{"operations":[{"type":"RESERVE"}]}"""), "Expecting 'accept.operations.reserve' to be present" },
         { Call("ACCEPT", """{"operations":[{"type":"CREATE_DISK"}]}"""), "'accept.operations' has one of type CREATE_DISK" },
         { Call("ACCEPT", """{"operations":[{"type":"LAUNCH_GROUP"}]}"""), "Expecting 'accept.operations.launch_group' to be present" },
-        { Call("ACCEPT", """{"operations":[{"type":"OF_LATER"}]}"""), "'accept.operations' has one of type that is unknown: " },
+        { Call("ACCEPT", """{"operations":[{"type":"OF_LATER"}]}"""), "'accept.operations' has an operation of an unknown type: " },
         { Call("ACCEPT", """{"operations":[{"type":"LAUNCH"}]}"""), "Expecting 'accept.operations.launch' to be present" },
         { Call("ACCEPT", "{}"), null },
         { Call("DECLINE"), "Expecting 'decline' to be present" },

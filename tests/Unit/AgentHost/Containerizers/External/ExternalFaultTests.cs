@@ -79,7 +79,7 @@ public sealed class ExternalFaultTests
 
         var end = await (await scene.Launch("exit 0")).Ended;
 
-        Assert.Contains("more follows its one frame of 6 bytes", end.Exit.Message, StringComparison.Ordinal);
+        Assert.Contains("extra data follows the frame of 6 bytes", end.Exit.Message, StringComparison.Ordinal);
         Assert.Empty(scene.Processes());
     }
 
