@@ -82,11 +82,15 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
         _planned = _all.ConvertAll(copy => Describe(copy, copy.Record.IsStopping || stops.Contains(copy)));
         for (var index = _all.Count - 1; index >= 0; index--)
         {
-            if (Stays(_planned[index]) && !taken.Add(_all[index].Number))
+            if (!Stays(_planned[index]) || taken.Add(_all[index].Number))
             {
-                result.Stops.Add(_all[index]);
-                _planned[index] = _planned[index] with { IsStopping = true };
+                continue;
             }
+
+            // After a failover, the worse copy may be the replacement for a drain that this scheduler has not heard of yet.
+            var stop = agents.InformedAt is { } informedAt && result.IsDue(informedAt);
+            result.Stops.AddRange(stop ? [_all[index]] : []);
+            _planned[index] = _planned[index] with { IsStopping = stop, IsLeaving = !stop, IsPinned = !stop };
         }
 
         var replaced = Where(copy => Stays(copy) && copy.IsAvailable).Select(copy => copy.Number).ToHashSet();
@@ -155,7 +159,8 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
             var planned = _planned[index];
             var isStandIn = !planned.IsAvailable && copy.Task.ConfigVersion == _fallback?.ConfigVersion
                 && copy.Task is { Healthy: not false, State: not TaskState.Unreachable };
-            if (Stays(planned) || planned.IsStopping || planned.IsReplaced || IsDrained(copy) || !(planned.IsAvailable || isStandIn))
+            if (Stays(planned) || planned.IsStopping || planned.IsReplaced || planned.IsPinned || IsDrained(copy)
+                || !(planned.IsAvailable || isStandIn))
             {
                 continue;
             }

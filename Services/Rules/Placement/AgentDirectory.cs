@@ -20,6 +20,9 @@ internal sealed class AgentDirectory
 
     public bool IsKnown => _facts is { Agents: not null, OverQuota: not null };
 
+    /// <summary>A new scheduler has heard of all drains and maintenance windows by this time. It is null before the first facts.</summary>
+    public DateTimeOffset? InformedAt { get; private set; }
+
     public static bool IsNear(Unavailability? window, DateTimeOffset now) =>
         window is not null && window.StartsAt <= now + MaintenanceNotice && !(window.EndsAt <= now);
 
@@ -28,12 +31,13 @@ internal sealed class AgentDirectory
     {
         var expired = _scheduled.Where(pair => pair.Value < now).ToList();
         expired.ForEach(pair => _scheduled.Remove(pair.Key));
-        var before = _facts;
+        var (before, isFirst) = (_facts, InformedAt is null);
+        InformedAt ??= now + InverseOfferLifetime;
         (_facts, _byZone, _limited) = (facts with { Inspected = [] }, null, facts.Limited ?? _limited);
 
         // A list that merely comes and goes with the scheduler's needs is no reason to plan every service.
         var comparable = watchesAll ? before : before with { Agents = facts.Agents };
-        return expired.Count > 0 || !comparable.IsSameAs(facts);
+        return isFirst || expired.Count > 0 || !comparable.IsSameAs(facts);
     }
 
     public bool Observe(InverseOffer offer, DateTimeOffset now)

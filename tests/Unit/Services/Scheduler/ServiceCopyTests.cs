@@ -160,6 +160,23 @@ public sealed class ServiceCopyTests
         Assert.Equal("m2 m2", _world.Hosts);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_failover_during_a_move_keeps_the_replacement_while_the_drain_lasts(bool lasts)
+    {
+        _world.Deploy(App("v1", 1));
+        var old = Assert.Single(_world.Running);
+        _world.Draining.Add(old.SlaveId.Value);
+        for (var second = 0; second < 10 && _world.Running.Count < 2; second++) _world.Pass(1);
+        var replacement = _world.Running[1];
+
+        if (!lasts) _world.Draining.Clear();
+        _world.FailOver();
+        _world.Pass(60);
+
+        Assert.Equal(lasts ? replacement : old, Assert.Single(_world.Running));
+        Assert.Equal(2, _world.Launches.Count);
+    }
+
     [Theory]
     [InlineData(3, null, 2)]
     [InlineData(1, null, 1)]
