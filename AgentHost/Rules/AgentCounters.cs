@@ -10,6 +10,9 @@ internal sealed class AgentCounters
     /// <summary>The lost tasks that Mesos 1.x calls TASK_GONE.</summary>
     public long GoneTasks { get; set; }
 
+    /// <summary>The status updates that the agent made itself. In Mesos, the command executor would have sent most of them.</summary>
+    public long OwnUpdates { get; set; }
+
     public long TerminatedExecutors { get; set; }
 
     /// <summary>Containers that could not be started.</summary>

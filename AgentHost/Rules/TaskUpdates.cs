@@ -50,8 +50,11 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
     /// <summary>The agent itself says what became of a task.</summary>
     public void Change(
         AgentExecutor executor, AgentTask task, TaskState state, string? message, TaskStatusReason? reason,
-        DateTimeOffset now, AgentEffects effects) =>
+        DateTimeOffset now, AgentEffects effects)
+    {
+        counters.OwnUpdates++;
         Enter(executor, task, Made(executor.Framework.Id, task.Info, executor, state, message, reason, now), now, effects);
+    }
 
     public void Refuse(
         AgentFramework framework, TaskInfo task, TaskState state, string message, TaskStatusReason reason,
@@ -118,7 +121,9 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
         else
         {
             var outcome = TaskOutcome.Of(end.Exit, task.KillWanted, errors);
-            Change(executor, task, outcome.State, outcome.Message, null, now, effects);
+            // The reason tells the scheduler that the command's own result is unknown.
+            var isUnknown = end.Exit is { ExitCode: null, Signal: null } && outcome.State == TaskState.Failed;
+            Change(executor, task, outcome.State, outcome.Message, isUnknown ? TaskStatusReason.ExecutorTerminated : null, now, effects);
         }
     }
 

@@ -104,7 +104,12 @@ internal sealed class LaunchedTask : IDisposable
     {
         var how = status is { } raw ? TaskExit.OfRawStatus(raw).Message.Replace("Command ", "", StringComparison.Ordinal) : "is gone";
         if (!_started.Task.IsCompletedSuccessfully)
-            return Fail(new InvalidOperationException($"its launcher {how} before it reported the start"));
+        {
+            // A former agent's launcher may have reported the start to that agent.
+            var failure = Fail(new InvalidOperationException($"its launcher {how} before it reported the start"));
+            return LauncherPid == 0 ? TaskExit.Lost("The launcher ended while the agent was down, and left no exit status") : failure;
+        }
+
         ProcessSessionClient.Kill(_started.Task.Result);
         return TaskExit.Lost($"Command was killed because its launcher {how} without a report");
     }

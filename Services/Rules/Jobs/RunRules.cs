@@ -46,6 +46,7 @@ internal static class RunRules
         (JobRunState.Starting, TaskState.Lost) when status.Reason == TaskStatusReason.InvalidOffers => Relaunch(run),
         (_, TaskState.Lost) when status.Reason is not (TaskStatusReason.TaskInvalid or TaskStatusReason.TaskUnauthorized) =>
             Fail(job, Unknown(run, Describe(status)), now),
+        (_, TaskState.Failed) when status.Reason == TaskStatusReason.ExecutorTerminated => Fail(job, Unknown(run, Describe(status)), now),
         (_, TaskState.Finished) => Fail(job, run with { Message = "The task was killed, and exited with status 0" }, now),
         (_, var state) when state.IsTerminal() => Fail(job, run with { Message = Describe(status) }, now),
         (_, TaskState.Unreachable) => run with { State = JobRunState.Unreachable },

@@ -44,7 +44,7 @@ public sealed class ContainerRecoveryTests
         var after = await scene.Recover(scene.Checkpointing("true"));
         var end = await after.Ended;
         Assert.Null(end.Exit.ExitCode);
-        Assert.Contains("before it reported the start", end.Exit.Message, StringComparison.Ordinal);
+        Assert.Contains("left no exit status", end.Exit.Message, StringComparison.Ordinal);
     }
 
     [Fact]

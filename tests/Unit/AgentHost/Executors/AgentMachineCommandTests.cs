@@ -31,6 +31,16 @@ public sealed class AgentMachineCommandTests
         Assert.Null(_agent.Machine.Table.Find(AnAgent.Container(1)));
     }
 
+    [Theory, InlineData(true, TaskStatusReason.ExecutorTerminated), InlineData(false, null)]
+    public void A_failure_has_a_reason_only_if_the_exit_status_is_lost(bool isLost, TaskStatusReason? reason)
+    {
+        _agent.Launch(ATask.With());
+        _agent.Started(1);
+        _agent.Ended(1, ContainerTermination.Of(isLost ? TaskExit.Lost("no status") : TaskExit.OfRawStatus(1 << 8)));
+
+        Assert.Equal((TaskState.Failed, reason), (_agent.Reports[^1].Status.State, _agent.Reports[^1].Status.Reason));
+    }
+
     [Fact]
     public void The_newest_tasks_of_the_past_are_remembered_oldest_first_and_what_is_not_acknowledged_is_not_past()
     {

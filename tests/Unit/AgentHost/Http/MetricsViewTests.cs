@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Unit.AgentHost.Executors;
+using MesosOrleans.Tests.Unit.AgentHost.Tasks;
 using MesosOrleans.Web;
 using Xunit;
 
@@ -71,6 +72,17 @@ public sealed class MetricsViewTests
         var snapshot = Snapshot(agent);
         Assert.Equal((2, 1), (snapshot["slave/valid_status_updates"], snapshot["slave/invalid_status_updates"]));
         Assert.Equal((2, 3), (snapshot["slave/valid_framework_messages"], snapshot["slave/invalid_framework_messages"]));
+    }
+
+    [Fact]
+    public void The_updates_of_a_command_count_as_in_Mesos()
+    {
+        var agent = new AnAgent();
+        agent.Launch(ATask.With());
+        agent.Started(1);
+        agent.Exited(1);
+
+        Assert.Equal(2, Snapshot(agent)["slave/valid_status_updates"]);
     }
 
     [Fact]

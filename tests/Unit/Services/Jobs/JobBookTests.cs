@@ -50,6 +50,15 @@ public sealed class JobBookTests
         Assert.All(job.Stored!.History, run => Assert.True(run.OutcomeUnknown));
     }
 
+    [Theory, InlineData(TaskStatusReason.ExecutorTerminated, true), InlineData(null, false)]
+    public void A_failed_run_has_an_unknown_outcome_only_if_its_exit_status_is_lost(TaskStatusReason? reason, bool isUnknown)
+    {
+        var job = Launched(Hourly);
+        job.Report(TaskState.Running);
+        job.Report(TaskState.Failed, reason: reason);
+        Assert.Equal(isUnknown, Assert.Single(job.Stored!.History).OutcomeUnknown);
+    }
+
     [Theory]
     [InlineData("Forbid", "Starting Skipped")]
     [InlineData("Allow", "Starting Starting")]
