@@ -5,7 +5,8 @@ internal sealed partial class AgentService
     [LoggerMessage(101, LogLevel.Information, "Stopped as asked; the tasks of frameworks that do not checkpoint have ended")]
     private static partial void LogStopped(ILogger log);
 
-    [LoggerMessage(102, LogLevel.Error, "The masters shut this slave down: {Reason}. Its tasks have ended. Start the agent again to register as a new slave")]
+    [LoggerMessage(102, LogLevel.Error, "The masters shut this slave down: {Reason}. Its tasks have ended. "
+        + "Start the agent again to register anew; a machine that is DOWN needs 'mesos maintenance up' first")]
     private static partial void LogShutDown(ILogger log, string reason);
 
     [LoggerMessage(104, LogLevel.Information, "--recover=cleanup ended all tasks of agent {SlaveId}; the next start registers a new agent")]

@@ -64,7 +64,8 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         }
 
         refusal = NeedsImage(command, container)
-            ? "ContainerInfo is not supported: this agent has no containerizer for images (it was started without --containerizers=external)"
+            ? "ContainerInfo is not supported: this agent has no containerizer for images; "
+                + "start it with --containerizers=docker,mesos or --image_providers=docker"
             : HasMesos ? Lacking(container)
             : "the task names no image; name one, or start the agent with --default_container_image";
         return null;

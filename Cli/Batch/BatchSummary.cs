@@ -37,7 +37,7 @@ internal static class BatchSummary
             text.Append(TerminalText.Escape($"line {Number(result.Line.Number)}: no output: {result.OutputProblem}")).Append('\n');
         }
 
-        text.Append(CultureInfo.InvariantCulture, $"{total} tasks: {results.Count - bad} finished, {bad} failed");
+        text.Append(CultureInfo.InvariantCulture, $"{total} task{(total == 1 ? "" : "s")}: {results.Count - bad} finished, {bad} failed");
         text.Append(results.Count < total ? string.Create(CultureInfo.InvariantCulture, $", {total - results.Count} not run to the end") : "");
         return text.Append(CultureInfo.InvariantCulture, $"; {seconds:0.0} s; outputs in {directory}\n").ToString();
     }

@@ -36,7 +36,7 @@ internal static class ServiceCommands
         Of("restart NAME", "Replaces all copies by a rolling update.", Restart, [Force, .. Waiting]),
         Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Promote, Waiting),
         Of("versions NAME", "Lists the stored versions, newest first.", Versions),
-        Of("rollback NAME", "Undoes the deployment under way, or goes back to the previous version.", Rollback, [To, Force, .. Waiting]),
+        Of("rollback NAME", "Undoes the running deployment, or restores the previous configuration.", Rollback, [To, Force, .. Waiting]),
         Of("stop NAME", "Stops all copies and removes the service.", Stop, [Group, DestroyVolumes, Force, .. Waiting]),
     ];
 

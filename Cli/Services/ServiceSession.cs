@@ -24,13 +24,14 @@ internal sealed class ServiceSession : IDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
+    private readonly string _group;
     private readonly CancellationTokenSource _cancel;
     private readonly MasterHttp _client;
     private bool _hasAnswer;
 
-    private ServiceSession(FlagValues values, CancellationToken interrupt)
+    private ServiceSession(string group, FlagValues values, CancellationToken interrupt)
     {
-        Values = values;
+        (_group, Values) = (group, values);
         _client = new MasterHttp(values);
         _cancel = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
     }
@@ -139,7 +140,7 @@ internal sealed class ServiceSession : IDisposable
         }
     }
 
-    private static CliException Reword(SiloException refusal, ErrorAnswer answer, Func<string, string>? locate)
+    private CliException Reword(SiloException refusal, ErrorAnswer answer, Func<string, string>? locate)
     {
         string[] errors =
         [
@@ -156,7 +157,12 @@ internal sealed class ServiceSession : IDisposable
         var message = answer.Deployments is [var running, ..]
             ? $"deployment {running.Id} is still under way: wait for it, or cancel it with --force"
             : string.Join('\n', errors.DefaultIfEmpty(answer.Message.Replace("App '", "Service '", StringComparison.Ordinal)));
-        return new SiloException(refusal.Answer, message);
+        return new SiloException(refusal.Answer, message + refusal.Status switch
+        {
+            HttpStatusCode.NotFound => $"\n'mesos {_group} list' shows the full names.",
+            HttpStatusCode.Forbidden when locate is not null => "\nA team must name its own role and user, as with --role and --user.",
+            _ => "",
+        });
     }
 
     private static async Task<int> Run(string group, FlagSet flags, string[] args, Func<ServiceSession, Task> command)
@@ -167,7 +173,7 @@ internal sealed class ServiceSession : IDisposable
         }
 
         using var interrupt = new Interrupt();
-        using var session = new ServiceSession(values, interrupt.Token);
+        using var session = new ServiceSession(group, values, interrupt.Token);
         if (flags.Flags.Contains(Timeout) && values.Get(Timeout) is { } timeout)
         {
             session._cancel.CancelAfter(timeout);

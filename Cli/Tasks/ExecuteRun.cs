@@ -48,6 +48,7 @@ internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, 
                     if (status.State == TaskState.Running && values.Get(ExecuteFlags.KillAfter) is { } delay)
                         _killing ??= KillAfter(delay);
                     if (status.Reason == TaskStatusReason.TaskUnauthorized) Say("use --user to name a user that the ACLs allow");
+                    if (status is { Reason: TaskStatusReason.SlaveDraining, State: TaskState.Killed }) Say("its agent is being drained");
                     if (status.State.IsTerminal())
                     {
                         return status;

@@ -24,11 +24,12 @@ internal sealed class MachineViews(MachineTable table, MachineSettings settings,
         var cordoned = agents.Where(agent => orders.Drains.ContainsKey(agent.Id()))
             .Union(record.Outage is { IsOut: true } ? table.AgentsOf(name, record.Outage) : []);
         var reported = Observations.Reported(table, name, settings.ObservationLifetime);
+        var isAway = agents.Any(agent => agent.Presence == AgentPresence.Unreachable) && !agents.Any(agent => agent.IsConnected());
         var view = new MachineView
         {
             Name = name,
             Since = record.History.LastOrDefault()?.At,
-            Detail = notes.GetValueOrDefault(name),
+            Detail = notes.GetValueOrDefault(name) ?? (isAway ? "its agent is unreachable, so its tasks are unknown" : null),
             IsOut = _budget.Out.Contains(name),
             Agents = [.. agents.Select(agent => agent.Id().Value).Order(StringComparer.Ordinal)],
             CordonedAgents = [.. cordoned.Select(agent => agent.Id().Value).Order(StringComparer.Ordinal)],

@@ -109,7 +109,7 @@ internal sealed class TaskBudgets(MachineTable table)
         return IsGoing(member) ? null : member.Labels.Error
             ?? (tally.IsSizeCounted && _awaited is not null ? $"the size of group '{name}' is unknown until agent {_awaited.Id()} is back"
                 : !member.IsAvailable || tally.Available > tally.Size - tally.Allowed ? null
-                : tally.Allowed == 0 ? $"group '{name}' allows no eviction, so its scheduler must move or stop the task"
+                : tally.Allowed == 0 ? $"waiting for the scheduler of group '{name}' to move or stop its task"
                 : $"{tally.Available} of the {tally.Size} tasks of group '{name}' are healthy, and {tally.Allowed} may be down");
     }
 

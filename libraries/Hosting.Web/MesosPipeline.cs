@@ -42,7 +42,7 @@ internal static class MesosPipeline
         app.MapAccess(paths);
         app.MapHelp();
         app.MapFallback(static (HttpContext http) => TypedResults.Text(
-            $"There is no endpoint {Asked(http).Split('?')[0]}; GET /help lists the endpoints.\n",
+            $"There is no endpoint {Asked(http).Split('?')[0]} that takes {http.Request.Method}; GET /help lists the endpoints.\n",
             statusCode: StatusCodes.Status404NotFound))
             // The generated form of this call forgets that it comes last.
             .WithOrder(int.MaxValue);

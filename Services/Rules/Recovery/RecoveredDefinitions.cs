@@ -7,7 +7,7 @@ namespace MesosOrleans.Services;
 /// <summary>Rebuilds as much of a lost definition as an agent shows: enough to list the work, route to it and check rights.</summary>
 internal static class RecoveredDefinitions
 {
-    public const string Advice = "The restored backup lacks this definition. Its tasks keep running, but no new one can start. "
+    public const string Advice = "The restored backup lacks this definition. Running tasks go on, but no new one can start. "
         + "Apply the definition again, or remove it.";
 
     public static TaskTemplate TemplateOf(TaskSummary task) => new()

@@ -42,7 +42,11 @@ internal static class FlagUsage
         return elsewhere.Count == 0 ? "" : $" ({which} can be set as MESOS_NAME variables or in the Mesos section of appsettings.json)";
     }
 
-    private static string Names(IEnumerable<Flag> flags) => string.Join(" and ", flags.Select(flag => $"--{flag.Name}"));
+    private static string Names(IEnumerable<Flag> flags) => flags.Select(flag => $"--{flag.Name}").ToArray() switch
+    {
+        [.. { Length: > 0 } first, var last] => $"{string.Join(", ", first)} and {last}",
+        var names => string.Concat(names),
+    };
 
     private static bool IsQuestion(Flag flag) => flag == FlagSet.Help || flag == FlagSet.Version;
 

@@ -199,7 +199,7 @@ public sealed class AuthenticationTests(GuardedCluster guarded) : IClassFixture<
 
         Assert.Equal((0, ""), (await known.Exit(), known.Printed));
         Assert.NotEqual(0, await unknown.Exit());
-        Assert.Contains("authenticate", unknown.Errors, StringComparison.Ordinal);
+        Assert.Contains("give --credential=PATH", unknown.Errors, StringComparison.Ordinal);
     }
 
     private Task<TestFramework> Subscribe(Credential credential, FrameworkInfo info) =>

@@ -156,7 +156,7 @@ public sealed class LogCommandTests : IAsyncLifetime
         foreach (var name in new[] { "a", "b", "c" })
             await _server.Execute("DO $$ BEGIN ASSERT (SELECT count(*) FROM log_replica) = 1 AND (SELECT count(DISTINCT log_id) FROM log_position) = 1; END $$", name);
         await File.WriteAllLinesAsync(input, ["512B", "much"], Cancel);
-        await Fails(1, "line 2: 'much' is no size", "benchmark", $"--input={input}", $"--output={output}");
+        await Fails(1, "line 2: 'much' is not a size", "benchmark", $"--input={input}", $"--output={output}");
     }
 
     private string Name(string database) => $"127.0.0.1:{_server.Port}/{database}";

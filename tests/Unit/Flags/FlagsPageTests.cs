@@ -13,7 +13,7 @@ namespace MesosOrleans.Tests.Unit.Flags;
 /// </summary>
 public sealed partial class FlagsPageTests
 {
-    private const string Generated = "As the programs know them; a test keeps this list true.\n\n";
+    private const string Generated = "This list is generated from the programs.\n\n";
 
     // The flags of Mesos 0.19.0, as its three logging flags and those of master and slave are counted: 4, 28 (without the logging ones) and 33.
     private const int LoggingFlags = 4, MasterFlags = 28, SlaveFlags = 33;
@@ -25,7 +25,8 @@ public sealed partial class FlagsPageTests
     {
         var text = File.ReadAllText(Page);
         var at = text.IndexOf(Generated, StringComparison.Ordinal) + Generated.Length;
-        var list = Section("mesos silo", SiloFlags.Set) + "\n" + Section("mesos agent", AgentFlags.Set) + "\n" + Section("mesos local, besides these", Own());
+        var list = Section("mesos silo", SiloFlags.Set) + "\n" + Section("mesos agent", AgentFlags.Set) + "\n"
+            + Section("Further flags of mesos local", Own());
         list += "\n" + MesosFlagsPage.Render();
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
             File.WriteAllText(Page, text = text[..at] + list);

@@ -113,7 +113,7 @@ public sealed class SharedQuestionsTests : IAsyncLifetime, IIncomingGrainCallFil
 
         time.Advance(LateAnswer.Grace);
 
-        Assert.Contains("lost", (await Assert.ThrowsAsync<TimeoutException>(() => shared.Soon())).Message, StringComparison.Ordinal);
+        Assert.Contains("no answer", (await Assert.ThrowsAsync<TimeoutException>(() => shared.Soon())).Message, StringComparison.Ordinal);
     }
 
     async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)

@@ -68,7 +68,7 @@ public sealed class DrainRulesTests
 
     [Fact]
     public void A_group_that_allows_no_eviction_is_said_to_wait_for_its_scheduler() => Assert.EndsWith(
-        "group 'default' allows no eviction, so its scheduler must move or stop the task", Service("0").Drain("a")["a"].Detail,
+        "waiting for the scheduler of group 'default' to move or stop its task", Service("0").Drain("a")["a"].Detail,
         StringComparison.Ordinal);
 
     [Fact]
@@ -138,6 +138,14 @@ public sealed class DrainRulesTests
 
         Assert.Empty(fleet.Accept(fleet.Planner.Drain(new() { Machines = ["b"], Force = true, TimeoutSeconds = 60 }, "ada")).Killed);
         Assert.Equal(["1"], fleet.Pass(1).Killed);
+    }
+
+    [Fact]
+    public void A_machine_in_service_says_that_its_agent_is_unreachable()
+    {
+        var fleet = new AFleet().Change("a", agent => new() { Info = agent.Info, Presence = AgentPresence.Unreachable });
+
+        Assert.Equal(("its agent is unreachable, so its tasks are unknown", null), (fleet["a"].Detail, fleet["b"].Detail));
     }
 
     [Fact]

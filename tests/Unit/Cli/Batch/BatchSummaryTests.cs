@@ -70,7 +70,7 @@ public sealed class BatchSummaryTests
     public void A_line_without_its_output_is_no_good_line()
     {
         var text = BatchSummary.Render([Good with { OutputProblem = "the agent is gone" }], 1, "/out", 1, Paint.Off);
-        Assert.Contains("line 2: no output: the agent is gone\n1 tasks: 0 finished, 1 failed", text, StringComparison.Ordinal);
+        Assert.Contains("line 2: no output: the agent is gone\n1 task: 0 finished, 1 failed", text, StringComparison.Ordinal);
     }
 
     [Fact]
