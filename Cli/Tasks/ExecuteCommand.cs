@@ -89,9 +89,16 @@ internal static class ExecuteCommand
         }
     }
 
+    // The native compiler cannot drop guarded code that follows an await, so the Orleans client stays in a method of its own.
     private static async Task<ISchedulerClient> Subscribe(
         FlagValues values, MasterHttp master, FrameworkInfo info, CancellationToken cancel) =>
-        ManagedCli.IsRunning && values.IsGiven(TaskFlags.Image) && !await master.Supports(ApiHeaders.CommandImageFeature, cancel)
-            ? await GatewaySchedulerClient.Subscribe(values.Get(ClusterFlags.Master), master, info, cancel)
+        ManagedCli.IsRunning && values.IsGiven(TaskFlags.Image)
+            ? await SubscribeForImage(values, master, info, cancel)
             : await HttpSchedulerClient.Subscribe(master, info, cancel);
+
+    private static async Task<ISchedulerClient> SubscribeForImage(
+        FlagValues values, MasterHttp master, FrameworkInfo info, CancellationToken cancel) =>
+        await master.Supports(ApiHeaders.CommandImageFeature, cancel)
+            ? await HttpSchedulerClient.Subscribe(master, info, cancel)
+            : await GatewaySchedulerClient.Subscribe(values.Get(ClusterFlags.Master), master, info, cancel);
 }

@@ -123,7 +123,7 @@ public sealed class PostgresLogStoreTests(OneServer one) : ReplicaStoreContract
     [InlineData("Host=a,b:port;Database=x", "has an invalid port")]
     [InlineData("Host=a,b;Target Session Attributes=standby", "asks for a standby")]
     [InlineData("Database=x", "lacks a host")]
-    [InlineData("Host=a;Pasword=geheim", "does not know")]
+    [InlineData("Host=a;Pasword=geheim", "unknown keyword")]
     public void A_connection_string_that_is_none_is_refused_in_words(string connection, string words)
     {
         var refusal = Assert.Throws<StoreException>(() => new PostgresLogStore(connection, "0", Guid.NewGuid));
