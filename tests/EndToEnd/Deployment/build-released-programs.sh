@@ -4,6 +4,11 @@
 # Exits with 77 if the commit is missing because the checkout is shallow or is not a clone.
 set -euo pipefail
 commit="$1" folder="$2"
+
+# Several tests may need one commit at the same time.
+mkdir -p "${folder%/*}"
+exec 9> "$folder.lock"
+flock 9
 [ ! -d "$folder" ] || exit 0
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source deploy/build.sh
@@ -19,7 +24,7 @@ trap 'rm -rf "$sources" "$folder.$$"' EXIT
 git archive "$commit" | tar -C "$sources" -xf -
 programs=(Silo AgentHost Cli)
 (cd "$sources" && echo "<Solution>$(printf '<Project Path="%s" />' {Silo,AgentHost,Cli}/*.csproj)</Solution>" > programs.slnx)
-mesos_compile "$sources/programs.slnx" -p:RunAnalyzers=false -p:QuickBuild=true -p:ShouldUnsetParentConfigurationAndPlatform=false
+mesos_compile "$sources/programs.slnx" -p:RunAnalyzers=false -p:QuickBuild=true -p:ShouldUnsetParentConfigurationAndPlatform=false 9>&-
 
 mkdir -p "$folder.$$"
 for program in "${programs[@]}"; do
