@@ -151,6 +151,8 @@ internal sealed class ServiceBook : IWorkload
             Plan();
             _offers.ForEach(pool => OwnersIn(pool).ForEach(copy => Guard(copy.Service, () => VolumeMatcher.WithholdRoom(copy, pool))));
             _offers.ForEach(_orphans.WithholdRoom);
+            var idle = _table.Copies.Values.Where(copy => copy is { HasEnded: true, HasVolumes: true }).Select(copy => copy.Record);
+            VolumeMatcher.WithholdSeparatedRoom(idle.Concat(_orphans.All), _offers);
             _newRound().Run(_offers, Guard);
             _offers.Clear();
             Plan();

@@ -64,6 +64,9 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
     public void An_undone_service_finds_its_statically_reserved_room_again() => Search(100_303, 1);
 
     [Fact]
+    public void A_copy_keeps_its_statically_reserved_room_through_a_drain() => Search(301_709, 1);
+
+    [Fact]
     public void A_service_that_waits_for_its_deletion_gets_no_new_volume() => Search(249, 1);
 
     [Theory, MemberData(nameof(Faults))]

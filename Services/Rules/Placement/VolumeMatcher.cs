@@ -34,6 +34,23 @@ internal static class VolumeMatcher
     public static void WithholdRoom(CopyRecord orphan, OfferPool pool) =>
         WithholdRoom(orphan.Task, new(), orphan.Resources.Where(entry => entry.Disk is null).Flatten(), pool);
 
+    /// <summary>A volume and its room can come in separate offers, as when another framework has held the room for a while.</summary>
+    public static void WithholdSeparatedRoom(IEnumerable<CopyRecord> idle, List<OfferPool> pools)
+    {
+        var byAgent = pools.Where(pool => pool.Left.List.Any(IsSharedRoom)).ToLookup(pool => pool.Offer.SlaveId.Value);
+        foreach (var copy in byAgent.Count == 0 ? [] : idle)
+        {
+            var (instance, offers) = (copy.Task.InstanceId, byAgent[copy.Task.AgentId]);
+            foreach (var pool in offers.Where(pool => !pool.Withheld.ContainsKey(instance)))
+            {
+                // An entry under the bare instance ID would say that the volume is in this offer.
+                pool.Withhold($"{instance}#room", pool.Left.Intersect(copy.Resources.Where(IsSharedRoom)));
+            }
+        }
+
+        static bool IsSharedRoom(Resource entry) => entry.Disk is null && entry.Role != Resource.AnyRole && ReservedFor(entry) is null;
+    }
+
     private static void WithholdRoom(ServiceTask copy, TaskTemplate task, Resources needed, OfferPool pool)
     {
         var instance = copy.InstanceId;

@@ -13,9 +13,11 @@ internal sealed class OrphanVolumes(
 {
     private readonly Dictionary<string, CopyRecord> _orphans = new(stored.All(ServiceRecords.Orphan));
 
+    public IEnumerable<CopyRecord> All => _orphans.Values;
+
     /// <summary>The volumes that may or may not exist. A person can destroy an orphan at any time.</summary>
     public IEnumerable<CopyRecord> Unverified =>
-        table.InDoubt.Where(copy => copy.HasEnded).Select(copy => copy.Record).Concat(_orphans.Values);
+        table.InDoubt.Where(copy => copy.HasEnded).Select(copy => copy.Record).Concat(All);
 
     /// <summary>Takes volumes that no task uses. Returns the copies that own them.</summary>
     public List<CopyState> Found(SlaveInfo agent, long session, Resources resources)

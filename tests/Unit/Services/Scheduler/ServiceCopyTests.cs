@@ -227,6 +227,24 @@ public sealed class ServiceCopyTests
         Assert.Equal((1, 0), (_world.Web.Reserved.Length, _world.All(ServiceRecords.Release).Count));
     }
 
+    [Theory, InlineData(1, 0), InlineData(2, 1)]
+    public void Statically_reserved_room_is_kept_for_a_copy_whose_volume_is_not_in_the_offer(int cpus, int launches)
+    {
+        var world = new ServiceWorld(agents: 1);
+        var agent = world.Agents["m0"] with { Resources = Resources.Parse($"cpus:{cpus};mem:1024;disk:100", "shop") };
+        var app = new ServiceDefinition { Id = "/web", Instances = 1, Task = new() { Cmd = "serve", Cpus = 1, Role = "shop" } };
+        world.Put(app with { Id = "/db", Volumes = [new() { ContainerPath = "data", Size = 10 }] });
+        var first = world.Offer(agent);
+        world.Turn(turn => world.Book.Offer(first, turn));
+        world.Turn(turn => world.Book.Update(new() { TaskId = first.Launches[0].TaskId, State = TaskState.Failed }, turn));
+        world.Put(app);
+
+        var withoutVolume = world.Offer(agent);
+        world.Turn(turn => world.Book.Offer(withoutVolume, turn));
+
+        Assert.Equal(launches, withoutVolume.Launches.Count);
+    }
+
     private static PlacementConstraint Constraint(string text)
     {
         var words = text.Split(' ');
