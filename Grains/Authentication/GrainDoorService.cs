@@ -42,7 +42,7 @@ public sealed partial class GrainDoorService(
                 LogRefused(log, principal ?? "(nobody)", $"{context.InterfaceName}.{context.MethodName}", $"{context.TargetId}", "not for clients");
                 throw new NotAuthorizedException($"{context.MethodName} of {context.TargetId} is not for clients");
             case DoorVerdict.SessionNeeded:
-                throw new NotAuthenticatedException("the session is missing, or has ended as after a restart of the masters; log in");
+                throw new NotAuthenticatedException("the session is missing, or a restart has ended it; authenticate with a credential");
             case DoorVerdict.NotTheOwner:
                 LogRefused(log, principal!, $"{context.InterfaceName}.{context.MethodName}", $"{context.TargetId}", "of another principal");
                 throw new NotAuthorizedException($"{context.TargetId} belongs to another principal than {principal}");
