@@ -1,4 +1,5 @@
 using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
 
 namespace MesosOrleans.Cli.Cluster;
 
@@ -26,6 +27,11 @@ internal sealed class SlavePasses(MasterHttp master) : IDisposable
                 (_known, _since, _hasAsked) = (await master.Passes(cancel), TimeProvider.System.GetTimestamp(), true);
             }
 
+            return _known;
+        }
+        catch (MasterUnreachableException) when (_known is not null)
+        {
+            // The passes have half of their life left, which outlasts a silo's restart.
             return _known;
         }
         finally

@@ -31,7 +31,7 @@ internal static class LogsCommand
         var log = sandbox with { Path = $"{directory}/{(values.Get(Stderr) ? "stderr" : "stdout")}" };
         await using var output = Console.OpenStandardOutput();
         await (values.Get(Follow)
-            ? new FollowedFile(slaves, log, output).Follow(() => TailCommand.HasEnded(master, log, interrupt.Token), interrupt.Token)
+            ? new FollowedFile(slaves, log, output).Follow(new TaskEndWatch(master, log.Found, interrupt.Token).HasEnded, interrupt.Token)
             : new LogReader(slaves, log.Slave, log.Address, log.Path).CopyTo(output, interrupt.Token));
         return ExitCodes.Ok;
     }

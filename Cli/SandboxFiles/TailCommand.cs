@@ -32,13 +32,9 @@ internal static class TailCommand
         await tail.Last(values.Get(Lines), interrupt.Token);
         if (values.Get(Follow))
         {
-            await tail.Follow(() => HasEnded(master, target, interrupt.Token), interrupt.Token);
+            await tail.Follow(new TaskEndWatch(master, target.Found, interrupt.Token).HasEnded, interrupt.Token);
         }
 
         return ExitCodes.Ok;
     }
-
-    public static async Task<bool> HasEnded(MasterHttp master, SandboxTarget target, CancellationToken cancel) =>
-        !TaskFinder.All(await master.State(cancel), null).Any(one =>
-            one.IsLive && one.Framework.Id == target.Found.Framework.Id && one.Task.Id == target.Found.Task.Id);
 }

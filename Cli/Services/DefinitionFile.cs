@@ -27,7 +27,8 @@ internal sealed class DefinitionFile
         _name = name;
         if (content.Length > MaxBytes) throw TooLarge(1);
         var text = Decode(content).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
-        var isJson = Path.GetExtension(name) is not (".yaml" or ".yml") && text.AsSpan().TrimStart() is ['{' or '[' or '/', ..];
+        var isJson = Path.GetExtension(name) is not (".yaml" or ".yml") && text.AsSpan().TrimStart() is ['{' or '[' or '/', ..]
+            && (Path.GetExtension(name) == ".json" || text.AsSpan().TrimStart("{[ \t\n") is not [>= 'a' and <= 'z', ..]);
         var root = isJson ? ReadJson(Encoding.UTF8.GetBytes(text)) : new YamlToJson(text, this).Read();
         Root = root is JsonObject or JsonArray { Count: > 0 } ? root
             : throw new CliException($"{name} holds no definition: expected fields such as 'id: web' and 'cmd: ...'", ExitCodes.BadUsage);

@@ -81,7 +81,10 @@ internal static class KillCommand
             {
                 var left = (wait - TimeProvider.System.GetElapsedTime(start)).TotalSeconds;
                 var state = await killer.WaitForEnd(one, TimeSpan.FromSeconds(Math.Clamp(left, 0, MaxSecondsPerRequest)), cancel);
-                if (state is not { Ended: false } || left <= 0) return state;
+                if (state is { Ended: true } || left <= 0) return state;
+
+                // A restarted silo knows the task only once its agent has registered again.
+                if (state is null) await Task.Delay(TimeSpan.FromSeconds(1), cancel);
             }
         }
     }

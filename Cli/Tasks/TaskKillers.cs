@@ -13,19 +13,30 @@ internal interface ITaskKiller
     /// <summary>Returns false if the task is unknown or has ended.</summary>
     Task<bool> Kill(FoundTask task, CancellationToken cancel);
 
-    /// <summary>Returns the state when the task has ended or the time has passed, or null if the task is unknown.</summary>
+    /// <summary>Returns the state when the task has ended or the time has passed, or null if its state is unknown.</summary>
     Task<TaskStateAnswer?> WaitForEnd(FoundTask task, TimeSpan wait, CancellationToken cancel);
 }
 
 internal sealed class HttpTaskKiller(SiloTransport transport) : ITaskKiller
 {
+    private bool _hasWarned;
+
     public async Task<bool> Kill(FoundTask task, CancellationToken cancel) =>
         await SendUnless(HttpStatusCode.Conflict, new(HttpMethod.Post, $"master/kill?{QueryOf(task)}"), cancel) is not null;
 
     public async Task<TaskStateAnswer?> WaitForEnd(FoundTask task, TimeSpan wait, CancellationToken cancel)
     {
         var request = new SiloRequest(HttpMethod.Get, $"master/task_state?{QueryOf(task)}&wait={Math.Ceiling(wait.TotalMilliseconds)}ms");
-        return (await SendUnless(HttpStatusCode.NotFound, request, cancel))?.Read<TaskStateAnswer>();
+        try
+        {
+            return (await SendUnless(HttpStatusCode.NotFound, request, cancel))?.Read<TaskStateAnswer>();
+        }
+        catch (MasterUnreachableException)
+        {
+            if (!_hasWarned) await Console.Error.WriteLineAsync("the kill was sent, but the masters do not answer; waiting for them");
+            _hasWarned = true;
+            return null;
+        }
     }
 
     private static string QueryOf(FoundTask one) =>

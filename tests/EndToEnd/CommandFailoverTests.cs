@@ -14,6 +14,28 @@ public sealed class CommandFailoverTests(LocalCluster shared) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task Following_a_log_and_waiting_for_a_kill_outlive_a_silos_restart()
+    {
+        await using var cluster = await TestCluster.Start();
+        var master = $"--master={cluster.Master}";
+        var script = $"trap 'echo asked' TERM; echo first; {UntilReleased}; echo last";
+        var file = _folder.File("slow", $$"""{id: slow, cpus: 0.1, taskKillGracePeriodSeconds: 600, cmd: "{{script}}"}""");
+        Assert.Equal(0, (await Mesos.Run("service", "run", master, file)).Code);
+        await using var logs = TestProgram.Start("Cli", "logs", "-f", master, "slow");
+        await logs.Says("first");
+        await using var kill = TestProgram.Start("Cli", "kill", master, "--wait=5mins", "slow");
+        await logs.Says("asked");
+
+        await cluster.Silo.Kill9();
+        await Task.WhenAll(logs.Says("the masters do not answer"), kill.Says("the kill was sent"));
+        await cluster.StartSilo();
+        _folder.File("go", "");
+
+        Assert.Equal((0, 0), (await logs.Exit(), await kill.Exit()));
+        Assert.Contains("last", logs.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_command_whose_connection_breaks_goes_on_at_an_address_that_it_has_learned()
     {
         using var relay = new TcpRelay(shared.Master);
