@@ -24,7 +24,8 @@ internal static class TaskFinder
     {
         var (owner, id) = Split(text, framework);
         return OneOrNone(state, text, framework) ?? throw new CliException(
-            $"there is no task '{id}'{(owner is null ? "" : $" of a framework '{owner}'")}; "
+            $"there is no task '{id}'{(owner is null ? "" : $" of a framework '{owner}'")}"
+            + (owner == framework ? "; " : $", nor of a service '{text}' that you may see; ")
             + "'mesos tasks --all' lists the tasks");
     }
 
@@ -41,6 +42,9 @@ internal static class TaskFinder
         {
             [var one] => one,
             [] => null,
+            _ when found.All(one => WorkNames.Of(one) is not null) => throw new CliException(
+                $"'{text}' may be one of {found.Count} tasks; name one by its ID, such as "
+                + string.Join(", ", found.Take(Named).Select(one => $"{Listings.TaskTable.ShortId(one.Task.Id)} ({WorkNames.Of(one)})"))),
             _ => throw new CliException(
                 $"'{text}' may be {string.Join(", ", found.Take(Named).Select(one => $"{one.Framework.Id}/{one.Task.Id}"))}"
                 + $"{(found.Count > Named ? $" or one of {found.Count - Named} more" : "")}; write more of the ID, or FRAMEWORK/TASK"),

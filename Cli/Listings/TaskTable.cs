@@ -64,7 +64,7 @@ internal static partial class TaskTable
     }
 
     // A time-based UUID (version 1) and a copy's (version 8) are unique at their start, and other kinds at their end.
-    private static string ShortId(string id) =>
+    public static string ShortId(string id) =>
         Uuid().Match(id) is { Success: true, Value: var uuid } ? uuid[14] is '1' or '8' ? uuid[..8] : uuid[^8..] : id;
 
     [GeneratedRegex("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")]

@@ -56,7 +56,8 @@ internal static class MachinesCommands
         var drained = (await Show(session, names)).Where(machine => machine.State == MachineState.Drained).Select(machine => machine.Name);
         if (waits && names.Except(drained).ToList() is [_, ..] failed)
         {
-            throw new CliException($"not drained: {string.Join(", ", failed)}; 'mesos machines {failed[0]}' shows the history");
+            throw new CliException($"not drained: {string.Join(", ", failed)}; 'mesos machines {failed[0]}' shows the history, "
+                + $"and 'mesos undrain {failed[0]}' returns the machine to service");
         }
     });
 

@@ -32,7 +32,7 @@ public static class AclsText
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw Bad(e.Message);
+            throw Bad(e is JsonException { LineNumber: { } line } ? $"line {line + 1}: {e.Message.Split(" LineNumber:")[0]}" : e.Message);
         }
     }
 

@@ -36,6 +36,8 @@ internal static class ServiceWaits
             { RetryAt: { } at } run =>
                 WaitExplanation.WithoutAgents(true, $"run {run.Id} is retried at {Time(at)}, because it failed{Detail(run.Message)}"),
             not null => null,
+            _ when job.Active.FirstOrDefault(run => run.State == JobRunState.Unreachable) is { } away =>
+                WaitExplanation.WithoutAgents(true, $"run {away.Id} waits for the unreachable agent on {away.Host}"),
             _ => WaitExplanation.WithoutAgents(false, job switch
             {
                 { Active.IsEmpty: false } => "no run waits for an agent",

@@ -22,7 +22,7 @@ RUN ln -s /opt/mesos-orleans/bin/mesos /usr/local/bin/mesos && mkdir -p /var/lib
 VOLUME /var/lib/mesos
 ENTRYPOINT ["mesos"]
 
-# Both want to know whom they serve beyond loopback: give the flags of docs/operating/security.md, or --insecure.
+# Both need authentication beyond loopback: give the flags of docs/operating/security.md, or --insecure.
 # 1654 is "app" in the images of .NET. A silo needs no more.
 FROM runtime AS silo
 USER 1654:1654

@@ -82,8 +82,8 @@ internal sealed partial class AgentCallersService(
     {
         http.Response.Headers.WWWAuthenticate = "Basic realm=\"mesos-slave\"";
         return TypedResults.Text(
-            "Authentication required. Use Basic authentication with a login from this agent's --http_credentials, "
-            + "or a Bearer token from a master's /master/passes.\n",
+            "Authentication required. Use Basic authentication with a login from this agent's --metrics_credentials (for metrics) "
+            + "or --http_credentials, or a Bearer token from a master's /master/passes.\n",
             statusCode: StatusCodes.Status401Unauthorized).ExecuteAsync(http);
     }
 
