@@ -16,7 +16,7 @@ internal sealed class ExecutorDriverEndpoint(
     LibprocessTransport transport, ExecutorService executors, IExecutorCalls calls, ExecutorPidStore pids, ContainerSettings settings,
     TimeProvider time, ExecutorPeerCheck? peers = null)
 {
-    private const string Actor = "slave(1)";
+    public const string Actor = "slave(1)";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 

@@ -22,6 +22,7 @@ internal static class LibprocessHosting
             .AddSingleton(new LibprocessOptions(isEnabled, tls) { Downgrades = true })
             .AddSingleton<LibprocessTransport>()
             .AddSingleton<ExecutorPidStore>()
+            .AddSingleton<SchedulerDriverEndpoint>()
             .AddSingleton<ExecutorDriverEndpoint>();
     }
 
@@ -29,5 +30,6 @@ internal static class LibprocessHosting
     {
         PortSharing.Use(app);
         app.Services.GetRequiredService<ExecutorDriverEndpoint>().Map();
+        app.Services.GetRequiredService<SchedulerDriverEndpoint>().Map();
     }
 }

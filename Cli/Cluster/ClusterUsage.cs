@@ -11,7 +11,7 @@ internal static class ClusterUsage
         {
             try
             {
-                return (slave.Id, Containers: (ContainerEntry[]?)await slaves.Statistics(slave.Id, StateTables.AddressOf(slave.Pid), cancel));
+                return (slave.Id, Containers: (ContainerEntry[]?)await slaves.Statistics(slave.Id, slave.Address, cancel));
             }
             catch (IOException silent)
             {

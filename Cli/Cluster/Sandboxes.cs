@@ -104,7 +104,7 @@ internal sealed class Sandboxes : IDisposable
             {
                 foreach (var entry in (await _master.State(cancel)).Slaves)
                 {
-                    _addresses[new SlaveId(entry.Id)] = StateTables.AddressOf(entry.Pid);
+                    _addresses[new SlaveId(entry.Id)] = entry.Address;
                 }
             }
         }

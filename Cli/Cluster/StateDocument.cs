@@ -72,6 +72,10 @@ internal sealed record SlaveEntry
     [JsonPropertyName("hostname")]
     public string Hostname { get; set; } = "";
 
+    /// <summary>Clients dial the host name, which the agent's certificate has and which may lead through NAT.</summary>
+    [JsonIgnore]
+    public string Address => $"{Hostname}:{Pid.Split(':')[^1]}";
+
     [JsonPropertyName("resources")]
     public ResourcesEntry Resources { get; set; } = new();
 }

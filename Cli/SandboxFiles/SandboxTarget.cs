@@ -51,6 +51,6 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
             found.Task.State == "TASK_UNREACHABLE" ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
             : $"agent {found.Task.SlaveId} has left the cluster, so its sandboxes cannot be read");
         var path = Sandboxes.PathOf(new SlaveId(slave.Id), new FrameworkId(found.Framework.Id), new TaskId(found.ExecutorId), file.TrimStart('/'));
-        return new SandboxTarget(found, slave.Id, StateTables.AddressOf(slave.Pid), path.TrimEnd('/'));
+        return new SandboxTarget(found, slave.Id, slave.Address, path.TrimEnd('/'));
     }
 }

@@ -1,3 +1,4 @@
+using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Tasks;
@@ -5,8 +6,11 @@ using MesosOrleans.Tasks;
 namespace MesosOrleans.Frameworks;
 
 /// <summary>The calls that other principals make about the framework.</summary>
-public sealed partial class FrameworkGrain : ITaskAccessGrain
+public sealed partial class FrameworkGrain : ITaskAccessGrain, IDriverIdentityGrain
 {
+    Task<bool> IDriverIdentityGrain.IsDriver(string pid, string source) =>
+        Task.FromResult(_state.State.Driver?.IsSender(pid, source) == true);
+
     Task<string?> ITaskAccessGrain.HiddenBy(TaskSummary task, string principal) => Task.FromResult(_access.HiddenBy(task, principal));
 
     public Task<bool> KillTask(TaskId task, string? asker)

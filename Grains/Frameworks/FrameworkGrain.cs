@@ -140,11 +140,14 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         var isBrief = !Lifecycle.NeedsSlaveList(_state.Stored);
         var registry = await GrainFactory.Registrar().Read(isBrief, awaited: Id);
         var isListed = registry.Frameworks.Contains(Id);
-        var plan = Lifecycle.PlanSubscription(_state.Stored, subscription, isListed, _settings);
+        var claims = !isListed && subscription.First && _state.Stored is { State.Info: null, MayBeMissing: false }
+            && ChosenIds.IsChosen(Id) && _upgrade.TakesChosenIds;
+        var plan = Lifecycle.PlanSubscription(_state.Stored, subscription, isListed || claims, _settings);
         var principal = FrameworkAccess.PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
-        if ((plan.Refusal ?? _access.Forbids(subscription, principal, owner)) is { } refusal)
+        var refusal = plan.Refusal ?? _access.Forbids(subscription, principal, owner) ?? (claims ? await Record.Claim(principal) : null);
+        if (refusal is not null)
         {
             LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);
             if (isListed && (owner is null || owner == principal))

@@ -28,12 +28,14 @@ internal sealed class FrameworkStore(IGrainStorage storage, GrainId grain, Regis
     public async Task Load()
     {
         _row = await _storage.Read();
-        if (IsCleared || await registry.Read((RecordKinds.Framework.Name, _key), (RecordKinds.RestoreGrace.Name, "")) is not { } records)
+        if (IsCleared || await registry.Read(
+            (RecordKinds.Framework.Name, _key), (RecordKinds.EndedFramework.Name, _key), (RecordKinds.RestoreGrace.Name, ""))
+            is not { } records)
         {
             return;
         }
 
-        _restoreGrace = codec.Get(records, RecordKinds.RestoreGrace);
+        _restoreGrace = codec.Get(records, RecordKinds.RestoreGrace) && records.Find(RecordKinds.EndedFramework.Name, _key) is null;
         if (codec.Get(records, RecordKinds.Framework, _key) is { } copy && IsAhead(copy))
         {
             var rebuilt = new GrainState<FrameworkState>(copy) { ETag = _row.ETag };

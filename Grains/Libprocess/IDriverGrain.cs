@@ -20,6 +20,14 @@ public interface IDriverGrain : IGrainWithStringKey
     Task<Receipt> SubmitFromDriver(string pid, string source, Batch<DriverCall> calls);
 }
 
+[Alias("mesos.IDriverIdentityGrain")]
+internal interface IDriverIdentityGrain : IGrainWithStringKey
+{
+    /// <summary>Whether a message with this PID from this address is from the framework's registered driver.</summary>
+    [Alias("IsDriver"), Orleans.Concurrency.AlwaysInterleave]
+    Task<bool> IsDriver(string pid, string source);
+}
+
 /// <param name="Driver">Who registers.</param>
 /// <param name="Info">Has no ID for a new framework.</param>
 /// <param name="Master">What the driver is told about the master.</param>

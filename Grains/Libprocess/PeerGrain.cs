@@ -41,6 +41,7 @@ public sealed class PeerGrain(TimeProvider time) : Grain, IPeerGrain
 
     private readonly OrderedDictionary<string, Actor> _actors = [];
     private IPeerLink? _link;
+    private (string Client, IPeerGrain Peer)? _onBehalfOf;
 
     private IPeerLinks Links => ServiceProvider.GetRequiredService<IPeerLinks>();
 
@@ -52,12 +53,26 @@ public sealed class PeerGrain(TimeProvider time) : Grain, IPeerGrain
 
     public async Task Authenticate(string client, string pid)
     {
+        // mesos-go authenticates from a port of its own. The grain of the scheduler's port runs the exchange and keeps its result.
+        var key = $"{this.GetPrimaryKeyString().Split('/')[0]}/{pid.Split('@')[1]}";
+        _onBehalfOf = key == this.GetPrimaryKeyString() ? null : (client, GrainFactory.GetGrain<IPeerGrain>(key));
+        if (_onBehalfOf is var (_, peer))
+        {
+            await peer.Authenticate(client, pid);
+            return;
+        }
+
         var actor = await Reach(pid);
         (actor.Client, actor.Exchange, actor.Principal) = (client, Guid.NewGuid(), null);
     }
 
     public async Task<AuthenticationReply> Step(string client, string? mechanism, ImmutableArray<byte> data)
     {
+        if (_onBehalfOf is var (helper, peer) && helper == client)
+        {
+            return await peer.Step(client, mechanism, data);
+        }
+
         if (_actors.Values.FirstOrDefault(actor => actor.Client == client) is not { } actor)
         {
             return new AuthenticationReply.Error("no authentication is under way; begin again");

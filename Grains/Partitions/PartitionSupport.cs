@@ -10,8 +10,12 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
 {
     private readonly GrainInterfaceType _marker = interfaces.GetGrainInterfaceType(typeof(IRetentionGrain));
     private readonly GrainInterfaceType _drainMarker = interfaces.GetGrainInterfaceType(typeof(Machines.IDrainRecordsGrain));
+    private readonly GrainInterfaceType _idsMarker = interfaces.GetGrainInterfaceType(typeof(Registrar.IChosenIdsGrain));
 
     public bool IsComplete => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_marker));
 
     internal bool PlannerFinishesDrains => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_drainMarker));
+
+    /// <summary>An older registrar would leave no tombstone of a chosen framework ID.</summary>
+    internal bool TakesChosenIds => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_idsMarker));
 }

@@ -6,7 +6,7 @@ using Orleans.Storage;
 namespace MesosOrleans.Registrar;
 
 /// <summary>Which frameworks there are, and whose.</summary>
-public sealed partial class RegistrarGrain
+public sealed partial class RegistrarGrain : IChosenIdsGrain
 {
     /// <summary>Ended frameworks that are kept for people (rule 5.7).</summary>
     public const int CompletedMax = 50;
@@ -47,13 +47,36 @@ public sealed partial class RegistrarGrain
         return framework;
     }
 
+    async Task<string?> IChosenIdsGrain.Claim(FrameworkId framework, string? principal)
+    {
+        _downtime.ThrowIfDatabaseDown();
+        if (_store.Current.Records.Find(RecordKinds.EndedFramework.Name, framework.Value) is not null)
+        {
+            return SubscribeAnswer.Removed;
+        }
+
+        if (_index.Frameworks.Contains(framework))
+        {
+            return _index.Owners.GetValueOrDefault(framework) == principal ? null : $"Framework {framework} belongs to another principal";
+        }
+
+        if (_owners.Add(framework, principal) is { } refusal)
+        {
+            return refusal;
+        }
+
+        _drawn[framework] = _time.GetUtcNow();
+        await Write(framework, principal);
+        return null;
+    }
+
     public async Task RemoveFramework(FrameworkId framework, FrameworkView? completed)
     {
         // The log first: a record that stayed there would bring the framework back.
         var kind = RecordKinds.Framework.Name;
         while (_store.Current.Records.Find(kind, framework.Value) is not null)
         {
-            await WriteRecords([_store.Current.Records.Next(kind, framework.Value, null)]);
+            await WriteRecords([_store.Current.Records.Next(kind, framework.Value, null), .. TombstoneOf(framework)]);
         }
 
         var known = _index.Frameworks.Contains(framework);
@@ -68,6 +91,15 @@ public sealed partial class RegistrarGrain
                 _completed.Dequeue();
             }
         }
+    }
+
+    private IEnumerable<RegistryRecord> TombstoneOf(FrameworkId framework)
+    {
+        if (!ChosenIds.IsChosen(framework)) return [];
+        var (records, kind) = (_store.Current.Records, RecordKinds.EndedFramework);
+        var expired = records.OfKind(kind.Name).Count() < ChosenIds.MaxTombstones ? [] : ChosenIds.Expired(_codec.GetAll(records, kind));
+        return expired.Select(id => records.Next(kind.Name, id, null))
+            .Concat(_codec.Put(records, kind, _time.GetUtcNow(), framework.Value));
     }
 
     private Task WriteOf(FrameworkId? framework) => framework == _early.Framework ? _early.Write : Task.CompletedTask;

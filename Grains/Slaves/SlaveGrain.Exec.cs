@@ -2,13 +2,19 @@ using System.Security.Cryptography;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Exec;
+using MesosOrleans.Libprocess;
+using MesosOrleans.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace MesosOrleans.Slaves;
 
-public sealed partial class SlaveGrain : IExecAccessGrain
+public sealed partial class SlaveGrain : IExecAccessGrain, IDriverCheckGrain
 {
     private ExecTickets Tickets => field ??= new();
+
+    async Task<bool> IDriverCheckGrain.IsDriver(FrameworkId framework, string pid, string source) =>
+        Machine?.Users.Contains(framework) == true
+        && await GrainFactory.Framework(framework).AsReference<IDriverIdentityGrain>().IsDriver(pid, source);
 
     Task<string?> IExecAccessGrain.IssueTicket(string principal)
     {

@@ -18,6 +18,9 @@ public static class RecordKinds
     /// <summary>By framework ID: a copy of its grain state, from which a lost cluster database is rebuilt.</summary>
     public static readonly RecordKind<FrameworkState> Framework = new("framework");
 
+    /// <summary>By framework ID: when a framework ended whose scheduler had chosen the ID.</summary>
+    internal static readonly RecordKind<DateTimeOffset> EndedFramework = new("ended-framework");
+
     /// <summary>By agent ID: what the agent holds that outlasts an outage, and whether it is unreachable.</summary>
     public static readonly RecordKind<SlaveRetention> Retention = new("retention");
 

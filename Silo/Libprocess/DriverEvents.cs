@@ -7,19 +7,17 @@ namespace MesosOrleans.Silo.Libprocess;
 
 /// <summary>Translates the events of the v1 API into the messages that scheduler drivers of every release take.</summary>
 /// <param name="scheme">Of the agents' HTTP.</param>
-/// <param name="masterMayMove">Drivers may later detect the master at another address.</param>
-internal sealed class DriverEvents(string scheme, bool masterMayMove)
+/// <param name="sendsToAgents">Drivers may later detect the master at another address, and no NAT hides them from agents.</param>
+internal sealed class DriverEvents(string scheme, bool sendsToAgents)
 {
     /// <summary>Returns null for what drivers have no callback for: inverse offers and operation feedback.</summary>
     public (string Name, byte[] Body)? Of(SchedulerEvent happening, DriverState driver, FrameworkInfo framework)
     {
         var id = framework.Id!.Value;
-        // Framework messages must go through the master. A driver keeps this PID across leaders, and warns at each launch without one.
-        var agentPid = masterMayMove ? "" : driver.MasterPid;
         return new SchedulerEvents(framework, scheme).Of(happening) switch
         {
             { Offers.Offers: var offers } =>
-                Encode(SchedulerMessages.ResourceOffers, new() { Offers = offers, Pids = [.. offers.Select(_ => agentPid)] }),
+                Encode(SchedulerMessages.ResourceOffers, new() { Offers = offers, Pids = [.. offers.Select(one => PidOf(one, driver))] }),
             { Rescind: { } rescind } => Encode(SchedulerMessages.RescindResourceOffer, rescind),
             { Update.Status: var status } => Encode(TaskMessages.StatusUpdate, UpdateOf(status, id, driver)),
             { Message: { } it } => Encode(TaskMessages.ExecutorToFramework, new(it.SlaveId, id, it.ExecutorId, it.Data)),
@@ -30,6 +28,10 @@ internal sealed class DriverEvents(string scheme, bool masterMayMove)
             _ => null,
         };
     }
+
+    // A driver sends its framework messages to this PID, and keeps it across leaders. So it must be the agent's if the master can move.
+    private string PidOf(OfferMessage offer, DriverState driver) =>
+        sendsToAgents && offer.Url?.Address is { } agent ? $"slave(1)@{agent.Ip ?? agent.Hostname}:{agent.Port}" : driver.MasterPid;
 
     private static StatusUpdateMessage UpdateOf(TaskStatusMessage status, FrameworkId framework, DriverState driver)
     {

@@ -28,9 +28,10 @@ internal sealed class PeerAuthentication(LibprocessTransport transport, Libproce
 
     private async ValueTask Begin(Sender sender, AuthenticateMessage message)
     {
-        if (Pid.ParseOrNull(message.Pid) is not { } pid || !pid.Endpoint.Equals(sender.Pid.Endpoint))
+        var pid = Pid.ParseUnresolved(message.Pid) is { } named ? await transport.Resolve(sender.Source, named) : null;
+        if (pid is null || !pid.Endpoint.Address.Equals(sender.Pid.Endpoint.Address))
         {
-            throw new MessageException("'pid' must name an actor of the sending process");
+            throw new MessageException("'pid' must name an actor at the sender's IP address");
         }
 
         Connections.Begin(sender, pid);

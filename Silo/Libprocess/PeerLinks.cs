@@ -13,8 +13,8 @@ internal sealed class PeerLinks(
     LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo, FlagValues flags,
     IClusterMembershipService membership) : IPeerLinks
 {
-    private readonly DriverEvents _events =
-        new(silo.Scheme, masterMayMove: flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null);
+    private readonly DriverEvents _events = new(silo.Scheme, sendsToAgents:
+        flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null && transport.Options.Networks.Count == 0);
 
     public long MembershipVersion => membership.CurrentSnapshot.Version.Value;
 

@@ -9,15 +9,17 @@ namespace MesosOrleans.Libprocess;
 /// <param name="Body">May be empty.</param>
 public sealed record Message(Pid From, string To, string Name, ReadOnlyMemory<byte> Body)
 {
-    /// <summary>The HTTP request, in a form that every release takes. Header names are case-sensitive before Mesos 0.23.</summary>
+    /// <summary>The HTTP request, byte for byte as libprocess sends it. Some drivers read nothing else.</summary>
     public byte[] Encode()
     {
         var from = From.ToString();
         var head = $"POST /{To}/{Name} HTTP/1.1\r\nUser-Agent: libprocess/{from}\r\nLibprocess-From: {from}\r\n"
-            + $"Connection: Keep-Alive\r\nHost: \r\nContent-Length: {Body.Length}\r\n\r\n";
-        var bytes = new byte[head.Length + Body.Length];
+            + "Connection: Keep-Alive\r\nHost: \r\n" + (Body.IsEmpty ? "\r\n" : $"Transfer-Encoding: chunked\r\n\r\n{Body.Length:x}\r\n");
+        var tail = Body.IsEmpty ? [] : "\r\n0\r\n\r\n"u8;
+        var bytes = new byte[head.Length + Body.Length + tail.Length];
         Encoding.Latin1.GetBytes(head, bytes);
         Body.CopyTo(bytes.AsMemory(head.Length));
+        tail.CopyTo(bytes.AsSpan(^tail.Length));
         return bytes;
     }
 }

@@ -8,7 +8,7 @@ namespace MesosOrleans.Libprocess;
 public sealed record MessageHead(Pid From, string To, string Name)
 {
     private const string AgentPrefix = "libprocess/";
-    private const int MaxBytes = 32 << 10, MaxPathLength = 512;
+    private const int MaxBytes = 80 << 10, MaxPathLength = 512;
 
     /// <summary>Null if the body is chunked.</summary>
     public long? Length { get; private init; }
@@ -26,7 +26,7 @@ public sealed record MessageHead(Pid From, string To, string Name)
             return null;
         }
 
-        var from = Pid.ParseOrNull(sender) ?? throw new InvalidDataException("the sender is not of the form ID@IPV4:PORT");
+        var from = Pid.ParseUnresolved(sender) ?? throw new InvalidDataException("the sender is not of the form ID@HOST:PORT");
         return path.Length <= MaxPathLength && !path.AsSpan().ContainsAnyExceptInRange('!', '~')
             && path.Split('/', 3) is ["", { Length: > 0 } to, { Length: > 0 } name] && !path.AsSpan().ContainsAny('%', '?')
                 ? new MessageHead(from, to, name) { WantsResponse = !isLibprocess }

@@ -111,7 +111,8 @@ public sealed class MessageParser(long maxBodyBytes, ByteBudget budget, IPAddres
             _ when !isWhole => _state,
             State.ChunkEnd when line is [(byte)'\r'] => State.ChunkSize,
             State.Trailer when line is [(byte)'\r'] => State.Head,
-            State.ChunkSize when line is [.. var size, (byte)'\r']
+            State.Trailer when line.Contains((byte)':') => State.Trailer,
+            State.ChunkSize when line is [.., (byte)'\r'] && line[..line.IndexOfAny("; \r"u8)] is var size
                 && long.TryParse(size, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _remaining) && _remaining >= 0
                 => _remaining == 0 ? State.Trailer : State.Data,
             _ => throw BadChunk(),

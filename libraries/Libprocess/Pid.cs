@@ -9,6 +9,8 @@ public sealed record Pid(string Id, IPEndPoint Endpoint)
 {
     private const int MaxLength = 256;
 
+    public string? UnresolvedHost { get; private init; }
+
     /// <exception cref="FormatException">The text is not a PID.</exception>
     public static Pid Parse(string text) =>
         ParseOrNull(text) ?? throw new FormatException($"'{text}' is not a libprocess PID: expected ID@IPV4:PORT");
@@ -29,6 +31,11 @@ public sealed record Pid(string Id, IPEndPoint Endpoint)
                 ? new Pid(text[..at].ToString(), new IPEndPoint(ip, port))
                 : null;
     }
+
+    /// <summary>Also takes a host name. The result then has <see cref="UnresolvedHost"/>, and no address to connect to.</summary>
+    public static Pid? ParseUnresolved(string text) => ParseOrNull(text)
+        ?? (text.Split('@', ':') is [var id, var host, var port] && text[id.Length] == '@' && Uri.CheckHostName(host) == UriHostNameType.Dns
+            && ParseOrNull($"{id}@{IPAddress.None}:{port}") is { } pid ? pid with { UnresolvedHost = host } : null);
 
     public override string ToString() => $"{Id}@{Endpoint}";
 }

@@ -23,11 +23,12 @@ public static class StateDocuments
         };
     }
 
-    /// <summary><c>slave(1)@HOST:PORT</c>.</summary>
+    /// <summary><c>slave(1)@IP:PORT</c>. A PID has no form for IPv6, so such an agent keeps its host name.</summary>
     public static string PidOf(Protocol.SlaveInfo slave)
     {
         ArgumentNullException.ThrowIfNull(slave);
-        return string.Create(CultureInfo.InvariantCulture, $"slave(1)@{slave.Hostname}:{slave.Port}");
+        var host = slave.Ip is { } ip && !ip.Contains(':', StringComparison.Ordinal) ? ip : slave.Hostname;
+        return string.Create(CultureInfo.InvariantCulture, $"slave(1)@{host}:{slave.Port}");
     }
 
     /// <summary>Seconds since 1970 to the microsecond; 0 for what has not happened, as in Mesos.</summary>

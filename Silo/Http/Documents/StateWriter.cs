@@ -75,7 +75,12 @@ public sealed class StateWriter(Utf8JsonWriter json, SiloFacts silo, ClusterHead
         json.WriteStartArray("slaves");
     }
 
-    public void Slave(SlaveView slave) => JsonSerializer.Serialize(json, StateDocuments.Of(slave), StateJson.Default.SlaveDocument);
+    public void Slave(SlaveView slave)
+    {
+        // Released command lines dial this PID, and an agent's certificate may have only its name.
+        var shown = silo.Scheme == Uri.UriSchemeHttps ? slave with { Info = slave.Info with { Ip = null } } : slave;
+        JsonSerializer.Serialize(json, StateDocuments.Of(shown), StateJson.Default.SlaveDocument);
+    }
 
     public void End()
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol.Libprocess;
@@ -34,7 +35,24 @@ internal sealed partial class LibprocessTransport(LibprocessOptions options, Tim
         Handle(actor, type.Name, (sender, body) => handler(sender, type.Read(body)));
 
     /// <summary>Ask this before connecting to a PID from storage or from a message's body. A <see cref="Sender"/> has passed it.</summary>
-    public bool MayConnect(IPAddress source, Pid peer) => options.IsEnabled && _policy.Allows(source, peer.Endpoint.Address);
+    public bool MayConnect(IPAddress source, Pid peer) =>
+        options.IsEnabled && peer.UnresolvedHost is null && _policy.Allows(source, peer.Endpoint.Address);
+
+    /// <summary>Replaces a host name by an address of it that the source may name. Without one, the PID stays unresolved.</summary>
+    public async ValueTask<Pid> Resolve(IPAddress source, Pid peer)
+    {
+        if (!options.IsEnabled || peer.UnresolvedHost is not { } host) return peer;
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(host, AddressFamily.InterNetwork).WaitAsync(TimeSpan.FromSeconds(10), time);
+            return addresses.Select(one => new Pid(peer.Id, new(one, peer.Endpoint.Port))).FirstOrDefault(p => MayConnect(source, p), peer);
+        }
+        catch (Exception e) when (e is SocketException or TimeoutException or ArgumentException)
+        {
+            Warn(source, $"the host name {host} does not resolve: {e.Message}");
+            return peer;
+        }
+    }
 
     public Link Link(Pid peer) => new(peer.Endpoint, _connector, _outgoing, time);
 
@@ -64,6 +82,7 @@ internal sealed partial class LibprocessTransport(LibprocessOptions options, Tim
 
     public async ValueTask<HttpStatusCode> Dispatch(Sender sender, MessageHead head, ReadOnlyMemory<byte>? body)
     {
+        if (sender.Pid.UnresolvedHost is not null) sender = sender with { Pid = await Resolve(sender.Source, sender.Pid) };
         if (!MayConnect(sender.Source, sender.Pid))
         {
             return Drop(HttpStatusCode.Forbidden, options.IsEnabled

@@ -114,6 +114,7 @@ internal sealed class PortSharing(LibprocessTransport transport, TimeProvider ti
     private async Task Dispatch(HttpContext http, MessageHead head, IPAddress source)
     {
         using var body = new MemoryStream();
+        head = head with { From = await transport.Resolve(source, head.From) };
         if (transport.MayConnect(source, head.From))
         {
             await http.Request.Body.CopyToAsync(body, http.RequestAborted);

@@ -106,7 +106,8 @@ def serve(connection):
         while stream.read(5) == b"POST ":
             name = stream.readline().decode().split()[0].split(".")[-1].removesuffix("Message")
             headers = dict(line.decode()[:-2].split(": ", 1) for line in iter(stream.readline, b"\r\n"))
-            body = stream.read(int(headers["Content-Length"]))
+            # Like pymesos, this reads only one chunk, and the seven bytes that end the body.
+            body = stream.read(int(stream.readline(), 16) + 7)[:-7] if "Transfer-Encoding" in headers else b""
             with lock:
                 handle(name, headers["User-Agent"].removeprefix("libprocess/"), decode(body))
 

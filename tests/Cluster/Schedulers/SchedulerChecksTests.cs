@@ -133,7 +133,7 @@ public sealed class SchedulerChecksTests(SharedCluster shared)
         using var refused = await Subscribe("\"role\":\"no body\",");
         Assert.Contains("Role 'no body' is not valid", Assert.Single(await ReadToEnd(refused))["error"]!["message"]!.ToString(), StringComparison.Ordinal);
 
-        using var unknown = await Subscribe("", "former");
+        using var unknown = await Subscribe("", "20200101-000000-16777343-5050-1-0000");
         Assert.Equal("""{"type":"ERROR","error":{"message":"Framework has been removed"}}""", Assert.Single(await ReadToEnd(unknown)).ToJsonString());
     }
 

@@ -53,10 +53,10 @@ internal sealed class TestPeer : IAsyncDisposable
     /// <summary>Gives the answer to a message that is answered at once, such as a ping, or null.</summary>
     public Func<Message, (string Name, byte[] Body)?>? Responder { get; init; }
 
-    public async Task<bool> LogIn(Credential credential, Action? beforeEachStep = null)
+    public async Task<bool> LogIn(Credential credential, Action? beforeEachStep = null, Pid? onBehalfOf = null)
     {
         var client = $"authenticatee({Random.Shared.Next()})";
-        await Step(Authenticate, new(Pid.ToString()));
+        await Step(Authenticate, new($"{onBehalfOf ?? Pid}"));
         await Step(AuthenticationStart, new((await Receive(AuthenticationMechanisms)).Mechanisms.Single()));
         var challenge = Encoding.UTF8.GetString((await Receive(AuthenticationStep)).Data.AsSpan());
         await Step(AuthenticationStep, new([.. Encoding.UTF8.GetBytes(CramMd5.Respond(credential, challenge))]));

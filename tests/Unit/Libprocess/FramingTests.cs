@@ -16,6 +16,20 @@ public sealed class FramingTests
 
     private readonly ByteBudget _budget = new(4 * Megabyte, 6 * Megabyte);
 
+    [Theory]
+    [InlineData("", "\r\n"), InlineData("0123456789", "Transfer-Encoding: chunked\r\n\r\na\r\n0123456789\r\n0\r\n\r\n")]
+    public void A_message_is_framed_as_libprocess_frames_it(string body, string end) => Assert.Equal(
+        "POST /b/N HTTP/1.1\r\nUser-Agent: libprocess/a@127.0.0.1:1\r\nLibprocess-From: a@127.0.0.1:1\r\n"
+            + "Connection: Keep-Alive\r\nHost: \r\n" + end,
+        Encoding.Latin1.GetString(new Message(Pid.Parse("a@127.0.0.1:1"), "b", "N", Encoding.Latin1.GetBytes(body)).Encode()));
+
+    [Fact]
+    public void Long_heads_chunk_extensions_and_trailers_are_read()
+    {
+        var input = $"{Head}X: {new string('x', 70_000)}\r\nTransfer-Encoding: chunked\r\n\r\n1;a=b\r\n1\r\n0\r\nA: b\r\n\r\n";
+        Assert.Equal(["a@127.0.0.1:1 Name 31"], Parse(Encoding.Latin1.GetBytes(input), size: 10_000, maxBody: 4));
+    }
+
     [Theory, InlineData(1), InlineData(97), InlineData(Megabyte)]
     public void The_captures_parse_in_pieces_of_any_size(int size)
     {

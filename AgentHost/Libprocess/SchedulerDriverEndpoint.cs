@@ -1,0 +1,20 @@
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Libprocess;
+using MesosOrleans.Protocol.Libprocess;
+using MesosOrleans.Slaves;
+using MesosOrleans.Wire;
+
+namespace MesosOrleans.AgentHost.Libprocess;
+
+/// <summary>Takes the framework messages that a scheduler driver sends to the agent, once the masters confirm the sender.</summary>
+internal sealed class SchedulerDriverEndpoint(LibprocessTransport transport, AgentService agent, ExecutorService executors)
+{
+    public void Map() => transport.Handle(ExecutorDriverEndpoint.Actor, TaskMessages.FrameworkToExecutor, async (sender, message) =>
+    {
+        if (agent.Session?.MachineLine is not var (grain, _)
+            || !await grain.AsReference<IDriverCheckGrain>().IsDriver(message.FrameworkId, $"{sender.Pid}", $"{sender.Source}"))
+            throw new MessageException($"the masters do not confirm the sender as the driver of framework {message.FrameworkId}");
+
+        ((IAgentWork)executors).Message(message.FrameworkId, message.ExecutorId, message.Data);
+    });
+}
