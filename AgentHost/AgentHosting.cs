@@ -52,6 +52,7 @@ internal static class AgentHosting
             using var tls = TlsFlags.IdentityOf(flags);
             using var log = new EarlyLog();
             await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end);
+            UmaskRepair.Run(work.Path, app.Logger);
             using var hangUp = end.StopOnHangUp(app.Lifetime.StopApplication);
             ParentWatch.Start(app.Lifetime.StopApplication);
             // Only a started host heeds signals: who reads that the agent waits for a master can end it in order.

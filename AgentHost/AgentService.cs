@@ -4,7 +4,6 @@ using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Recovery;
-using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
@@ -62,7 +61,6 @@ internal sealed partial class AgentService(
 
     protected override async Task ExecuteAsync(CancellationToken stop)
     {
-        UmaskWarning.Check(_log);
         using var over = new CancellationTokenSource();
         var carrying = executors.Run(over.Token);
         try

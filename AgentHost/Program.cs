@@ -1,8 +1,10 @@
 using MesosOrleans.AgentHost;
 using MesosOrleans.AgentHost.Fetcher;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 
+Umask.Reset();
 if (args is [FetcherProgram.Word])
     return await FetcherProgram.Run();
 StartProfile.Begin();

@@ -29,10 +29,12 @@ internal static class ContainerizerCommand
                 case ["check"]:
                     return await new MachineCheck(settings, ProgramFile.Find(), output).Run();
                 case ["features"]:
-                    await output.WriteLineAsync("exec");
+                    await output.WriteLineAsync("exec\naddresses");
                     return 0;
                 case ["exec", var id]:
                     return await ExecCalls.Exec(settings, id, errors);
+                case ["addresses", var id]:
+                    return await ExecCalls.Addresses(settings, id, output, errors);
                 case ["network", var id]:
                     return await ExecCalls.Network(settings, id, output, errors);
                 case ["launch"]:
@@ -97,7 +99,7 @@ internal static class ContainerizerCommand
           {string.Join(", ", CallNames)}
         and speaks the external containerizer protocol of Mesos 0.19 with it: records on standard input and output,
         each a length of 4 bytes in host byte order and a protobuf message. Errors go to standard error.
-        For mesos exec and health checks, the agent also calls features, exec ID and network ID.
+        For mesos exec and health checks, the agent also calls features, exec ID, network ID and addresses ID.
 
           check      checks which backends work on this machine
           --help     prints this text

@@ -54,6 +54,7 @@ mesos_need_for_tests() {
     mesos_need "command -v node" "which runs the JavaScript test executor" nodejs
     mesos_need "command -v dockerd && command -v runc" "which run the containers of the tests" docker.io runc
     mesos_need "command -v skopeo && command -v docker-registry" "which pull and serve images" skopeo docker-registry
+    [ "$(uname -m)" != x86_64 ] || mesos_need "command -v linux.uml" "which runs a kernel with cgroups v2" user-mode-linux
     mesos_need "command -v crun" "which is the second OCI runtime under test" crun
     mesos_need "command -v prometheus && command -v promtool" "which answers the queries of the dashboards" prometheus
     mesos_need "command -v zsh && command -v fish" "whose completion is tested" zsh fish
@@ -91,16 +92,11 @@ mesos_need_nomad() {
         || echo "micromamba could not fetch Nomad; mesos bench peers and its test need it" >&2
 }
 
-# For the tests that run on a kernel of their own, which has cgroups of version 2 only.
 mesos_need_for_long_tests() {
     mesos_need "command -v npm" "which fetches a scheduler that others have published" npm
     mesos_need "/usr/bin/python3 -c 'import marathon'" "which is a client of Marathon's API" python3-marathon
     mesos_need_traefik "$MESOS_ROOT/artifacts/traefik"
     mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
-    [ "$(uname -m)" = x86_64 ] || return 0
-    mesos_need "command -v qemu-system-x86_64" "which boots a kernel with cgroups v2" qemu-system-x86
-    mesos_need "command -v cpio" "which builds the test kernel's initramfs" cpio
-    mesos_need_guest_kernel "$MESOS_ROOT/artifacts/guest"
 }
 
 # mesos_need_traefik FOLDER: version 2, because version 3 has no Marathon provider.
@@ -109,21 +105,4 @@ mesos_need_traefik() {
     echo "test: fetching traefik 2.11, which routes to a service…"
     timeout 300 micromamba create -y -q -p "$1" -c conda-forge 'traefik=2.11.*' < /dev/null > /dev/null 2>&1 \
         || echo "test: install micromamba, or put traefik 2.11 at $1/bin/traefik; without it its test fails" >&2
-}
-
-# mesos_need_guest_kernel FOLDER: Debian's, unpacked and not installed, for this machine is not to start from it.
-mesos_need_guest_kernel() {
-    local folder="$1" meta=linux-image-cloud-amd64 package
-    [ ! -s "$folder/vmlinuz" ] || return 0
-    echo "test: unpacking a kernel of $meta, on which the tests of cgroups run…"
-    if [ "$(id -u)" = 0 ] && ! apt-cache show "$meta" > /dev/null 2>&1; then
-        timeout 300 apt-get update -q < /dev/null > /dev/null 2>&1 || true
-    fi
-    package="$(apt-cache depends "$meta" 2> /dev/null | sed -n 's/^ *Depends: \(linux-image-.*\)$/\1/p' | head -1)"
-    mkdir -p "$folder/unpacked"
-    # Whoever reads the package is not always allowed to enter this folder; apt says so, and goes on.
-    (cd "$folder/unpacked" && timeout 600 apt-get download -q "$package" < /dev/null > /dev/null 2>&1 \
-        && dpkg-deb --extract ./*.deb . && mv boot/vmlinuz-* ../vmlinuz) \
-        || echo "test: $meta could not be unpacked; put a kernel at $folder/vmlinuz, or the tests that need it will fail" >&2
-    rm -rf "$folder/unpacked"
 }

@@ -11,6 +11,9 @@ internal interface IContainer
     /// <summary>Of the command; 0 if it had ended before the agent came back, null if only an external program knows it.</summary>
     int? Pid { get; }
 
+    /// <summary>The addresses of a newly launched container that has a network of its own.</summary>
+    IReadOnlyList<string> Addresses => [];
+
     /// <summary>Ends, without failing, when neither the command nor anything that it started nor anything that was made for it is left.</summary>
     Task<ContainerTermination> Ended { get; }
 

@@ -44,7 +44,17 @@ internal sealed class MesosContainer : IContainer
 
     public Task<ContainerTermination> Ended { get; }
 
-    public ImmutableArray<CgroupMembership> Memberships => [.. _isolations.SelectMany(isolation => isolation.Launch.Cgroups).Distinct()];
+    /// <summary>Null unless the container outlives the agent.</summary>
+    public Cgroups.SystemdSlice? Slice { get; init; }
+
+    public ImmutableArray<CgroupMembership> Memberships
+    {
+        get
+        {
+            var own = LaunchIsolation.None with { Cgroups = [.. _isolations.SelectMany(isolation => isolation.Launch.Cgroups).Distinct()] };
+            return (Slice?.AddTo(own) ?? own).Cgroups;
+        }
+    }
 
     public void Kill(TimeSpan? grace = null) => _task.Kill(grace ?? Grace);
 

@@ -37,7 +37,7 @@ internal sealed class MesosContainerizerClient(
             if (spec.Checkpoint && slice is not null) launch = launch with { Isolation = slice.AddTo(launch.Isolation) };
             task = launcher.Launch(launch);
             var pid = await task.Started.WaitAsync(cancel);
-            return Monitored(spec, new MesosContainer(spec, pid, task, isolations.ToImmutable(), time));
+            return Monitored(spec, new(spec, pid, task, isolations.ToImmutable(), time) { Slice = spec.Checkpoint ? slice : null });
         }
         catch (Exception e)
         {
@@ -58,7 +58,7 @@ internal sealed class MesosContainerizerClient(
             await Task.WhenAny(task.Started, task.Exited);
             var pid = task.Started.IsCompletedSuccessfully ? await task.Started : 0;
             ImmutableArray<IIsolation> isolations = [.. isolators.All.Select(isolator => isolator.Recover(spec))];
-            containers.Add(spec.Id, Monitored(spec, new MesosContainer(spec, pid, task, isolations, time)));
+            containers.Add(spec.Id, Monitored(spec, new MesosContainer(spec, pid, task, isolations, time) { Slice = slice }));
         }
 
         var ids = containers.Keys.ToHashSet();

@@ -45,7 +45,12 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
             Account = account,
             Rlimits = container is null ? [] : Rlimit.Of(spec.ContainerInfo),
             Isolation = LaunchIsolation.None with { Cgroups = container?.Memberships ?? [] },
-            Exec = new ExecOptions { Directory = spec.Place, Enter = container?.Pid is { } pid && HasNamespaces(pid) ? pid : null },
+            Exec = new ExecOptions
+            {
+                Directory = spec.Place,
+                Enter = container?.Pid is { } pid && HasNamespaces(pid) ? pid : null,
+                OomScore = container is null ? null : File.ReadAllText($"/proc/{container.Pid}/oom_score_adj").TrimEnd(),
+            },
         };
     }
 

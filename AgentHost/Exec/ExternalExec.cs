@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
 using MesosOrleans.AgentHost.Containerizers;
@@ -8,21 +10,30 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Exec;
 
-/// <summary>Makes the optional calls of an external containerizer: <c>features</c>, <c>exec</c> and <c>network</c>.</summary>
+/// <summary>Makes the optional calls of an external containerizer: <c>features</c>, <c>exec</c> and so on.</summary>
 internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient launcher, TimeProvider time)
 {
     private const int AnswerLengthMax = 64 << 10;
 
     private readonly ConditionalWeakTable<IContainer, TaskNetwork> _networks = [];
     private readonly Lock _gate = new();
-    private Task<bool>? _isSupported;
+    private Task<string[]>? _features;
 
-    public Task<bool> IsSupported(CancellationToken cancel)
+    public Task<bool> IsSupported(CancellationToken cancel) => Has("exec", cancel);
+
+    /// <summary>Returns none if the program cannot tell. The container runs by now, so a failure here must not fail its launch.</summary>
+    public async Task<ImmutableArray<string>> FindAddresses(ContainerId container)
     {
-        lock (_gate)
+        using var limit = new CancellationTokenSource(settings.Timeout, time);
+        try
         {
-            if (_isSupported is null or { IsFaulted: true }) _isSupported = Task.Run(AskFeatures, CancellationToken.None);
-            return _isSupported.WaitAsync(cancel);
+            return await Has("addresses", limit.Token)
+                ? [.. (await Call($"addresses {container}", limit.Token)).Output.Split('\n').Where(line => IPAddress.IsValid(line))]
+                : [];
+        }
+        catch (Exception e) when (e is LaunchFailedException or IOException or InvalidOperationException or OperationCanceledException)
+        {
+            return [];
         }
     }
 
@@ -58,18 +69,28 @@ internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient
         }
     }
 
+    private async Task<bool> Has(string feature, CancellationToken cancel)
+    {
+        lock (_gate)
+        {
+            if (_features is null or { IsFaulted: true }) _features = Task.Run(AskFeatures, CancellationToken.None);
+        }
+
+        return (await _features.WaitAsync(cancel)).Contains(feature);
+    }
+
     // A program for Mesos 0.19 may answer an unknown call with an error, with nothing, or never.
-    private async Task<bool> AskFeatures()
+    private async Task<string[]> AskFeatures()
     {
         using var limit = new CancellationTokenSource(settings.Timeout, time);
         try
         {
             var (exit, output, _) = await Call("features", limit.Token);
-            return exit.ExitCode == 0 && output.Split('\n').Contains("exec");
+            return exit.ExitCode == 0 ? output.Split('\n') : [];
         }
         catch (OperationCanceledException)
         {
-            return false;
+            return [];
         }
     }
 

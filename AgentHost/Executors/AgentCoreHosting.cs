@@ -31,6 +31,7 @@ internal static class AgentCoreHosting
             .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Logs = logs,
+                AgentHosts = [identity.Info.Hostname, identity.Info.Ip!],
                 HeartbeatInterval = flags.Get(ContainerLogFlags.Heartbeat),
                 Secrets = given.GetRequiredService<ExecutorSecrets>(),
             })

@@ -24,6 +24,9 @@ internal sealed record ContainerSettings
     /// <summary><c>slave(1)@ip:port</c>.</summary>
     public required string AgentPid { get; init; }
 
+    /// <summary>The agent's advertised name and address.</summary>
+    public IReadOnlyList<string> AgentHosts { get; init; } = [];
+
     /// <summary>The Unix socket of the executor API, relative to the sandbox; null if there is none.</summary>
     public string? ExecutorSocket { get; init; }
 
@@ -122,6 +125,9 @@ internal sealed record ContainerSettings
             Check = isJudged ? HealthCheckKind.Of(task.Info)! : task.Info.Check!.AsHealthCheck(),
             Container = executor.Container,
             ContainerInfo = executor.IsCommand ? task.Info.Container : executor.Info.Container,
+            Hosts = task.Info.HealthCheck?.HostPort is null
+                ? [.. executor.ContainerStatus.NetworkInfos.SelectMany(one => one.IpAddresses).Select(one => one.IpAddress!)]
+                : AgentHosts,
             FirstAt = times.FirstAt,
             Interval = times.Interval,
             Limit = times.Limit,

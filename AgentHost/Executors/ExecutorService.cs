@@ -142,7 +142,11 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     void IContainerEvents.Starting(ContainerId container) => Step((machine, now, _) => machine.Starting(container, now));
 
-    void IContainerEvents.Started(IContainer container) => Step((machine, now, effects) => machine.Started(container.Id, now, effects, container.Pid));
+    void IContainerEvents.Started(IContainer container) => Step((machine, now, effects) =>
+    {
+        machine.Table.Find(container.Id)?.SetAddresses(container.Addresses);
+        machine.Started(container.Id, now, effects, container.Pid);
+    });
 
     void IContainerEvents.Attached(AgentAction.Attach attach, string? failure) =>
         Step((machine, now, effects) => machine.Attached(attach, failure, now, effects));

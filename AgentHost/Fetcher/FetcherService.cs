@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Fetcher.Archives;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Fetcher;
 

@@ -71,6 +71,7 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
             if (target.Limit is { } most) timeout.CancelAfter(most);
             return HealthCheckKind.TypeOf(target.Check) switch
             {
+                HealthCheckType.Http or HealthCheckType.Tcp when target.Check.IsFromOutside => await AskFromOutside(target, both.Token),
                 HealthCheckType.Http => await Ask(target.Check.Http!, await launcher.FindNetwork(container, both.Token), both.Token),
                 HealthCheckType.Tcp => await Connect(target.Check.Tcp!, await launcher.FindNetwork(container, both.Token), both.Token),
                 _ => await Execute(target, container, both.Token),
@@ -107,6 +108,36 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
         }
 
         return new CheckFinding($"more than {RedirectsMax} redirects");
+    }
+
+    private static async Task<CheckFinding> AskFromOutside(HealthTarget target, CancellationToken cancel)
+    {
+        var (host, check) = (await FirstResolving(target.Hosts, cancel), target.Check);
+        var port = check.HostPort ?? (int)(check.Http?.Port ?? check.Tcp!.Port);
+        if (check.Http is not { } request)
+        {
+            using var socket = await TaskNetwork.Host.Connect(new DnsEndPoint(host, port), cancel);
+            return default;
+        }
+
+        using var http = ClientOf(TaskNetwork.Host);
+        var url = new Uri(new UriBuilder(request.Scheme ?? "http", host, port).Uri.AbsoluteUri + request.Path?.TrimStart('/'));
+        using var answer = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancel);
+        var status = (int)answer.StatusCode;
+        return new CheckFinding(status is >= GoodFrom and <= GoodTo ? null : $"the answer was {status} {answer.ReasonPhrase}", status);
+    }
+
+    // A name that only other machines can resolve must not fail the task.
+    private static async Task<string> FirstResolving(IReadOnlyList<string> hosts, CancellationToken cancel)
+    {
+        try
+        {
+            return (await Dns.GetHostAddressesAsync(hosts[0], cancel)).Length > 0 ? hosts[0] : hosts[^1];
+        }
+        catch (SocketException)
+        {
+            return hosts[^1];
+        }
     }
 
     private static async Task<CheckFinding> Connect(TcpCheck check, TaskNetwork network, CancellationToken cancel)

@@ -38,6 +38,9 @@ internal sealed record HealthTarget
     /// <summary>What the task's container was launched with, for its rlimits.</summary>
     public ContainerInfo? ContainerInfo { get; init; }
 
+    /// <summary>For a check from outside: the hosts to ask, of which the first that resolves counts.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
     /// <summary>Full path of the sandbox.</summary>
     public required string Directory { get; init; }
 

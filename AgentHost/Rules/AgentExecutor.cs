@@ -98,6 +98,13 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     /// <param name="pid">Null: that is not known.</param>
     public void Runs(int? pid) => ContainerStatus = ContainerStatus with { ExecutorPid = (uint?)pid };
 
+    /// <summary>A container without addresses of its own keeps the agent's.</summary>
+    public void SetAddresses(IReadOnlyList<string> own)
+    {
+        if (own.Count == 0) return;
+        ContainerStatus = ContainerStatus with { NetworkInfos = [new() { IpAddresses = [.. own.Select(NetworkAddress.Of)] }] };
+    }
+
     public void MoveToEnded(AgentTask task)
     {
         Queued.Remove(task.Id);

@@ -19,6 +19,11 @@ internal sealed class ExecutorRecovery(AgentRules rules, AgentTable table, TaskU
         foreach (var task in recovered.Tasks)
         {
             Restore(executor, task);
+            if ((task.Info.Container ?? executor.Info.Container)?.Docker?.Network is DockerNetwork.Bridge or DockerNetwork.User)
+            {
+                var networks = task.Updates.LastOrDefault()?.Status.ContainerStatus?.NetworkInfos ?? [];
+                executor.SetAddresses([.. networks.SelectMany(one => one.IpAddresses).Select(one => one.IpAddress).OfType<string>()]);
+            }
         }
 
         if (runs)

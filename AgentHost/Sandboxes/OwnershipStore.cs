@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
 
@@ -32,7 +33,7 @@ internal static class OwnershipStore
         {
             using var child = directory.OpenDirectory(name);
             if (child is not null) GiveContent(child, account);
-            directory.SetOwner(name, account);
+            directory.SetOwner(name, account.UserId, account.GroupId);
         }
     }
 }

@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Reservations;
 
 namespace MesosOrleans.AgentHost.Volumes;

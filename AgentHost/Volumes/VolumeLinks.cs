@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Volumes;
@@ -102,7 +103,7 @@ internal sealed class VolumeLinks(string workDirectory)
             var isNew = creates && above.TryCreateDirectory(name);
             if (above.OpenDirectory(name) is not { } next) return null;
             current = next;
-            if (isNew && user is not null) current.SetOwner(RawName.Of("."), user);
+            if (isNew && user is not null) current.SetOwner(RawName.Of("."), user.UserId, user.GroupId);
         }
 
         return current;

@@ -1,5 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Reservations;
 using MesosOrleans.Values;
 
@@ -125,7 +125,7 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
     {
         try
         {
-            if (Directory.Exists(directory)) VolumeEraser.Empty(directory);
+            if (Directory.Exists(directory)) TreeEraser.Empty(directory);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -81,7 +81,7 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         while (await lines.ReadLineAsync(cancellation) is { } text)
         {
             if (text.Length == 0 || JsonSerializer.Deserialize(text, DockerJson.Default.PullLine) is not { } line) continue;
-            if (line.Error is not null) throw new ContainerizerException($"image '{image.Text}' cannot be pulled: {line.Error}");
+            if (line.Failure is { } failure) throw new ContainerizerException($"image '{image.Text}' cannot be pulled: {failure}");
             if (progress.Next(line) is { } shown) tell(shown);
         }
     }
@@ -98,14 +98,17 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         Get($"/containers/{name}/json", DockerJson.Default.ContainerDocument, cancellation);
 
     /// <summary>The text of a file in a container; empty if it is not there.</summary>
-    public async Task<string> ReadFile(string name, string path, CancellationToken cancellation)
+    public async Task<string> ReadFile(string name, string path, CancellationToken cancellation, int linksLeft = 40)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/containers/{name}/archive?path={Uri.EscapeDataString(path)}");
         try
         {
             using var response = await Send(request, HttpCompletionOption.ResponseContentRead, cancellation);
             await using var archive = new TarReader(await response.Content.ReadAsStreamAsync(cancellation));
-            if ((await archive.GetNextEntryAsync(copyData: true, cancellation))?.DataStream is not { } content) return "";
+            var entry = await archive.GetNextEntryAsync(copyData: true, cancellation);
+            if (entry?.EntryType == TarEntryType.SymbolicLink && linksLeft > 0)
+                return await ReadFile(name, Path.Combine(Path.GetDirectoryName(path) ?? "/", entry.LinkName), cancellation, linksLeft - 1);
+            if (entry?.DataStream is not { } content) return "";
             using var text = new StreamReader(content);
             return await text.ReadToEndAsync(cancellation);
         }

@@ -192,6 +192,13 @@ internal sealed record PullLine
 
     [JsonPropertyName("error")]
     public string? Error { get; init; }
+
+    /// <summary>Replaces <see cref="Error"/>, which API 1.48 deprecates.</summary>
+    [JsonPropertyName("errorDetail")]
+    public ErrorAnswer? ErrorDetail { get; init; }
+
+    [JsonIgnore]
+    public string? Failure => ErrorDetail is null ? Error : ErrorDetail.Message ?? Error ?? "the engine gave no reason";
 }
 
 /// <summary>GET /containers/ID/stats, as far as it becomes statistics.</summary>

@@ -8,7 +8,7 @@ internal sealed class PullProgress
     /// <summary>The line to show, or null for what was told already.</summary>
     public string? Next(PullLine line)
     {
-        if (line.Error is { } error) return "error: " + error;
+        if (line.Failure is { } error) return "error: " + error;
         if (line.Status is not { Length: > 0 } step) return null;
         if (line.Id is not { Length: > 0 } layer) return step;
         if (_steps.TryGetValue(layer, out var before) && before == step) return null;

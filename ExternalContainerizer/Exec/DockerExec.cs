@@ -27,6 +27,11 @@ internal sealed class DockerExec(DockerEngineClient engine, string containerId) 
         return (new ContainerProcesses((string)container["Id"]!).Contains(pid) ? pid : 0) + string.Concat(ports);
     }
 
+    public async Task<IEnumerable<string>> Addresses() =>
+        ((await Ask(_container + "/json"))["NetworkSettings"]?["Networks"]?.AsObject() ?? [])
+            .SelectMany(network => new[] { $"{network.Value?["IPAddress"]}", $"{network.Value?["GlobalIPv6Address"]}" })
+            .Where(address => address.Length > 0);
+
     public async Task<int> Run(ExecRequest request, Task stop)
     {
         var created = await Ask(_container + "/exec", new JsonObject

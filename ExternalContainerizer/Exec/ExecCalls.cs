@@ -21,6 +21,13 @@ internal static class ExecCalls
             return 0;
         });
 
+    public static Task<int> Addresses(Settings settings, string id, TextWriter output, TextWriter errors) =>
+        Call(settings, id, errors, async target =>
+        {
+            foreach (var address in target is DockerExec docker ? await docker.Addresses() : []) await output.WriteLineAsync(address);
+            return 0;
+        });
+
     public static async Task<int> Exec(Settings settings, string id, TextWriter errors)
     {
         var stop = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

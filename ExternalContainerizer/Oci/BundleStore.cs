@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
@@ -61,9 +62,9 @@ internal static partial class BundleStore
             throw new ContainerizerException($"{bundle.Root} cannot be unmounted: {Marshal.GetLastPInvokeErrorMessage()}");
         try
         {
-            Directory.Delete(bundle.Folder, recursive: true);
+            TreeEraser.Delete(bundle.Folder);
         }
-        catch (DirectoryNotFoundException)
+        catch (IOException e) when (e is DirectoryNotFoundException or FileNotFoundException or { HResult: Missing })
         {
             // Somebody else was at it.
         }
@@ -110,10 +111,8 @@ internal static partial class BundleStore
     private static IEnumerable<string> NameFiles(Bundle bundle, ContainerPlan plan)
     {
         yield return Write("hosts", NameResolution.Hosts(plan, OfMachine("hosts") ?? "127.0.0.1\tlocalhost"));
-        var resolver = OfMachine("resolv.conf");
-        if (plan.Docker is not { Dns.IsEmpty: true, DnsSearch.IsEmpty: true })
-            yield return Write("resolv.conf", NameResolution.Resolver(plan.Docker, resolver ?? ""));
-        else if (resolver is not null) yield return "/etc/resolv.conf";
+        yield return Write("resolv.conf", NameResolution.Resolver(plan.Docker, OfMachine("resolv.conf") ?? ""));
+        yield return Write("hostname", OciSpecRules.HostnameOf(plan) + "\n");
 
         string? OfMachine(string name) => plan.Network != "none" && File.Exists("/etc/" + name) ? File.ReadAllText("/etc/" + name) : null;
 
@@ -121,7 +120,6 @@ internal static partial class BundleStore
         {
             var path = Path.Combine(bundle.Folder, name);
             File.WriteAllText(path, text);
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
             return path;
         }
     }
@@ -142,7 +140,7 @@ internal static partial class BundleStore
 
     /// <summary>A small file of an image, or nothing. A device or a pipe has no length, and must not be opened on the host.</summary>
     public static string TextOf(string root, string name) =>
-        RootPath.Of(root, name, path => new FileInfo(path).LinkTarget) is { } path
+        RootPath.Of(root, name, path => new FileInfo(path).LinkTarget, followsLast: true) is { } path
         && new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and <= TextBytesMax }
             ? File.ReadAllText(path)
             : "";

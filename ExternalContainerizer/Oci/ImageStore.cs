@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
@@ -75,23 +76,23 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         Directory.CreateDirectory(partial);
         try
         {
-            var store = new LayerStore(partial);
+            using var store = new LayerStore(partial);
             foreach (var layer in manifest.Layers)
             {
                 var blob = Blob(layout, layer);
                 if (layer.MediaType.EndsWith("zstd", StringComparison.Ordinal)) ApplyZstd(store, blob, partial + ".tar");
-                else store.Apply(() => File.OpenRead(blob), layer.MediaType);
+                else store.Apply(blob);
             }
 
             Directory.Move(partial, root);
         }
         catch (IOException) when (Directory.Exists(root))
         {
-            Directory.Delete(partial, recursive: true);
+            TreeEraser.Delete(partial);
         }
         catch
         {
-            Directory.Delete(partial, recursive: true);
+            TreeEraser.Delete(partial);
             throw;
         }
     }
@@ -101,9 +102,9 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         var zstd = RuntimeClient.Find("zstd") ?? throw new ContainerizerException("the image has zstd layers: install zstd");
         try
         {
-            if (ToolClient.Run([zstd, "-dqf", "-o", tar, "--", blob]) is { ExitCode: not 0 } failed)
+            if (ToolClient.Run([zstd, "-dqf", "--long=31", "-o", tar, "--", blob]) is { ExitCode: not 0 } failed)
                 throw new ContainerizerException($"a layer of the image cannot be unpacked: {failed.Errors.Trim()}");
-            store.Apply(() => File.OpenRead(tar), "tar");
+            store.Apply(tar);
         }
         finally
         {

@@ -1,128 +1,146 @@
-using System.Formats.Tar;
 using System.IO.Compression;
-using System.Runtime.InteropServices;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
 /// <summary>
-/// Applies layers of an image to a root filesystem, one over the other (OCI image specification, "layer"). A layer is gone through twice: what it removes is removed first, whatever
-/// the order in it, then what it has is put there. Owners, modes and times are kept; extended attributes, such as capabilities of files, are not.
+/// Applies an image's layers to a root filesystem (OCI image specification, "layer"). It reads each layer twice, because a whiteout
+/// removes only what lower layers have, wherever it stands in its own. <see cref="RootPath"/> keeps every name below the root.
 /// </summary>
-internal sealed partial class LayerStore(string root)
+internal sealed class LayerStore(string folder) : IDisposable
 {
     private const string Whiteout = ".wh.", Opaque = ".wh..wh..opq";
 
-    /// <param name="open">Opens the layer at its beginning.</param>
-    /// <param name="mediaType">Whose end tells the compression.</param>
-    /// <exception cref="ContainerizerException">It is no such layer.</exception>
-    public void Apply(Func<Stream> open, string mediaType)
+    /// <summary>This program has a small heap. Beyond this many directories, some may keep the time of their unpacking.</summary>
+    private const int MaxPendingTimes = 50_000;
+
+    private static readonly RawName Top = new(".");
+
+    private readonly DirectoryHandle _root = DirectoryHandle.Open(folder);
+    private readonly List<(RawName Name, FileTime Time)> _pendingTimes = [];
+
+    /// <summary>The file is a tar archive, plain or compressed with gzip. As in Docker, its content decides which.</summary>
+    /// <exception cref="ContainerizerException">The layer is damaged.</exception>
+    public void Apply(string file)
     {
         try
         {
-            Each(open, mediaType, Remove);
-            Each(open, mediaType, Add);
+            Each(file, Remove);
+            Each(file, Add);
+            SetDirectoryTimes();
         }
-        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or InvalidDataException or FormatException or OverflowException or ArgumentException)
         {
             throw new ContainerizerException($"a layer of the image cannot be unpacked: {e.Message}", e);
         }
     }
 
-    private static void Each(Func<Stream> open, string mediaType, Action<TarEntry> act)
+    public void Dispose() => _root.Dispose();
+
+    private static void Each(string path, Action<TarMember> act)
     {
-        using var file = open();
-        using var content = mediaType.EndsWith("gzip", StringComparison.Ordinal) ? new GZipStream(file, CompressionMode.Decompress)
-            : mediaType.EndsWith("tar", StringComparison.Ordinal) ? file
-            : throw new ContainerizerException($"layers of the type '{mediaType}' are unknown; known are tar, tar+gzip and tar+zstd");
-        using var archive = new TarReader(content);
-        while (archive.GetNextEntry() is { } entry) act(entry);
+        using var file = File.OpenRead(path);
+        var isGzip = (file.ReadByte(), file.ReadByte()) == (0x1F, 0x8B);
+        file.Position = 0;
+        using Stream content = isGzip ? new GZipStream(file, CompressionMode.Decompress) : file;
+        foreach (var member in new TarArchive(content).Read(mayBeEmpty: true)) act(member);
     }
 
-    private void Remove(TarEntry entry)
+    private static (RawName Parent, string Last) Split(RawName place) =>
+        place.Bytes.LastIndexOf('/') is >= 0 and var at ? (new(place.Bytes[..at]), place.Bytes[(at + 1)..]) : (Top, place.Bytes);
+
+    // Other attributes could steer the overlay that is mounted over this tree, or the machine's security module.
+    private static bool IsKept(RawName attribute) => attribute.Bytes.Split('.')
+        is ["user", not "overlay", ..] or ["security", "capability"] or ["system", "posix_acl_access" or "posix_acl_default"];
+
+    private static void Delete(DirectoryHandle parent, RawName name)
     {
-        var name = entry.Name.TrimEnd('/');
-        var last = name[(name.LastIndexOf('/') + 1)..];
-        if (!last.StartsWith(Whiteout, StringComparison.Ordinal)) return;
-        var parent = name[..(name.Length - last.Length)];
-        if (last == Opaque)
-        {
-            var directory = Place(parent + ".") ?? root;
-            if (IsDirectory(directory))
-            {
-                foreach (var child in Directory.GetFileSystemEntries(directory)) Delete(child);
-            }
-        }
-        else if (Place(parent + last[Whiteout.Length..]) is { } removed)
-        {
-            Delete(removed);
-        }
+        if (parent.TryUnlink(name)) return;
+        using (var directory = parent.OpenDirectory(name)!) TreeEraser.Empty(directory);
+        parent.TryRemoveDirectory(name);
     }
 
-    private void Add(TarEntry entry)
+    private void Remove(TarMember member)
     {
-        var name = entry.Name.TrimEnd('/');
-        if (name[(name.LastIndexOf('/') + 1)..].StartsWith(Whiteout, StringComparison.Ordinal) || entry.EntryType is TarEntryType.GlobalExtendedAttributes) return;
-        var place = Place(name);
-        if (place is null)
-        {
-            SetAttributes(root, entry);
-            return;
-        }
+        var (above, last) = Split(Place(member.Name));
+        var isWhiteout = last.StartsWith(Whiteout, StringComparison.Ordinal);
+        using var parent = isWhiteout || member.Kind == TarKind.Directory ? _root.OpenDirectory(above) : null;
+        if (parent is null) return;
 
-        Directory.CreateDirectory(Path.GetDirectoryName(place)!);
-        if (!(entry.EntryType == TarEntryType.Directory && IsDirectory(place))) Delete(place);
-        switch (entry.EntryType)
+        // A link that a directory replaces goes now, or the whiteouts in that directory would follow it.
+        if (!isWhiteout) parent.TryUnlink(new(last));
+        else if (last == Opaque) TreeEraser.Empty(parent);
+        else if (last[Whiteout.Length..] is not ("" or "." or "..") and var hidden) Delete(parent, new(hidden));
+    }
+
+    private void Add(TarMember member)
+    {
+        var place = Place(member.Name);
+        var (above, last) = Split(place);
+        if (last.StartsWith(Whiteout, StringComparison.Ordinal) || (place == Top && member.Kind != TarKind.Directory)) return;
+        using var parent = OpenOrCreate(above);
+        var name = new RawName(last);
+        if (member.Kind == TarKind.HardLink && Place(member.LinkTarget) == place) return;
+        if (member.Kind == TarKind.Directory) parent.TryUnlink(name);
+        else Delete(parent, name);
+        Create(parent, name, member);
+        if (member.Kind == TarKind.HardLink) return;
+
+        // A change of owner clears the setuid bits and the capabilities, so it comes first.
+        parent.SetOwner(name, member.Uid, member.Gid);
+        foreach (var (key, value) in member.Attributes.Where(one => IsKept(one.Key))) parent.TrySetAttribute(name, key, value);
+        if (member.Kind != TarKind.SymbolicLink) parent.SetMode(name, member.Mode);
+        if (member.Kind == TarKind.Directory) _pendingTimes.Add((place, member.Modified));
+        else parent.SetTime(name, member.Modified);
+        if (_pendingTimes.Count == MaxPendingTimes) SetDirectoryTimes();
+    }
+
+    private void Create(DirectoryHandle parent, RawName name, TarMember member)
+    {
+        switch (member.Kind)
         {
-            case TarEntryType.Directory:
-                Directory.CreateDirectory(place);
+            case TarKind.Directory:
+                parent.TryCreateDirectory(name);
                 break;
-            case TarEntryType.SymbolicLink:
-                File.CreateSymbolicLink(place, entry.LinkName);
+            case TarKind.File:
+                using (var file = new FileStream(parent.CreateFile(name), FileAccess.Write, bufferSize: 0)) member.CopyTo(file);
                 break;
-            case TarEntryType.HardLink:
-                Check(link(Place(entry.LinkName) ?? root, place), place);
-                return;
-            case TarEntryType.RegularFile or TarEntryType.V7RegularFile or TarEntryType.ContiguousFile:
-                using (var file = new FileStream(place, FileMode.CreateNew, FileAccess.Write)) entry.DataStream?.CopyTo(file);
+            case TarKind.SymbolicLink:
+                parent.CreateLink(name, member.LinkTarget);
                 break;
-            case TarEntryType.CharacterDevice or TarEntryType.BlockDevice or TarEntryType.Fifo:
-                entry.ExtractToFile(place, overwrite: false);
+            case TarKind.HardLink:
+                if (parent.TryCreateHardLink(name, _root, Place(member.LinkTarget))) break;
+                throw new IOException($"the hard link '{member.Name}' leads to '{member.LinkTarget}', which is not in the image");
+            case TarKind.Pipe:
+                parent.CreatePipe(name);
+                break;
+            case TarKind.CharacterDevice or TarKind.BlockDevice:
+                parent.CreateDevice(name, member.Kind == TarKind.BlockDevice, member.Device);
                 break;
             default:
-                throw new ContainerizerException($"'{entry.Name}' in the image has an unsupported file type: {entry.EntryType}");
+                throw new IOException($"'{member.Name}' has an unsupported file type");
         }
-
-        SetAttributes(place, entry);
     }
 
-    private string? Place(string name) => RootPath.Of(root, name, path => new FileInfo(path).LinkTarget);
-
-    private static void SetAttributes(string place, TarEntry entry)
+    private DirectoryHandle OpenOrCreate(RawName place)
     {
-        Check(lchown(place, (uint)entry.Uid, (uint)entry.Gid), place);
-        if (entry.EntryType == TarEntryType.SymbolicLink) return;
-        // After the owner, whose change clears the bits of setuid.
-        File.SetUnixFileMode(place, entry.Mode);
-        if (entry.EntryType == TarEntryType.Directory) Directory.SetLastWriteTimeUtc(place, entry.ModificationTime.UtcDateTime);
-        else File.SetLastWriteTimeUtc(place, entry.ModificationTime.UtcDateTime);
+        if (_root.OpenDirectory(place) is { } existing) return existing;
+        var (above, last) = Split(place);
+        using var parent = OpenOrCreate(above);
+        parent.TryUnlink(new(last));
+        parent.TryCreateDirectory(new(last));
+        return parent.OpenDirectory(new(last))!;
     }
 
-    private static bool IsDirectory(string path) => Directory.Exists(path) && new FileInfo(path).LinkTarget is null;
-
-    private static void Delete(string path)
+    private void SetDirectoryTimes()
     {
-        if (IsDirectory(path)) Directory.Delete(path, recursive: true);
-        else File.Delete(path);
+        // A later member may have replaced a directory, or one above it, with a link.
+        foreach (var (name, time) in _pendingTimes.Where(one => Place(one.Name) == one.Name && _root.Contains(one.Name)))
+            _root.SetTime(name, time);
+        _pendingTimes.Clear();
     }
 
-    private static void Check(int result, string place)
-    {
-        if (result != 0) throw new IOException($"{place}: {Marshal.GetLastPInvokeErrorMessage()}");
-    }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int lchown(string path, uint owner, uint group);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int link(string from, string to);
+    /// <summary>Returns a path relative to the root in which only the last part can be a link.</summary>
+    private RawName Place(RawName name) =>
+        RootPath.Of("", name.Bytes, path => _root.ReadRawLink(new(path[1..]))?.Bytes) is { } full ? new(full[1..]) : Top;
 }

@@ -18,7 +18,7 @@ internal sealed record OciSurroundings
     /// <summary>New directories for volumes without a source, as many as there are.</summary>
     public required ImmutableArray<string> NewVolumes { get; init; }
 
-    /// <summary>Files for name resolution, each to be mounted under its own name in /etc.</summary>
+    /// <summary>The container's own files for name resolution, each to be mounted writable under its own name in /etc.</summary>
     public required ImmutableArray<string> NameFiles { get; init; }
 
     /// <summary>The static init program of this machine, if the plan asks for one.</summary>
@@ -98,7 +98,7 @@ internal static class OciSpecRules
                     ? mount with { Options = [.. mount.Options[..^1], $"size={size}"] }
                     : mount),
                 .. around.Init is { } init ? [Bind(init, InitPath, true)] : Array.Empty<OciMount>(),
-                .. around.NameFiles.Select(file => Bind(file, "/etc/" + System.IO.Path.GetFileName(file), true)),
+                .. around.NameFiles.Select(file => Bind(file, "/etc/" + System.IO.Path.GetFileName(file), false)),
 
                 // A mount must come after the one that it lies in.
                 .. plan.Tmpfs.IsEmpty

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
@@ -167,7 +168,7 @@ internal sealed class PulledImageStore : IDisposable
 
     private static void Delete(string path)
     {
-        if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
+        if (Directory.Exists(path)) TreeEraser.Delete(path);
         else File.Delete(path);
     }
 }

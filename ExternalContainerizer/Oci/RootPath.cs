@@ -10,9 +10,10 @@ internal static class RootPath
     /// <param name="root">The root filesystem.</param>
     /// <param name="name">A path in it, from its top.</param>
     /// <param name="linkOf">The target of a link at a full path; null if there is none.</param>
+    /// <param name="followsLast">Resolves the last part too.</param>
     /// <returns>A full path, whose last part may be a link itself; null for the root.</returns>
     /// <exception cref="ContainerizerException">Links go round in circles.</exception>
-    public static string? Of(string root, string name, Func<string, string?> linkOf)
+    public static string? Of(string root, string name, Func<string, string?> linkOf, bool followsLast = false)
     {
         var parts = new Stack<string>(name.Split('/').Reverse());
         var inside = new List<string>();
@@ -27,7 +28,7 @@ internal static class RootPath
             }
 
             inside.Add(part);
-            if (!parts.Any(rest => rest is not ("" or ".")) || linkOf(Full(root, inside)) is not { } target) continue;
+            if (!(followsLast || parts.Any(rest => rest is not ("" or "."))) || linkOf(Full(root, inside)) is not { } target) continue;
             if (++links > LinksMax) throw new ContainerizerException($"'{name}' in an image: symbolic links form a loop");
             inside.RemoveAt(inside.Count - 1);
             if (target.StartsWith('/')) inside.Clear();

@@ -8,6 +8,15 @@ namespace MesosOrleans.Launcher;
 /// </summary>
 internal static unsafe class Cgroup
 {
+    /// <summary>The kernel refuses a lower score to an agent that is not root. The command then keeps the agent's.</summary>
+    public static void TrySetOomScore(string score)
+    {
+        var fd = Native.Open("/proc/self/oom_score_adj", Native.WriteOnly);
+        if (fd < 0) return;
+        _ = Native.write(fd, Command.Strings([score])[0], score.Length);
+        Native.close(fd);
+    }
+
     /// <summary>Empty, or what could not be done; the reason is the last error.</summary>
     public static string Join(List<string> directories)
     {

@@ -7,7 +7,7 @@ internal sealed class LauncherArguments
 {
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
-        + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay]] "
+        + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay] [--oom-score=N]] "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
@@ -53,6 +53,8 @@ internal sealed class LauncherArguments
 
     /// <summary>The inner process of the task whose namespaces the command enters; 0 for none.</summary>
     public int Enter { get; private set; }
+
+    public string? OomScore { get; private set; }
 
     /// <summary>The command's controlling terminal.</summary>
     public string? Terminal { get; private set; }
@@ -100,6 +102,7 @@ internal sealed class LauncherArguments
             case "--exec": IsExec = true; return equals < 0;
             case "--relay": IsRelay = true; return equals < 0;
             case "--enter": return TakeNumber(value, n => Enter = n);
+            case "--oom-score": OomScore = value; return value.Length > 0;
             case "--terminal": Terminal = value; return value.Length > 0;
             case "--directory": Directory = value; return value.Length > 0;
             case "--stdout": Stdout = value; return value.Length > 0;

@@ -42,6 +42,9 @@ public sealed class TestProgram : IAsyncDisposable
     /// <summary>What went to standard error so far.</summary>
     public string Errors => Text(line => line.IsError ? line.Text : null);
 
+    /// <summary>Words before a command. Agents and containerizers run so, to show that nothing depends on their umask.</summary>
+    public static IReadOnlyList<string> StrictUmask { get; } = ["/bin/sh", "-c", "umask 077; exec \"$@\"", "sh"];
+
     /// <summary>Starts <c>artifacts/bin/PROJECT/CONFIGURATION/MesosOrleans.PROJECT.dll</c>.</summary>
     public static TestProgram Start(string project, params IEnumerable<string> arguments) => StartOn(null, project, arguments);
 
@@ -170,7 +173,7 @@ public sealed class TestProgram : IAsyncDisposable
     }
 
     private static ProcessStartInfo StartOf(string project, IEnumerable<string> arguments, IReadOnlyList<string> enter) =>
-        StartOf([.. enter, "dotnet", PathOf(project), .. arguments]);
+        StartOf([.. enter, .. project == "AgentHost" ? StrictUmask : [], "dotnet", PathOf(project), .. arguments]);
 
     private static ProcessStartInfo StartOf(IReadOnlyList<string> command)
     {

@@ -36,6 +36,8 @@ internal sealed class ExternalContainer : IContainer
     /// <summary>Whether its checks run on the host, as in 0.1.0. Its image may lack their programs.</summary>
     public bool IsCheckedOnHost { get; init; }
 
+    public IReadOnlyList<string> Addresses { get; set; } = [];
+
     public ContainerId Id => _calls.Container;
 
     /// <summary>The program alone knows it; it runs as far as the agent knows.</summary>

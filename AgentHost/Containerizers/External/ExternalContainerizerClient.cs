@@ -4,7 +4,8 @@ namespace MesosOrleans.AgentHost.Containerizers.External;
 
 /// <summary>The containerizer <c>external</c>: a program runs the containers, and is called for each step (section 18 of the rules).</summary>
 internal sealed partial class ExternalContainerizerClient(
-    ExternalSettings settings, ExternalProgramClient program, ExternalCalls calls, ContainerMonitorService monitor, TimeProvider time, ILogger<ExternalContainerizerClient> log) : IContainerizer
+    ExternalSettings settings, ExternalProgramClient program, ExternalCalls calls, ContainerMonitorService monitor, TimeProvider time,
+    ILogger<ExternalContainerizerClient> log, Exec.ExternalExec? exec = null) : IContainerizer
 {
     /// <summary>In the run's directory: an external program has this container.</summary>
     private const string MarkName = "external";
@@ -20,7 +21,10 @@ internal sealed partial class ExternalContainerizerClient(
         if (spec.RunDirectory is { } run) await File.WriteAllBytesAsync(Path.Combine(run, MarkName), [], cancel);
         if (spec.RunDirectory is { } directory && !HasLegacyCommands)
             await File.WriteAllBytesAsync(Path.Combine(directory, ChecksMarkName), [], cancel);
-        return await of.Launch(cancel) is { } problem ? throw new ContainerizerException(problem) : Monitored(spec, of);
+        var container = await of.Launch(cancel) is { } problem ? throw new ContainerizerException(problem) : Monitored(spec, of);
+        if (exec is not null && spec.Container?.Docker?.Network is DockerNetwork.Bridge or DockerNetwork.User)
+            container.Addresses = await exec.FindAddresses(spec.Id);
+        return container;
     }
 
     /// <summary>True if the container of this run was given to an external program.</summary>

@@ -9,17 +9,23 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
 {
     public static readonly IReadOnlyList<string> Controllers = ["cpu", "cpuacct"];
 
+    private readonly ParentRequest _parent = ParentRequest.OfCpu(layout);
+
     /// <inheritdoc/>
     /// <remarks>Needs cpus among the resources (rule 16.8).</remarks>
     public IIsolation Prepare(ContainerSpec spec)
     {
         if (spec.Resources.Milli("cpus") <= 0) throw new IsolatorException("it has no cpus, which cgroups/cpu needs");
-        var isolation = new Isolation(layout, spec.Id, quota);
+        var isolation = new Isolation(layout, spec.Id, quota) { Parent = _parent };
         isolation.Create(spec.Resources, spec.Limits);
         return isolation;
     }
 
-    public IIsolation Recover(ContainerSpec spec) => new Isolation(layout, spec.Id, quota);
+    public IIsolation Recover(ContainerSpec spec)
+    {
+        _parent.Refresh(layout.Of(Controllers[0], spec.Id));
+        return new Isolation(layout, spec.Id, quota) { Parent = _parent };
+    }
 
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
@@ -54,6 +60,7 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
             var writes = CgroupCpu.Limits(Layout.Version, resources.Milli("cpus"), quota && limits.Cpus is null);
             if (limits.Cpus is { } most) writes = writes.AddRange(CgroupCpu.Quota(Layout.Version, most));
             foreach (var write in writes) CgroupStore.Write(Cgroup, write);
+            Parent?.Refresh(Cgroup);
         }
     }
 }

@@ -10,6 +10,8 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
 {
     public LaunchIsolation Launch => new([.. controllers.Select(controller => layout.Membership(controller, container))], false, []);
 
+    public ParentRequest? Parent { get; init; }
+
     protected CgroupLayout Layout => layout;
 
     protected string Cgroup => layout.Of(controllers[0], container);
@@ -42,8 +44,12 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
 
     public virtual Limitation? Judge() => null;
 
-    public virtual Task CleanUp() => Task.WhenAll(controllers.Select(controller => CgroupStore.Destroy(
-        layout.Of(controller, container), layout.Of(CgroupFreezerIsolator.Controller, container))));
+    public virtual async Task CleanUp()
+    {
+        await Task.WhenAll(controllers.Select(controller => CgroupStore.Destroy(
+            layout.Of(controller, container), layout.Of(CgroupFreezerIsolator.Controller, container))));
+        Parent?.Refresh(Cgroup);
+    }
 
     protected virtual void Begin(Resources resources, ResourceLimits limits)
     {

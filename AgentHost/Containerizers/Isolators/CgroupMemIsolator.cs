@@ -11,17 +11,26 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
 {
     public static readonly IReadOnlyList<string> Controllers = ["memory"];
 
+    private readonly ParentRequest? _parent = ParentRequest.OfMemory(layout);
+
     /// <inheritdoc/>
     /// <remarks>Needs mem among the resources (rule 16.8).</remarks>
     public IIsolation Prepare(ContainerSpec spec)
     {
         if (spec.Resources.Milli("mem") <= 0) throw new IsolatorException("it has no mem, which cgroups/mem needs");
-        var isolation = new Isolation(layout, spec.Id, watch, limitsSwap, spares.Take(layout.Of(Controllers[0], spec.Id)));
+        var isolation = new Isolation(layout, spec.Id, watch, limitsSwap, spares.Take(layout.Of(Controllers[0], spec.Id)))
+        {
+            Parent = _parent,
+        };
         isolation.Create(spec.Resources, spec.Limits);
         return isolation;
     }
 
-    public IIsolation Recover(ContainerSpec spec) => new Isolation(layout, spec.Id, watch, limitsSwap, null);
+    public IIsolation Recover(ContainerSpec spec)
+    {
+        _parent?.Refresh(layout.Of(Controllers[0], spec.Id));
+        return new Isolation(layout, spec.Id, watch, limitsSwap, null) { Parent = _parent };
+    }
 
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
@@ -113,6 +122,7 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
             _wanted = limits.Mem is { } most ? CgroupMemory.BurstLimit(most) : request;
             _oomScore = _wanted > request ? CgroupMemory.OomScore((long)request, Launcher.Native.MachineMemory()) : null;
             CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, request));
+            Parent?.Refresh(Cgroup);
         }
 
         private ulong? CurrentLimit() =>

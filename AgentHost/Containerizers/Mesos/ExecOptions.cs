@@ -9,6 +9,9 @@ internal sealed record ExecOptions
     /// <summary>The process whose mount and PID namespaces the command enters.</summary>
     public int? Enter { get; init; }
 
+    /// <summary>The task's <c>oom_score_adj</c>, which the command inherits from its launcher.</summary>
+    public string? OomScore { get; init; }
+
     /// <summary>The device of the controlling terminal.</summary>
     public string? Terminal { get; init; }
 
@@ -21,6 +24,7 @@ internal sealed record ExecOptions
     public IEnumerable<string> Arguments()
     {
         yield return "--exec";
+        if (OomScore is { } score) yield return $"--oom-score={score}";
         if (Directory != ".") yield return $"--directory={Directory}";
         if (Enter is { } pid) yield return $"--enter={pid}";
         if (Terminal is { } device) yield return $"--terminal={device}";

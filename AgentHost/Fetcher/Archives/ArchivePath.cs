@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 

@@ -1,4 +1,4 @@
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 
@@ -49,7 +49,7 @@ internal static class ArchiveStore
         // A plain archive starts with a file name, which can look like a compressor's signature.
         using var decompressed = TarHeader.IsAtStartOf(file) ? null : Decompression.Detect(file);
         using var tar = new UnpackedStream(decompressed ?? file, budget, cancel);
-        new TarExtractor(tar, target).Extract();
+        TarExtractor.Extract(tar, target);
 
         // A compressor's checksum comes after the end of the archive.
         if (decompressed is not null) tar.CopyTo(Stream.Null);

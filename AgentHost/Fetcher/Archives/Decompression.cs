@@ -15,8 +15,12 @@ internal static class Decompression
     public static Stream? Detect(Stream file)
     {
         if (IsBzip2(file)) return new Members(() => IsBzip2(file) ? Bzip2Member(file) : null);
-        if (IsNext(file, [0xFD, .. "7zXZ\0"u8])) return new Members(() => SkipPadding(file) ? new XZStream(file) : null);
-        return IsNext(file, [0x28, 0xB5, 0x2F, 0xFD]) ? new DecompressionStream(file) : Gzip(file);
+        if (IsNext(file, [0xFD, .. "7zXZ\0"u8]))
+            return LiblzmaStream.IsAvailable ? new LiblzmaStream(file) : new Members(() => SkipPadding(file) ? new XZStream(file) : null);
+
+        // pzstd begins with a skippable frame.
+        var isZstd = IsNext(file, [0x28, 0xB5, 0x2F, 0xFD]) || IsNext(file, [0x50, 0x2A, 0x4D, 0x18]);
+        return isZstd ? new DecompressionStream(file) : Gzip(file);
     }
 
     /// <summary>Returns null if the file is not in gzip format.</summary>

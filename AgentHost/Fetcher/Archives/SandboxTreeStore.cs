@@ -1,5 +1,5 @@
-using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
 

@@ -1,5 +1,5 @@
 using System.IO.Hashing;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;

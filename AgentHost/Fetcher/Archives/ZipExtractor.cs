@@ -3,7 +3,7 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using SharpCompress.Compressors.Deflate64;
 
 namespace MesosOrleans.AgentHost.Fetcher.Archives;
@@ -58,7 +58,7 @@ internal static partial class ZipExtractor
         };
         using var content = new UnpackedStream(decompressed, budget, cancel);
         var checksum = new Crc32();
-        content.CopyExactly(target, entry.Size, checksum);
+        content.CopyExactly(target, entry.Size, checksum.Append);
         if (content.ReadByte() >= 0 || checksum.GetCurrentHashAsUInt32() != entry.Checksum)
             throw new FetchException($"'{NameOf(entry)}' in it has a wrong size or checksum");
     }

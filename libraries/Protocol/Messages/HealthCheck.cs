@@ -45,6 +45,14 @@ public sealed record HealthCheck
     /// <summary>A connection to the task's host; null for another kind.</summary>
     [Id(9)]
     public TcpCheck? Tcp { get; init; }
+
+    /// <summary>Marathon's own checks ask where the task's clients go instead of its loopback, and follow no redirect.</summary>
+    [Id(100)]
+    internal bool IsFromOutside { get; init; }
+
+    /// <summary>The agent's port that such a check asks. Without one, it asks the container's own address.</summary>
+    [Id(101)]
+    internal int? HostPort { get; init; }
 }
 
 /// <summary>Kinds of health checks (mesos.HealthCheck.Type).</summary>

@@ -39,12 +39,20 @@ public sealed class AgentStartTests : IDisposable
     }
 
     [Fact]
-    public async Task An_agent_warns_of_a_umask_that_keeps_other_users_out()
+    public async Task An_agent_opens_what_an_earlier_one_made_under_a_strict_umask_but_no_sandbox_or_volume()
     {
-        await using var agent = TestProgram.StartCommand(["/bin/sh", "-c", "umask 077; exec \"$@\"", "sh",
-            "dotnet", TestProgram.PathOf("AgentHost"), $"--master={_master}", "--port=0", $"--work_dir={_folder.Path}/agent"]);
+        var work = $"{_folder.Path}/agent";
+        string[] owned = [$"{work}/slaves/s/frameworks/f/executors/e/runs/c", $"{work}/volumes/roles/r/v"];
+        await using var mkdir = TestProgram.StartCommand([.. TestProgram.StrictUmask, "mkdir", "-p", .. owned]);
+        await mkdir.Exit();
 
-        Assert.Contains("umask 022", await agent.Says("umask 0077"), StringComparison.Ordinal);
+        await using var agent = TestProgram.Start("AgentHost", $"--master={_master}", "--port=0", $"--work_dir={work}");
+        await Task.WhenAll(agent.Says("chmod go+x"), agent.Says("Waiting for a master"));
+
+        var closed = Directory.GetDirectories(work, "*", SearchOption.AllDirectories)
+            .Where(one => owned.Any(path => path.StartsWith(one, StringComparison.Ordinal)))
+            .Where(one => !File.GetUnixFileMode(one).HasFlag(UnixFileMode.OtherExecute));
+        Assert.Equal(owned, closed.Order());
     }
 
     private TestProgram Start(string recovery, params string[] flags)

@@ -12,6 +12,10 @@ public sealed class DockerRequestTests
 {
     private static readonly string[] Opened = ["/mnt/mesos/sandbox/stdout", "/mnt/mesos/sandbox/stderr"];
 
+    [Theory, InlineData("""{"error":"denied"}"""), InlineData("""{"errorDetail":{"code":1,"message":"denied"}}""")]
+    public void A_failed_pull_is_read_from_either_field(string line) =>
+        Assert.Equal("denied", System.Text.Json.JsonSerializer.Deserialize(line, DockerJson.Default.PullLine)!.Failure);
+
     [Fact]
     public void The_program_itself_opens_the_outputs_inside_and_becomes_the_command()
     {

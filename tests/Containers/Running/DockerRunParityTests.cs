@@ -30,6 +30,7 @@ public sealed class DockerRunParityTests(DockerEngine engine, TestRegistry regis
         ulimit -Sn; ulimit -Hn; stat -fc '%T %b' /dev/shm /t; echo $PPID; busybox grep -h 192.0.2.[12] /etc/resolv.conf /etc/hosts
         """)]
     [InlineData(Shell, "", "busybox grep Seccomp: /proc/self/status; busybox unshare -U true; echo $?")]
+    [InlineData(Shell, "", "for f in hosts resolv.conf hostname; do echo >> /etc/$f && echo $f; done; umask")]
     [InlineData(Shell, "security-opt=seccomp=unconfined", "busybox grep Seccomp: /proc/self/status")]
     public async Task A_container_prints_what_it_prints_under_docker_run(string config, string parameters, params string[] argv)
     {

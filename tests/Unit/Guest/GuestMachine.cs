@@ -1,60 +1,48 @@
 using System.Diagnostics;
+using MesosOrleans.Tests.Support;
 
 namespace MesosOrleans.Tests.Unit.Guest;
 
-/// <summary>A machine of its own for tests that need another kernel: one that starts from memory, runs these tests, and is gone.</summary>
+/// <summary>Runs tests in User-mode Linux, which needs no KVM. The guest has only cgroups v2, and sees this machine read-only.</summary>
 internal static class GuestMachine
 {
-    // It is emulated, and about 30 times slower than this machine: within a virtual machine KVM may be offered and yet never start a kernel.
-    private const string TimeLimitSeconds = "1500";
+    public const string Booted = "guest: cgroup2fs";
 
-    /// <summary>Unpacked, not installed, by <c>./test --long</c> (deploy/needs.sh).</summary>
-    public static string Kernel => Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../guest/vmlinuz"));
-
-    /// <param name="arguments">Of the tests' program, separated by blanks.</param>
-    /// <returns>All that the guest printed until it ended or its time was over.</returns>
+    /// <summary>Returns all that the guest printed.</summary>
     public static async Task<string> Run(string arguments)
     {
-        if (!File.Exists(Kernel))
-            throw new FileNotFoundException($"there is no kernel for a guest at {Kernel}; ./test --long puts Debian's there, or put one there yourself");
-        var folder = Directory.CreateTempSubdirectory("mesos-guest-");
-        try
-        {
-            var image = Path.Combine(folder.FullName, "image");
-            await GuestImage.Write(image, folder.CreateSubdirectory("root").FullName, arguments);
-            return await Boot(image);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
+        using var folder = new TemporaryFolder();
+        var dotnet = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
 
-    /// <summary>Also when nobody is there any more to end it, it has its end.</summary>
-    private static async Task<string> Boot(string image)
-    {
-        var start = new ProcessStartInfo("timeout",
+        // The guest's own /tmp would hide a checkout or a runtime that lies there. AVX is not reliable in the guest.
+        var init = folder.File("init", $"""
+            #!/bin/sh
+            export PATH=/run/dotnet:/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DOTNET_ROOT=/run/dotnet TESTINGPLATFORM_TELEMETRY_OPTOUT=1
+            export DOTNET_EnableAVX=0 DOTNET_GCHeapHardLimit=20000000 DOTNET_gcServer=0 DOTNET_EnableWriteXorExecute=0
+            export DOTNET_TC_CallCountThreshold=2000 GLIBC_TUNABLES=glibc.cpu.hwcaps=-AVX,-AVX2,-AVX512F,-AVX512VL,-AVX_Fast_Unaligned_Load
+            mount -t proc proc /proc; mount -t sysfs sysfs /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run
+            mkdir /run/dotnet /run/repository /dev/pts /dev/shm; mount -t devpts devpts /dev/pts; ip link set lo up
+            mount --bind "{dotnet}" /run/dotnet; mount --bind "{Repository.Root}" /run/repository
+            mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /var/tmp
+            echo "guest: $(stat -fc %T /sys/fs/cgroup)"
+            set -f; cd /tmp
+            dotnet exec /run/repository/artifacts/bin/Unit/release/MesosOrleans.Tests.Unit.dll \
+                --progress off --no-ansi --results-directory /tmp {arguments}
+            echo "guest: the tests ended with $?"
+            echo o > /proc/sysrq-trigger
+            sleep 60
+
+            """);
+        File.SetUnixFileMode(init, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        string[] words =
         [
-            "--kill-after=10", TimeLimitSeconds, "qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-smp", "2", "-m", "3072",
-            "-nodefaults", "-no-user-config", "-display", "none", "-monitor", "none", "-serial", "stdio", "-no-reboot",
-            "-kernel", Kernel, "-initrd", image, "-append", "console=ttyS0 quiet panic=-1 cgroup_no_v1=all",
-        ])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+            "--kill-after=10", "2400", "linux.uml", "mem=3G", "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro", "quiet",
+            "con=null", "con0=null,fd:1", $"uml_dir={folder.Path}", $"init={init}",
+        ];
+        var start = new ProcessStartInfo("timeout", words) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var machine = Process.Start(start)!;
-        try
-        {
-            var errors = machine.StandardError.ReadToEndAsync();
-            var console = await machine.StandardOutput.ReadToEndAsync();
-            await machine.WaitForExitAsync();
-            return $"{console}\n{await errors}\nthe machine ended with {machine.ExitCode}";
-        }
-        finally
-        {
-            if (!machine.HasExited) machine.Kill(entireProcessTree: true);
-        }
+        var output = await Task.WhenAll(machine.StandardOutput.ReadToEndAsync(), machine.StandardError.ReadToEndAsync());
+        await machine.WaitForExitAsync();
+        return string.Concat(output).Replace("\r", "", StringComparison.Ordinal);
     }
 }

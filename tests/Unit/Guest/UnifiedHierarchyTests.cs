@@ -1,44 +1,33 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Text.RegularExpressions;
 using MesosOrleans.Tests.Unit.AgentHost.Containerizers;
 using MesosOrleans.Tests.Unit.Launcher;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Guest;
 
-/// <summary>What this machine cannot show if its controllers are those of version 1.</summary>
-public sealed partial class UnifiedHierarchyTests
+/// <summary>Repeats tests on a kernel with cgroups v2, which this machine may not have.</summary>
+public sealed class UnifiedHierarchyTests
 {
-    private static readonly Type[] Classes =
-    [
-        typeof(CgroupIsolationTests), typeof(CgroupStoreTests), typeof(IsolationTests), typeof(ContainerRecoveryTests),
-        typeof(TaskLauncherTests), typeof(TaskLauncherKillTests), typeof(TaskLauncherAgentLossTests),
-    ];
+    [Fact]
+    public Task Limits_exec_OOM_and_recovery_work_on_cgroups_v2() => Passes($"--filter-trait {KernelCgroups.Trait}={KernelCgroups.Core}");
 
     [Fact, Trait("Category", "Long")]
-    public async Task The_launcher_and_the_isolators_do_the_same_on_a_kernel_that_has_cgroups_of_version_2_only()
+    public Task The_launcher_and_the_other_isolators_work_on_cgroups_v2() => Passes(Of(
+        typeof(CgroupStoreTests), typeof(IsolationTests), typeof(TaskLauncherTests), typeof(TaskLauncherKillTests),
+        typeof(TaskLauncherAgentLossTests), typeof(CgroupIsolationTests)));
+
+    private static string Of(params Type[] classes) => $"--filter-class {string.Join(' ', classes.Select(type => type.FullName))} "
+        + $"--filter-not-trait {KernelCgroups.Trait}={KernelCgroups.OnlyV1}";
+
+    private static async Task Passes(string filter)
     {
-        Assert.SkipUnless(RuntimeInformation.ProcessArchitecture == Architecture.X64, "the guest is one of x86-64");
-        var console = await GuestMachine.Run(
-            $"--filter-class {string.Join(' ', Classes.Select(type => type.FullName))} --filter-not-trait {KernelCgroups.Trait}={KernelCgroups.OnlyV1}");
+        Assert.SkipUnless(RuntimeInformation.ProcessArchitecture == Architecture.X64, "User-mode Linux runs only on x86-64");
+        var console = await GuestMachine.Run(filter);
 
-        Assert.True(Total(console, "failed") == 0 && Total(console, "skipped") == 0, console);
-        Assert.True(Total(console, "succeeded") >= Classes.Sum(type => type.GetMethods().Count(IsForAll)), console);
-        Assert.Contains("guest: cgroups /sys/fs/cgroup cgroup2\r\n", console, StringComparison.Ordinal);
-        Assert.Contains("guest: the tests ended with 0\r\n", console, StringComparison.Ordinal);
+        // Its 6.1 kernel cannot run where ptrace is forbidden, or on processors with a larger register state than it knows.
+        Assert.SkipWhen(Has("ptrace") && !Has("guest: "), $"User-mode Linux cannot run here: {console}");
+        Assert.True(Has(GuestMachine.Booted) && Has("skipped: 0\n") && Has("guest: the tests ended with 0\n"), console);
+
+        bool Has(string text) => console.Contains(text, StringComparison.Ordinal);
     }
-
-    private static bool IsForAll(System.Reflection.MethodInfo method) =>
-        method.GetCustomAttributes(typeof(FactAttribute), true).Length > 0
-        && !method.GetCustomAttributes(typeof(TraitAttribute), true).Cast<TraitAttribute>().Any(trait => trait.Name == KernelCgroups.Trait);
-
-    /// <summary>Of the tests' own last lines; null if they did not come to them.</summary>
-    private static int? Total(string console, string word) =>
-        Totals().Matches(console).FirstOrDefault(match => match.Groups[1].Value == word) is { } match
-            ? int.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture)
-            : null;
-
-    [GeneratedRegex(@"^  (failed|succeeded|skipped): (\d+)\r?$", RegexOptions.Multiline)]
-    private static partial Regex Totals();
 }

@@ -1,8 +1,11 @@
 using System.Globalization;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.Tests.Unit.Launcher;
 using MesosOrleans.Values;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Containerizers;
@@ -10,8 +13,8 @@ namespace MesosOrleans.Tests.Unit.AgentHost.Containerizers;
 /// <summary>Real cgroups of whichever version lies at /sys/fs/cgroup: these tests need root.</summary>
 public sealed class CgroupIsolationTests : IAsyncDisposable
 {
-    // The shell keeps it all in a variable.
-    private const string Hungry = "x=$(head -c 200000000 /dev/zero | tr '\\0' x)";
+    // It fills its buffer with one system call, because those are slow in a guest.
+    private const string Hungry = "exec dd if=/dev/zero of=/dev/null bs=200M count=1";
 
     private static readonly string[] Controllers = ["cpu", "cpuacct", "memory", "freezer"];
 
@@ -24,6 +27,45 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _scene.DisposeAsync();
+
+    [Fact, Trait(KernelCgroups.Trait, KernelCgroups.Core)]
+    public async Task The_root_cgroup_carries_the_requests_of_its_containers_also_after_a_restart()
+    {
+        var spec = _scene.Checkpointing(_scene.Spec("exec sleep 600", "cpus:3;mem:64"));
+        await _scene.Launch(spec);
+        var other = await _scene.Launch("exec sleep 600", "cpus:2;mem:32");
+        AssertRoot(5, 96);
+        other.Kill(TimeSpan.Zero);
+        await other.Ended;
+        AssertRoot(3, 64);
+
+        _scene.RestartIsolators();
+        Assert.All(_scene.Isolators.All, isolator => isolator.Recover(spec));
+        await _scene.Launch("exec sleep 600", "cpus:1;mem:64");
+        AssertRoot(4, 128);
+
+        void AssertRoot(int cpus, int megabytes)
+        {
+            var root = _scene.Layout.RootOf("cpu");
+            Assert.Equal($"{cpus * (IsV1 ? 1024 : 100)}\n", CgroupStore.Read(root, IsV1 ? "cpu.shares" : "cpu.weight"));
+            Assert.Equal(IsV1 ? null : $"{megabytes << 20}\n", CgroupStore.Read(root, "memory.low"));
+        }
+    }
+
+    [Fact, Trait(KernelCgroups.Trait, KernelCgroups.Core)]
+    public async Task An_exec_has_the_cgroups_slice_and_OOM_score_of_its_task()
+    {
+        _scene.Slice = new SystemdSlice([_scene.Layout.RootOf("pids")], NullLogger.Instance);
+        var spec = _scene.Checkpointing("exec sleep 600") with { Limits = new(null, 256) };
+        var container = await _scene.Launch(spec);
+        var command = $"for f in cgroup oom_score_adj; do cmp /proc/self/$f /proc/{container.Pid}/$f || exit; done";
+
+        await using var exec = await new ExecLauncher(new(NullLogger<TaskLauncherClient>.Instance))
+            .Start(container, new() { Command = new() { Value = command }, Sandbox = spec.Directory, Environment = spec.Environment });
+
+        Assert.Matches("^9..\n", await File.ReadAllTextAsync($"/proc/{container.Pid}/oom_score_adj"));
+        Assert.Equal(0, (await exec.Exited).ExitCode);
+    }
 
     [Fact]
     public async Task A_command_is_born_in_its_cgroups_and_its_launcher_stays_out_of_them()
@@ -39,7 +81,7 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
             .Contains(KernelCgroups.Membership(_scene.Layout, controller, CgroupLayout.Launchers), StringComparison.Ordinal)));
     }
 
-    [Fact]
+    [Fact, Trait(KernelCgroups.Trait, KernelCgroups.Core)]
     public async Task The_limits_are_set_before_the_command_starts_and_changed_while_it_runs()
     {
         using var born = new Fifo(_scene.Directory, "born");
@@ -78,7 +120,7 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
         Assert.False(container.Ended.IsCompleted);
     }
 
-    [Fact]
+    [Fact, Trait(KernelCgroups.Trait, KernelCgroups.Core)]
     public async Task A_command_that_takes_more_memory_than_it_was_given_ends_as_a_limitation_and_its_neighbour_does_not_notice()
     {
         var neighbour = await _scene.Launch("exec sleep 600", "cpus:0.1;mem:64");
@@ -94,7 +136,7 @@ public sealed class CgroupIsolationTests : IAsyncDisposable
         Assert.Equal(64L << 20, Memory(neighbour).Hard);
     }
 
-    [Fact]
+    [Fact, Trait(KernelCgroups.Trait, KernelCgroups.Core)]
     public async Task A_command_that_dies_of_it_itself_is_a_limitation_too()
     {
         var container = await _scene.Launch(Hungry, "cpus:1;mem:32");

@@ -6,6 +6,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Unit.AgentHost.Containerizers;
 
 /// <summary>What a restarted agent finds. Those with cgroups need root.</summary>
+[Trait(KernelCgroups.Trait, KernelCgroups.Core)]
 public sealed class ContainerRecoveryTests
 {
     [Fact]

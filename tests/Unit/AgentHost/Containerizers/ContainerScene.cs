@@ -23,6 +23,7 @@ internal sealed class ContainerScene : IAsyncDisposable
     private readonly ConcurrentQueue<IContainer> _containers = [];
     private readonly TaskLauncherClient _launcher = new(NullLogger<TaskLauncherClient>.Instance);
     private readonly FetcherService _fetcher;
+    private readonly Func<IsolatorSet> _openIsolators;
     private readonly SpareLaunchersService _spares;
 
     public ContainerScene(string isolation, params string[] flags)
@@ -31,7 +32,8 @@ internal sealed class ContainerScene : IAsyncDisposable
         var values = AgentFlags.Set.Parse(["--master=h:1", $"--isolation={isolation}", $"--cgroups_root={_root}", .. flags]);
         _fetcher = new FetcherService(new FetchSettings(), _launcher, TimeProvider.System);
         _spares = new SpareLaunchersService(_launcher, TimeProvider.System);
-        Isolators = IsolatorHosting.Open(values, TimeProvider.System);
+        _openIsolators = () => IsolatorHosting.Open(values, TimeProvider.System);
+        Isolators = _openIsolators();
         Layout = KernelCgroups.Layout(_root);
     }
 
@@ -95,6 +97,12 @@ internal sealed class ContainerScene : IAsyncDisposable
         var found = (await NewContainerizer().Recover([spec], CancellationToken.None))[spec.Id];
         _containers.Enqueue(found);
         return found;
+    }
+
+    public void RestartIsolators()
+    {
+        Isolators.Dispose();
+        Isolators = _openIsolators();
     }
 
     public string Output(IContainer container) => File.ReadAllText(Path.Combine(Directory, container.Id.Value, "stdout"));

@@ -11,6 +11,9 @@ internal static class KernelCgroups
     /// <summary>Of tests that only mean something where each controller has a hierarchy of its own.</summary>
     public const string Trait = "Cgroups", OnlyV1 = "v1";
 
+    /// <summary>Of the tests that every run repeats in a guest with version 2.</summary>
+    public const string Core = "core";
+
     public static CgroupVersion Version => CgroupMounts.Parse(File.ReadAllText("/proc/self/mountinfo")).VersionAt(Hierarchy);
 
     public static CgroupLayout Layout(string root) => new(Version, Hierarchy, root);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Fetcher.Archives;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Fetcher;
@@ -73,6 +73,22 @@ public sealed class ArchiveDifferentialTests : IDisposable
     public void Archives_of_many_seeds_unpack_as_the_systems_program_unpacks_them(string name, string packer)
     {
         for (var seed = 0; seed < 6; seed++) Compare(name, packer, seed, damages: 8);
+    }
+
+    [Theory]
+    [InlineData("gzip -9 --rsyncable"), InlineData("gzip -1"), InlineData("bzip2 -1"), InlineData("bzip2 -9")]
+    [InlineData("xz -0 -C none"), InlineData("xz -0 -C crc32"), InlineData("xz -6e"), InlineData("xz --lzma2=dict=4k,lc=0,lp=4,pb=4")]
+    [InlineData("xz --x86 --lzma2=preset=0"), InlineData("xz --arm --lzma2=preset=0"), InlineData("xz --arm64 --lzma2=preset=0")]
+    [InlineData("xz --delta=dist=4 --lzma2=preset=0"), InlineData("xz --powerpc --lzma2=preset=0")]
+    [InlineData("zstd --fast=5 --no-check"), InlineData("zstd -19"), InlineData("zstd --long=27"), InlineData("pzstd -qc")]
+    public void A_compressors_options_change_no_file(string compressor)
+    {
+        // The branch filters of xz change only machine code.
+        Run("mkdir tree ours; cp /bin/bash tree");
+        using (var tree = DirectoryHandle.Open($"{_folder}/tree")) new RandomTree(new(compressor.Sum(c => c)), isModest: true).Fill(tree);
+        Assert.Equal(0, Run($"tar -C tree -c . | {compressor} > a.tar").Code);
+        Extract("a.tar");
+        Assert.Equal(Describe("tree", withMetadata: false), Describe("ours", withMetadata: false));
     }
 
     [Theory]

@@ -1,10 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.Launcher;
 using Microsoft.Win32.SafeHandles;
 
-namespace MesosOrleans.AgentHost.Sandboxes;
+namespace MesosOrleans.FileTrees;
 
 /// <summary>A file's modification time, laid out as Linux's <c>timespec</c>.</summary>
 [StructLayout(LayoutKind.Sequential)]
@@ -43,17 +42,22 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
 
     private int Descriptor => (int)_handle.DangerousGetHandle();
 
+    private string ProcPath => $"/proc/self/fd/{Descriptor}";
+
+    // O_DIRECTORY is the bit below O_NOFOLLOW on both x64 and ARM.
+    private static int OnlyDirectory => Native.NoFollow >> 1;
+
     /// <summary>Opens a path that the caller trusts, which may lead through links.</summary>
     public static DirectoryHandle Open(string path, int flags = 0)
     {
         var name = RawName.Of(path);
-        return new(Own(openat(CurrentDirectory, name.ToCString(), flags | FileNative.Directory | FileNative.CloseOnExec, 0), name));
+        return new(Own(openat(CurrentDirectory, name.ToCString(), flags | OnlyDirectory | Native.CloseOnExec, 0), name));
     }
 
     /// <summary>Returns null if the name is missing or is not a directory.</summary>
     public DirectoryHandle? OpenDirectory(RawName name)
     {
-        var opened = OpenAt(name, FileNative.Directory);
+        var opened = OpenAt(name, OnlyDirectory);
         return opened < 0 && Marshal.GetLastPInvokeError() is NotFound or NotDirectory or IsLink ? null : new(Own(opened, name));
     }
 
@@ -64,9 +68,9 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
         return opened >= 0;
     }
 
-    public SafeFileHandle OpenFile(RawName name) => Own(OpenAt(name, FileNative.ReadOnly | FileNative.NonBlocking), name);
+    public SafeFileHandle OpenFile(RawName name) => Own(OpenAt(name, Native.NonBlocking), name);
 
-    public SafeFileHandle CreateFile(RawName name) => Own(OpenAt(name, FileNative.WriteOnly | FileNative.Create | Exclusive), name);
+    public SafeFileHandle CreateFile(RawName name) => Own(OpenAt(name, Native.WriteOnly | Native.Create | Exclusive), name);
 
     /// <summary>Returns false if the name is taken.</summary>
     public bool TryCreateDirectory(RawName name) => Check(mkdirat(Descriptor, name.ToCString(), AllPermissions), name, Exists);
@@ -96,11 +100,14 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
     public bool TryRemoveDirectory(RawName name) => Check(unlinkat(Descriptor, name.ToCString(), AtRemoveDirectory), name, NotEmpty);
 
     /// <summary>Returns null if the name is not a symbolic link.</summary>
-    public string? ReadLink(RawName name)
+    public string? ReadLink(RawName name) =>
+        ReadRawLink(name) is { } target ? Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(target.Bytes)) : null;
+
+    public RawName? ReadRawLink(RawName name)
     {
         Span<byte> target = stackalloc byte[PathMax];
         var length = (int)readlinkat(Descriptor, name.ToCString(), target, target.Length);
-        return length < 0 ? null : Encoding.UTF8.GetString(target[..length]);
+        return length < 0 ? null : RawName.Of(target[..length]);
     }
 
     /// <summary>Does nothing if the system refuses.</summary>
@@ -117,12 +124,26 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
         Check(utimensat(Descriptor, name.ToCString(), accessedAndModified, AtNoFollow), name);
     }
 
-    public void SetOwner(RawName name, UserAccount owner) =>
-        Check(fchownat(Descriptor, name.ToCString(), owner.UserId, owner.GroupId, AtNoFollow), name);
+    public void SetOwner(RawName name, uint user, uint group) =>
+        Check(fchownat(Descriptor, name.ToCString(), user, group, AtNoFollow), name);
+
+    /// <summary>This follows a link, so it is only for a tree that nobody else can change.</summary>
+    public void SetMode(RawName name, UnixFileMode mode) => Check(fchmodat(Descriptor, name.ToCString(), (int)mode, 0), name);
+
+    public void CreateDevice(RawName name, bool isBlock, ulong device) =>
+        Check(mknodat(Descriptor, name.ToCString(), isBlock ? 0x6000 : 0x2000, device), name);
+
+    /// <summary>Returns false if the file system or this kind of file cannot have the extended attribute.</summary>
+    public bool TrySetAttribute(RawName name, RawName key, ReadOnlySpan<byte> value)
+    {
+        const int NotPermitted = 1, NotSupported = 95;
+        var result = lsetxattr(new RawName($"{ProcPath}/{name.Bytes}").ToCString(), key.ToCString(), value, value.Length, 0);
+        return Marshal.GetLastPInvokeError() != NotPermitted && Check(result, name, NotSupported);
+    }
 
     public List<RawName> List()
     {
-        var path = RawName.Of(FileNative.PathOf(_handle));
+        var path = RawName.Of(ProcPath);
         nint stream;
         fixed (byte* text = path.ToCString()) stream = Native.opendir(text);
         Check(stream == 0 ? -1 : 0, path);
@@ -140,7 +161,7 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
     public void Dispose() => _handle.Dispose();
 
     private int OpenAt(RawName name, int flags) =>
-        openat(Descriptor, name.ToCString(), flags | FileNative.NoFollow | FileNative.CloseOnExec, OwnerReadWrite);
+        openat(Descriptor, name.ToCString(), flags | Native.NoFollow | Native.CloseOnExec, OwnerReadWrite);
 
     private static SafeFileHandle Own(int descriptor, RawName name)
     {
@@ -185,7 +206,13 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
     [LibraryImport("libc")]
     private static partial nint readlinkat(int directory, ReadOnlySpan<byte> name, Span<byte> target, nint size);
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int mknodat(int directory, ReadOnlySpan<byte> name, int mode, ulong device);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int lsetxattr(ReadOnlySpan<byte> path, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, nint size, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int fchmodat(int directory, ReadOnlySpan<byte> name, int mode, int flags);
 
     [LibraryImport("libc", SetLastError = true)]

@@ -1,6 +1,4 @@
-using MesosOrleans.AgentHost.Sandboxes;
-
-namespace MesosOrleans.AgentHost.Fetcher.Archives;
+namespace MesosOrleans.FileTrees;
 
 /// <summary>One header block of the v7, ustar, pax or GNU format.</summary>
 internal sealed class TarHeader(byte[] block)
@@ -21,6 +19,15 @@ internal sealed class TarHeader(byte[] block)
     public RawName LinkTarget => Text(Block[157..257]);
 
     public UnixFileMode Mode => (UnixFileMode)Number(Block[100..108]);
+
+    public long Uid => Number(Block[108..116]);
+
+    public long Gid => Number(Block[116..124]);
+
+    /// <summary>The device's major and minor number as Linux's <c>dev_t</c>.</summary>
+    public ulong Device => (ulong)((Number(Block[329..337]) << 8) | (Minor & 0xFF) | ((Minor & ~0xFF) << 12));
+
+    private long Minor => Number(Block[337..345]);
 
     public long Size => Number(Block[124..136]);
 
@@ -57,7 +64,7 @@ internal sealed class TarHeader(byte[] block)
     /// <summary>Reads an octal number, or GNU's base 256 for large and negative values.</summary>
     public static long Number(ReadOnlySpan<byte> bytes)
     {
-        if (bytes[0] is not (0x80 or 0xFF)) return Octal(bytes) ?? throw new FetchException("a header in it has a malformed number");
+        if (bytes[0] is not (0x80 or 0xFF)) return Octal(bytes) ?? throw new IOException("a header in it has a malformed number");
         var value = bytes[0] == 0xFF ? -1L : 0;
         foreach (var digit in bytes[1..]) value = checked((value * 256) + digit);
         return value;

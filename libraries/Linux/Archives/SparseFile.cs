@@ -1,4 +1,4 @@
-namespace MesosOrleans.AgentHost.Fetcher.Archives;
+namespace MesosOrleans.FileTrees;
 
 /// <summary>Unpacks a file with holes, in any of GNU tar's four formats. Each has a map: the offset and length of every region.</summary>
 internal static class SparseFile
@@ -9,7 +9,7 @@ internal static class SparseFile
     private const int FieldLength = 12;
 
     /// <summary>Copies the entry's <paramref name="stored"/> bytes. Returns false, and reads nothing, if it is not sparse.</summary>
-    public static bool TryCopy(TarHeader header, PaxRecords pax, long stored, UnpackedStream archive, Stream file)
+    public static bool TryCopy(TarHeader header, PaxRecords pax, long stored, Stream archive, Stream file)
     {
         var size = header.Type == 'S'
             ? TarHeader.Number(header.Block[483..495])
@@ -38,7 +38,7 @@ internal static class SparseFile
     }
 
     /// <summary>The map starts in the header. A flag after its fields says that it continues in another block.</summary>
-    private static List<long> ReadGnuMap(TarHeader header, UnpackedStream archive)
+    private static List<long> ReadGnuMap(TarHeader header, Stream archive)
     {
         var map = new List<long>();
         var block = new byte[TarHeader.BlockSize];
@@ -53,7 +53,7 @@ internal static class SparseFile
     }
 
     /// <summary>The data starts with the count of regions and the map, as decimal lines that are padded to a block.</summary>
-    private static List<long> ReadTextMap(UnpackedStream archive, ref long stored)
+    private static List<long> ReadTextMap(Stream archive, ref long stored)
     {
         var numbers = new List<long>();
         var block = new byte[TarHeader.BlockSize];
@@ -79,5 +79,5 @@ internal static class SparseFile
         throw Malformed();
     }
 
-    private static FetchException Malformed() => new("the map of a sparse file in it is malformed or too large");
+    private static IOException Malformed() => new("the map of a sparse file in it is malformed or too large");
 }

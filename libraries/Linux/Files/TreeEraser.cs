@@ -1,9 +1,7 @@
-using MesosOrleans.AgentHost.Sandboxes;
+namespace MesosOrleans.FileTrees;
 
-namespace MesosOrleans.AgentHost.Volumes;
-
-/// <summary>Deletes the content of a destroyed volume. It never follows a symbolic link and never enters a mount.</summary>
-internal static class VolumeEraser
+/// <summary>Deletes the content of a directory. It never follows a symbolic link and never enters a mount.</summary>
+internal static class TreeEraser
 {
     /// <summary>Deeper directories move to the top first, so that no tree can exhaust the stack or the file descriptors.</summary>
     private const int MaxDepth = 64;
@@ -13,11 +11,29 @@ internal static class VolumeEraser
     {
         Unlock(directory);
         using var top = DirectoryHandle.Open(directory);
+        Empty(top);
+        top.Flush();
+    }
+
+    public static void Empty(DirectoryHandle top)
+    {
         while (Empty(top, top, 0))
         {
         }
+    }
 
-        top.Flush();
+    /// <summary>Deletes a tree, also if it has names that System.IO cannot address because they are not UTF-8.</summary>
+    public static void Delete(string directory)
+    {
+        try
+        {
+            Directory.Delete(directory, recursive: true);
+        }
+        catch (IOException) when (Directory.Exists(directory))
+        {
+            Empty(directory);
+            Directory.Delete(directory);
+        }
     }
 
     /// <summary>Returns false if the directory was empty already.</summary>

@@ -1,0 +1,32 @@
+namespace MesosOrleans.AgentHost.Sandboxes;
+
+/// <summary>Opens the directories above sandboxes and volumes that an agent of version 0.1.0 made under a strict umask.</summary>
+internal static partial class UmaskRepair
+{
+    // slaves/ID/frameworks/ID/executors/ID/runs and volumes/roles/ROLE. What lies below them belongs to tasks.
+    private static readonly (string Name, int Depth)[] Trees = [("slaves", 6), ("volumes", 2)];
+
+    public static void Run(string workDirectory, ILogger log)
+    {
+        var work = new DirectoryInfo(workDirectory);
+        foreach (var (name, depth) in Trees)
+        {
+            if (new DirectoryInfo(Path.Combine(workDirectory, name)) is not { Exists: true } top || IsOpen(top)) continue;
+            Open(top, depth);
+            if (!IsOpen(work)) LogClosed(log, workDirectory);
+        }
+    }
+
+    private static bool IsOpen(DirectoryInfo directory) => directory.UnixFileMode.HasFlag(UnixFileMode.OtherExecute);
+
+    // The top comes last, so the next start finishes an interrupted repair.
+    private static void Open(DirectoryInfo directory, int depth)
+    {
+        var children = depth == 0 ? [] : directory.GetDirectories();
+        foreach (var child in children.Where(one => one is { LinkTarget: null, Name: not "lost+found" })) Open(child, depth - 1);
+        directory.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    }
+
+    [LoggerMessage(111, LogLevel.Warning, "Tasks of other users cannot pass {Directory} to reach their files; run 'chmod go+x' on it")]
+    private static partial void LogClosed(ILogger log, string directory);
+}
