@@ -72,6 +72,7 @@ internal static class JobCommands
         var answer = definition is JsonObject ? await session.Send(HttpMethod.Put, "jobs", definition, locate)
             : throw new CliException($"{session.Values.Positional[0]} holds a list: put each job in its own file", ExitCodes.BadUsage);
         var job = answer.Read<JobAnswer>();
+        foreach (var line in JobText.Preview(job)) ServiceSession.Report(line);
         if (session.Values.Get(Now) ?? job.Cron is null)
         {
             await Start(session, $"jobs/{job.Id}");

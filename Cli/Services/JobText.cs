@@ -64,6 +64,14 @@ internal static class JobText
 
     public static bool WaitsForOffer(RunAnswer run) => run.State == "waiting" && run.RetryAt is null;
 
+    public static IEnumerable<string> Preview(JobAnswer job)
+    {
+        if (job.Preview is not { } preview) yield break;
+        if (preview.HasSeconds) yield return "the schedule has six fields, so the first is the second; if the last is a year, remove it";
+        yield return $"{job.Id} runs {preview.Words} ({job.TimeZone})";
+        yield return $"{(job.Enabled ? "next" : "next, once resumed")}: {string.Join(", ", preview.Next.Select(time => Time(time)))}";
+    }
+
     private static string? Schedule(JobAnswer job) => job.Cron is { } cron ? $"{cron} ({job.TimeZone})" : null;
 
     private static string? Next(JobAnswer job) =>

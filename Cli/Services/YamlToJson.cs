@@ -18,6 +18,10 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone",
     ];
 
+    /// <summary>Collections that mean the same empty as absent. A template leaves them so when it has no items.</summary>
+    private static readonly HashSet<string> MayBeBlank =
+        ["env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters"];
+
     private readonly List<ParsingEvent> _events = [];
 
     /// <summary>From the index of each alias in <see cref="_events"/> to the index of the value that it repeats.</summary>
@@ -153,6 +157,11 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         while (_events[at++] is not MappingEnd and var next)
         {
             var key = next as Scalar ?? throw file.Error(next.Start.Line, "expected a field name: quote a value that starts with '{'");
+            if (_events[at] is Scalar { Value: "", Style: ScalarStyle.Plain, Tag.IsEmpty: true } && !MayBeBlank.Contains(key.Value))
+            {
+                throw file.Error(key.Start.Line, $"'{key.Value}' has no value: give one, write \"\" for empty text, or remove the line");
+            }
+
             var value = Value(ref at, TextFields.Contains(Counted(key).Value) || isText, depth + 1);
             if (key is not { Value: "<<", Style: ScalarStyle.Plain })
             {

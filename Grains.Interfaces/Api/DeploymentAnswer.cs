@@ -14,7 +14,9 @@ internal sealed record StepAnswer(ActionAnswer[] Actions);
 
 internal sealed record ActionAnswer(string Action, string App, ReadinessAnswer[]? ReadinessCheckResults = null);
 
-internal sealed record ReadinessAnswer(string Name, string TaskId, bool Ready);
+internal sealed record ReadinessAnswer(string Name, string TaskId, bool Ready, ResponseAnswer? LastResponse = null);
+
+internal sealed record ResponseAnswer(int Status, string ContentType, string Body);
 
 internal sealed record ProgressAnswer(string Id, int Wanted, int Started, int Healthy, int Old, int Waiting, FailureAnswer? LastFailure);
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Api;
 
@@ -18,7 +19,10 @@ internal sealed record TaskAnswer(
     string AppId, string SlaveId, string Host, ImmutableArray<int> Ports, AddressAnswer[] IpAddresses, DateTimeOffset Version, string Id,
     string State, string Role, int[] ServicePorts, DateTimeOffset StagedAt, DateTimeOffset? StartedAt, HealthAnswer[]? HealthCheckResults,
     VolumeAnswer[] LocalVolumes,
-    bool? Healthy = null, bool? Ready = null, bool? Outdated = null, bool? Stopping = null, string? Message = null, int? Index = null);
+    bool? Healthy = null, bool? Ready = null, bool? Outdated = null, bool? Stopping = null, string? Message = null, int? Index = null,
+    CheckAnswer? CheckResult = null);
+
+internal sealed record CheckAnswer(HttpCheckStatus? Http, TcpCheckStatus? Tcp, CommandCheckStatus? Command);
 
 internal sealed record AddressAnswer(string IpAddress, string Protocol);
 

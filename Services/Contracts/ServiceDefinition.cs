@@ -76,7 +76,14 @@ internal sealed record ServiceDefinition
     /// <summary>The backup lacked this definition, so it was rebuilt from a running task. It has no command and launches nothing.</summary>
     [Id(19)]
     public bool IsRecovered { get; init; }
+
+    [Id(20)]
+    public ServiceCheck? Check { get; init; }
 }
+
+/// <summary>A check whose result is reported and never judged. With an index, each copy's own port replaces the check's.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.ServiceCheck")]
+internal sealed record ServiceCheck([property: Id(0)] CheckInfo Info, [property: Id(1)] int? PortIndex);
 
 [GenerateSerializer, Immutable, Alias("mesos.UpdatePolicy")]
 internal sealed record UpdatePolicy
@@ -159,6 +166,14 @@ internal sealed record ServiceHealthCheck
 
     [Id(11)]
     public NetworkProtocol? IpProtocol { get; init; }
+
+    /// <summary>The check asks where clients go. One that an earlier release stored asks the copy's loopback.</summary>
+    [Id(12)]
+    public bool IsFromOutside { get; init; }
+
+    /// <summary>This is only answered back, because every check passes over interim responses.</summary>
+    [Id(13)]
+    public bool IgnoreHttp1xx { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ReadinessCheck")]
@@ -184,7 +199,13 @@ internal sealed record ReadinessCheck
 
     [Id(6)]
     public ImmutableArray<int> Statuses { get => field.IsDefault ? [] : field; init; } = [200];
+
+    [Id(7)]
+    public bool PreserveLastResponse { get; init; }
 }
+
+[GenerateSerializer, Immutable, Alias("mesos.ReadinessResponse")]
+internal sealed record ReadinessResponse([property: Id(0)] int Status, [property: Id(1)] string ContentType, [property: Id(2)] string Body);
 
 [GenerateSerializer, Immutable, Alias("mesos.PersistentVolume")]
 internal sealed record PersistentVolume

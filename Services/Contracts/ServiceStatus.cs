@@ -156,6 +156,12 @@ internal sealed record ServiceTask
     [Id(19)]
     public int? Index { get; init; }
 
+    [Id(20)]
+    public CheckStatusInfo? CheckResult { get; init; }
+
+    [Id(21)]
+    public ReadinessResponse? LastResponse { get; init; }
+
     public string Id => $"{InstanceId}._app.{Incarnation}";
 }
 

@@ -2,17 +2,27 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
+using System.Text;
 
 namespace MesosOrleans.Services;
 
 /// <summary>A check over the network. Without statuses, an HTTP check passes with 200 to 399.</summary>
 internal sealed record Probe(
     string TaskId, int Check, ProbeProtocol Protocol, string Host, int Port, string Path, double TimeoutSeconds,
-    ImmutableArray<int> Statuses, string Principal);
+    ImmutableArray<int> Statuses, string Principal)
+{
+    public bool KeepsResponse { get; init; }
+
+    /// <summary>The prober sets this if <see cref="KeepsResponse"/> asks for it.</summary>
+    public ReadinessResponse? Response { get; set; }
+}
 
 internal sealed class Prober(TimeProvider time)
 {
     private const double TimeoutMaxSeconds = 3600;
+
+    /// <summary>A kept response goes into its copy's record.</summary>
+    private const int MaxBodyBytes = 512, MaxTypeLength = 100;
 
     /// <summary>Checks that hang must use up neither the silo's sockets nor another team's turn.</summary>
     private const int SlotsPerPrincipal = 256;
@@ -65,6 +75,15 @@ internal sealed class Prober(TimeProvider time)
             using var request = new HttpRequestMessage(HttpMethod.Get, origin.AbsoluteUri + probe.Path[1..]);
             using var response = await Http.SendAsync(request, limit.Token);
             var status = (int)response.StatusCode;
+            if (probe.KeepsResponse)
+            {
+                var body = new byte[MaxBodyBytes];
+                await using var stream = await response.Content.ReadAsStreamAsync(limit.Token);
+                var length = await stream.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, limit.Token);
+                var type = string.Concat($"{response.Content.Headers.ContentType}".Take(MaxTypeLength));
+                probe.Response = new(status, type, Encoding.UTF8.GetString(body, 0, length));
+            }
+
             return (probe.Statuses.IsEmpty ? status is >= 200 and < 400 : probe.Statuses.Contains(status)) ? null : $"HTTP status {status}";
         }
         catch (Exception e)

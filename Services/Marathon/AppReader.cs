@@ -39,6 +39,7 @@ internal static class AppReader
             EveryAgent = app.Bool("everyAgent") ?? false,
             HealthChecks = CheckReader.ReadHealth(app, task),
             ReadinessCheck = CheckReader.ReadReadiness(app, task),
+            Check = CheckReader.ReadGeneral(app, task),
             Volumes = volumes,
             Dependencies = ServiceIds.ReadDependencies(app, id),
             Update = ReadUpdatePolicy(app, isResident: !volumes.IsEmpty),

@@ -23,6 +23,7 @@ internal static class AppWriter
             ("requirePorts", app.Verbatim == AppReader.RequiresPorts ? true : null),
             ("healthChecks", app.HealthChecks.ToJson(Write)),
             ("readinessChecks", app.ReadinessCheck is { } check ? new JsonArray(Write(check)) : []),
+            ("check", app.Check is { } general ? Write(general.Info, general.PortIndex) : null),
             ("dependencies", app.Dependencies.ToJson(id => id)),
             ("upgradeStrategy", Fields(
                 ("minimumHealthCapacity", update.MinimumHealthCapacity), ("maximumOverCapacity", update.MaximumOverCapacity))),
@@ -46,11 +47,22 @@ internal static class AppWriter
         ("gracePeriodSeconds", check.GracePeriodSeconds), ("intervalSeconds", check.IntervalSeconds),
         ("timeoutSeconds", check.TimeoutSeconds), ("delaySeconds", check.DelaySeconds),
         ("maxConsecutiveFailures", check.MaxConsecutiveFailures),
-        ("ignoreHttp1xx", check.OnAgent || check.Command is not null ? null : false),
+        ("ignoreHttp1xx", check.OnAgent || check.Command is not null ? null : check.IgnoreHttp1xx),
         ("ipProtocol", check.Command is not null ? null : check.IpProtocol == NetworkProtocol.Version6 ? "IPv6" : "IPv4"));
+
+    private static JsonObject Write(CheckInfo check, int? index)
+    {
+        var port = index is null ? Fields(("port", check.Http?.Port ?? check.Tcp?.Port)) : Fields(("portIndex", index));
+        var command = check.Command?.Command is not { } given ? null
+            : given.Shell ? Fields(("shell", given.Value)) : Fields(("argv", given.Arguments.ToJson(word => word)));
+        return Fields(
+            ("http", check.Http is { } http ? port.With(("path", http.Path), ("scheme", http.Scheme is null ? "HTTP" : "HTTPS")) : null),
+            ("tcp", check.Tcp is null ? null : port), ("exec", command is null ? null : Fields(("command", command))),
+            ("intervalSeconds", check.IntervalSeconds), ("timeoutSeconds", check.TimeoutSeconds), ("delaySeconds", check.DelaySeconds));
+    }
 
     private static JsonObject Write(ReadinessCheck check) => Fields(
         ("name", check.Name), ("protocol", check.Https ? "HTTPS" : "HTTP"), ("path", check.Path), ("portName", check.PortName),
         ("intervalSeconds", check.IntervalSeconds), ("timeoutSeconds", check.TimeoutSeconds),
-        ("httpStatusCodesForReady", check.Statuses.ToJson(status => status)), ("preserveLastResponse", false));
+        ("httpStatusCodesForReady", check.Statuses.ToJson(status => status)), ("preserveLastResponse", check.PreserveLastResponse));
 }

@@ -13,7 +13,6 @@ internal static class CheckReader
 
     public static ImmutableArray<ServiceHealthCheck> ReadHealth(JsonFields app, TaskTemplate task)
     {
-        app.Unsupported("check", "use healthChecks with maxConsecutiveFailures 0, which report and never kill");
         var checks = app.Objects("healthChecks").Select(check => ReadHealthCheck(check, task)).ToImmutableArray();
         var onAgent = checks.Count(check => check.OnAgent || check.Protocol == ProbeProtocol.Command);
         app.Check(onAgent <= 1, "healthChecks", "may have only one check of COMMAND, MESOS_HTTP, MESOS_HTTPS and MESOS_TCP");
@@ -27,9 +26,46 @@ internal static class CheckReader
         return checks.FirstOrDefault();
     }
 
+    /// <summary>Reads the field <c>check</c>, whose result is only reported.</summary>
+    public static ServiceCheck? ReadGeneral(JsonFields app, TaskTemplate task)
+    {
+        if (app.Node("check")?.ToJsonString() is null or "false" or "\"\"" or "[]" or "{}") return null;
+        var check = app.Object("check");
+        var (isHttp, isTcp, isExec) = (check.Has("http"), check.Has("tcp"), check.Has("exec"));
+        app.Check(new[] { isHttp, isTcp, isExec }.Count(has => has) == 1, "check", "needs exactly one of http, tcp and exec");
+        var target = check.Object(isHttp ? "http" : "tcp");
+        var port = (uint)(target.Integer("port", 1, PortReader.MaxPort) ?? 0);
+        var scheme = isHttp && target.Choice("scheme", "HTTP", "HTTPS") == "HTTPS" ? "https" : null;
+        var info = new CheckInfo
+        {
+            Type = isHttp ? HealthCheckType.Http : isTcp ? HealthCheckType.Tcp : HealthCheckType.Command,
+            Http = isHttp ? new() { Port = port, Path = ReadPath(target), Scheme = scheme } : null,
+            Tcp = isTcp ? new() { Port = port } : null,
+            Command = isExec ? new(ReadCommand(check.Object("exec"))) : null,
+            IntervalSeconds = check.Integer("intervalSeconds", 1, MaxWaitSeconds) ?? 60,
+            TimeoutSeconds = check.Integer("timeoutSeconds", 0, MaxWaitSeconds) ?? 20,
+            DelaySeconds = check.Integer("delaySeconds", 0, MaxWaitSeconds) ?? 15,
+        };
+        return new(info, isHttp || isTcp ? PortIndex(target, task) : null);
+    }
+
+    private static CommandInfo ReadCommand(JsonFields exec)
+    {
+        var (shell, argv) = (exec.Object("command").NonEmptyText("shell"), exec.Object("command").Texts("argv"));
+        exec.Check(shell is null != argv.IsEmpty, "command", "needs either shell or argv");
+        return new() { Value = shell ?? argv.FirstOrDefault(""), Shell = shell is not null, Arguments = argv };
+    }
+
+    // As in Marathon, a port number overrides the index.
+    private static int? PortIndex(JsonFields check, TaskTemplate task)
+    {
+        var index = check.Integer("portIndex") ?? 0;
+        check.Check(check.Has("port") || index < task.Ports.Length, "portIndex", $"is {index}, but the app has {task.Ports.Length} ports");
+        return check.Has("port") ? null : index;
+    }
+
     private static ServiceHealthCheck ReadHealthCheck(JsonFields check, TaskTemplate task)
     {
-        check.Unsupported("ignoreHttp1xx", "a check waits for the final response");
         var name = check.Choice("protocol", "HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_HTTP", "MESOS_HTTPS", "MESOS_TCP") ?? "HTTP";
         var onAgent = name.StartsWith(AgentPrefix, StringComparison.Ordinal);
         var protocol = Enum.Parse<ProbeProtocol>(onAgent ? name[AgentPrefix.Length..] : name, ignoreCase: true);
@@ -37,9 +73,7 @@ internal static class CheckReader
         if (protocol != ProbeProtocol.Command)
         {
             check.Check(!check.Has("command"), "command", "needs the protocol COMMAND");
-            check.Check(port is null || index is null, "port", "must not be given together with portIndex");
-            index ??= port is null ? 0 : null;
-            check.Check(index is null || index < task.Ports.Length, "portIndex", $"is {index}, but the app has {task.Ports.Length} ports");
+            index = PortIndex(check, task);
         }
 
         var defaults = new ServiceHealthCheck();
@@ -47,6 +81,8 @@ internal static class CheckReader
         {
             Protocol = protocol,
             OnAgent = onAgent,
+            IsFromOutside = !onAgent && protocol != ProbeProtocol.Command,
+            IgnoreHttp1xx = check.Bool("ignoreHttp1xx") is true && !onAgent && protocol != ProbeProtocol.Command,
             Path = ReadPath(check),
             Port = port,
             PortIndex = index,
@@ -62,7 +98,6 @@ internal static class CheckReader
 
     private static ReadinessCheck ReadReadinessCheck(JsonFields check, TaskTemplate task)
     {
-        check.Unsupported("preserveLastResponse", "responses are not kept");
         var defaults = new ReadinessCheck();
         var port = check.Text("portName") ?? defaults.PortName;
         check.Check(task.Ports.Any(one => one.Name == port), "portName", $"is '{port}', but no port has that name");
@@ -77,6 +112,7 @@ internal static class CheckReader
             IntervalSeconds = check.Integer("intervalSeconds", 1, MaxWaitSeconds) ?? defaults.IntervalSeconds,
             TimeoutSeconds = check.Integer("timeoutSeconds", 1, MaxWaitSeconds) ?? defaults.TimeoutSeconds,
             Statuses = statuses,
+            PreserveLastResponse = check.Bool("preserveLastResponse") ?? false,
         };
     }
 

@@ -64,7 +64,7 @@ internal static class ContainerReader
         var oldMode = docker.Choice("network", "HOST", "BRIDGE", "USER") is { } text ? Enum.Parse<DockerNetwork>(text, ignoreCase: true)
             : app.Has("ipAddress") ? DockerNetwork.User
             : (DockerNetwork?)null;
-        app.Check(!app.Has("ipAddress") || oldMode == DockerNetwork.User, "ipAddress", "needs the Docker network USER");
+        oldName = oldMode == DockerNetwork.User ? oldName : null;
 
         var networks = app.Objects("networks").Select(ReadOneNetwork).ToList();
         if (networks is not [var network, ..])

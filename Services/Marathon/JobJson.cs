@@ -22,10 +22,11 @@ internal static class JobJson
         if (ServiceIds.Validate(id) is { } error) fields.Error("id", error);
 
         var job = new JobDefinition { Id = id, Task = TaskReader.Read(fields) };
+        var (cron, zone) = ReadSchedule(fields);
         job = job with
         {
-            Cron = fields.Text("cron"),
-            TimeZone = fields.Text("timeZone") ?? job.TimeZone,
+            Cron = cron,
+            TimeZone = zone ?? job.TimeZone,
             Enabled = fields.Bool("enabled") ?? job.Enabled,
             Overlap = Choice(fields, "overlap", job.Overlap),
             Missed = Choice(fields, "missed", job.Missed),
@@ -41,13 +42,13 @@ internal static class JobJson
         fields.Unsupported("schedules", "use cron and timeZone");
         fields.AllowReadOnly(
             "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt",
-            "failure");
+            "failure", "preview");
         fields.RefuseUnknown();
         errors.ThrowIfAny();
         return job;
     }
 
-    public static JsonObject Write(Job job, int history = MaxHistory)
+    public static JsonObject Write(Job job, int history = MaxHistory, SchedulePreview? preview = null)
     {
         var definition = job.Definition;
         var json = TaskWriter.Write(definition.Task);
@@ -57,12 +58,32 @@ internal static class JobJson
             definition.StartingDeadlineSeconds, definition.TimeLimitSeconds, definition.Retries, definition.RetryDelaySeconds,
             definition.HistoryLimit, definition.Version, job.NextRunAt, job.Deleting, job.Failure, job.SuccessCount, job.LastSuccessAt,
             job.FailureCount, job.LastFailureAt, [.. job.Active.Select(run => Write(job, run))],
-            [.. job.History.Take(history).Select(run => Write(job, run))]));
+            [.. job.History.Take(history).Select(run => Write(job, run))], preview));
     }
 
     public static RunAnswer Write(Job job, JobRun run) => new(
         run.Id, job.Definition.Id, Lower(run.State), run.Manual, run.Attempts, run.PlannedAt, run.LaunchedAt, run.EndedAt, run.RetryAt,
         run.TaskId, run.AgentId, run.Host, run.Message, run.OutcomeUnknown);
+
+    /// <summary>Null for a job without a schedule.</summary>
+    public static SchedulePreview? Preview(JobDefinition job, DateTimeOffset now)
+    {
+        if (job.Cron is not { } cron) return null;
+        var (schedule, times) = (new CronSchedule(cron, CronSchedule.FindZone(job.TimeZone)!), new List<DateTimeOffset>());
+        while (times.Count < 3 && schedule.Next(times.LastOrDefault(now)) is { } next) times.Add(next);
+        return new(CronWords.Of(cron), [.. times], cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length == 6);
+    }
+
+    private static (string? Cron, string? Zone) ReadSchedule(JsonFields fields)
+    {
+        var (cron, zone) = (fields.Text("cron"), fields.Text("timeZone"));
+        if (cron?.Split((char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries) is not [var first, var rest]
+            || first.Split('=') is not ["CRON_TZ" or "TZ", var named])
+            return (cron, zone);
+
+        fields.Check((zone ?? named) == named, "timeZone", $"is '{zone}', but cron names '{named}': give one");
+        return (rest, named);
+    }
 
     private static T Choice<T>(JsonFields fields, string name, T otherwise)
         where T : struct, Enum => fields.Choice(name, [.. Enum.GetValues<T>().Select(value => Lower(value))]) is { } word

@@ -120,8 +120,10 @@ internal sealed class JsonFields
 
     private double? AsNumber(JsonNode? node, string name, double min, double max)
     {
-        if (node?.GetValueKind() is not JsonValueKind.Number) return Fail<double?>(name, "must be a number, without quotes or unit");
-        var number = double.Parse(node.ToJsonString(), CultureInfo.InvariantCulture);
+        // Templates often put numbers in quotes.
+        if (node is not JsonValue || !double.TryParse(node.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            || double.IsNaN(number))
+            return Fail<double?>(name, "must be a number, without a unit");
         return number < min ? Fail<double?>(name, $"is {node}, but must be at least {min}")
             : number > max ? Fail<double?>(name, $"is {node}, but must be at most {max}")
             : number;

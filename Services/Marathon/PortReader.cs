@@ -11,20 +11,23 @@ internal static class PortReader
     public static ImmutableArray<ServicePort> Read(JsonFields app, DockerNetwork network, bool hasDefault)
     {
         var (container, docker) = (app.Object("container"), app.Object("container").Object("docker"));
-        var (current, old) = (ReadMappings(container, network), ReadMappings(docker, network));
+        var (current, old) = (ReadMappings(app, container), ReadMappings(app, docker));
         docker.Check(current.IsEmpty || old.IsEmpty, "portMappings", "must not be given together with container.portMappings");
         var (owner, mappings) = old.IsEmpty ? (container, current) : (docker, old);
         var field = app.Has("portDefinitions") ? "portDefinitions" : "ports";
         var definitions = ReadDefinitions(app);
         if (network != DockerNetwork.Host)
         {
-            // Marathon before 1.5 repeats the service ports of mappings as definitions.
-            var repeats = definitions.Index().All(d => d.Item.Port == 0 || d.Item.Port == mappings.ElementAtOrDefault(d.Index)?.Port);
-            app.Check(repeats, field, "is only for the host's network: use container.portMappings");
-            return Validate(owner, "portMappings", mappings);
+            // As in Marathon, definitions only say how many mappings there are at least. Its releases before 1.5 wrote both.
+            var random = new ServicePort { HostPort = 0, ContainerPort = 0 };
+            var isBridge = network == DockerNetwork.Bridge;
+            if (isBridge && hasDefault && !container.Has("portMappings") && !docker.Has("portMappings"))
+                mappings = [random with { Name = "default" }];
+            var added = definitions.Skip(mappings.Length).Select(_ => random with { HostPort = isBridge ? 0 : null });
+            return Validate(owner, "portMappings", [.. mappings, .. added]);
         }
 
-        owner.Check(mappings.IsEmpty, "portMappings", "needs the network mode container/bridge or container; or use portDefinitions");
+        // Marathon drops the mappings of an app on the host's network.
         return hasDefault && !app.Has(field) ? [new ServicePort { Name = "default" }] : Validate(app, field, definitions);
     }
 
@@ -38,15 +41,17 @@ internal static class PortReader
         return [.. ports.Select(port => port with { HostPort = required ? port.Port : 0 })];
     }
 
-    private static ImmutableArray<ServicePort> ReadMappings(JsonFields owner, DockerNetwork network) =>
-        [.. owner.Objects("portMappings").Select(mapping => ReadMapping(mapping, network))];
-
-    private static ServicePort ReadMapping(JsonFields mapping, DockerNetwork network)
+    private static ImmutableArray<ServicePort> ReadMappings(JsonFields app, JsonFields owner)
     {
-        mapping.Unsupported("networkNames", "a container joins one network");
+        var (network, name) = ContainerReader.ReadNetwork(app);
+        return [.. owner.Objects("portMappings").Select(mapping => ReadMapping(mapping, network, name))];
+    }
+
+    private static ServicePort ReadMapping(JsonFields mapping, DockerNetwork network, string? networkName)
+    {
+        mapping.Check(mapping.Texts("networkNames").All(name => name == networkName), "networkNames", "may name only the app's network");
         var host = mapping.Integer("hostPort", 0, MaxPort) ?? (network == DockerNetwork.User ? null : 0);
         var inside = mapping.Integer("containerPort", 0, MaxPort) ?? 0;
-        mapping.Check(host is not null || inside > 0, "containerPort", "must not be 0 without a hostPort");
         return ReadPort(mapping, "servicePort") with { HostPort = host, ContainerPort = inside };
     }
 
@@ -66,12 +71,13 @@ internal static class PortReader
 
     private static ImmutableArray<ServicePort> Validate(JsonFields owner, string field, ImmutableArray<ServicePort> ports)
     {
-        var (names, services, hosts) = (new HashSet<string>(), new HashSet<int>(), new HashSet<int?>());
+        var (names, services, hosts) = (new HashSet<string>(), new HashSet<(int, string)>(), new HashSet<(int?, string)>());
         foreach (var (index, port) in ports.Index())
         {
             owner.Check(port.Name is null || names.Add(port.Name), $"{field}({index})/name", "is used by another port");
-            var isUnique = (port.Port == 0 || services.Add(port.Port)) && (port.HostPort is not > 0 || hosts.Add(port.HostPort));
-            owner.Check(isUnique, $"{field}({index})", "repeats a port number; for both protocols, give one port with 'udp,tcp'");
+            var isUnique = port.Protocol.Split(',').All(protocol => (port.Port == 0 || services.Add((port.Port, protocol)))
+                && (port.HostPort is not > 0 || hosts.Add((port.HostPort, protocol))));
+            owner.Check(isUnique, $"{field}({index})", "repeats a port number with the same protocol");
         }
 
         return ports;

@@ -54,6 +54,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
                 StartedAt = task.StartedAt ?? (status.State == TaskState.Running ? table.Now : null),
                 IpAddresses = addresses.IsEmpty || addresses.SequenceEqual(task.IpAddresses) ? task.IpAddresses : addresses,
                 Message = status.IsReconciliation ? task.Message : status.Message,
+                CheckResult = status.CheckStatus ?? task.CheckResult,
             },
             IsStopping = record.IsStopping || status.State == TaskState.Killing,
             HasReachedAgent = record.HasReachedAgent || status.State is TaskState.Starting or TaskState.Running,

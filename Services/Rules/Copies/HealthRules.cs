@@ -28,6 +28,8 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
             TimeoutSeconds = check.TimeoutSeconds,
             GracePeriodSeconds = check.GracePeriodSeconds,
             Failures = check.MaxConsecutiveFailures > 0 ? (uint)check.MaxConsecutiveFailures : int.MaxValue,
+            IsFromOutside = check is { IsFromOutside: true, IpProtocol: null },
+            HostPort = check.IsFromOutside ? HostPortOf(service, task, check) : null,
         };
         var scheme = check.Protocol == ProbeProtocol.Https ? "https" : "http";
         return check.Protocol switch
@@ -40,6 +42,13 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
                 Http = new() { Port = port, Path = Rooted(check.Path), Scheme = scheme, Protocol = check.IpProtocol },
             },
         };
+    }
+
+    public static CheckInfo? GeneralCheck(ServiceDefinition service, ServiceTask task)
+    {
+        if (service.Check is not (var check, { } index)) return service.Check?.Info;
+        var port = (uint)(PortAt(service, task, index)?.Inside ?? 0);
+        return check.Http is { } http ? check with { Http = http with { Port = port } } : check with { Tcp = new() { Port = port } };
     }
 
     public void Update(CopyState copy, TaskStatus status)
@@ -79,7 +88,11 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         {
             var (host, port) = Address(copy, service.Task.Ports.Select(one => one.Name).ToList().IndexOf(ready.PortName), null);
             var protocol = ready.Https ? ProbeProtocol.Https : ProbeProtocol.Http;
-            Probes.Add(new(copy.Task.Id, Readiness, protocol, host, port, Rooted(ready.Path), ready.TimeoutSeconds, ready.Statuses, owner));
+            Probes.Add(new(copy.Task.Id, Readiness, protocol, host, port, Rooted(ready.Path), ready.TimeoutSeconds, ready.Statuses, owner)
+            {
+                // Any other port of the agent may be another team's.
+                KeepsResponse = ready.PreserveLastResponse && copy.Task.Ports.Contains(port),
+            });
         }
     }
 
@@ -94,6 +107,11 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         var check = probe.Check == Readiness ? null : copy.Definition.HealthChecks[probe.Check];
         var interval = Math.Max(MinIntervalSeconds, check?.IntervalSeconds ?? copy.Definition.ReadinessCheck!.IntervalSeconds);
         table.Wake(copy.Service, copy.ProbeAt[probe.Check] = table.Now + Seconds.Of(interval));
+        if (probe.Response is { } response && response != copy.Task.LastResponse)
+        {
+            table.Put(copy, copy.Record with { Task = copy.Task with { LastResponse = response } });
+        }
+
         if (check is not null)
         {
             Judge(copy, probe.Check, check, problem);
@@ -165,6 +183,13 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         var (agent, port) = (copy.Record.AgentIp ?? copy.Task.Host, PortAt(copy.Definition, copy.Task, index));
         return (port?.Host is null ? copy.Task.IpAddresses.FirstOrDefault(agent) : agent, number ?? port?.Outside ?? 0);
     }
+
+    /// <summary>A port number may name either side of a mapping. Null means that the agent does not publish the port.</summary>
+    private static int? HostPortOf(ServiceDefinition service, ServiceTask task, ServiceHealthCheck check) =>
+        check.Port is not { } number ? PortAt(service, task, check.PortIndex ?? 0)?.Host
+        : service.Task.Container?.Docker?.Network is not (DockerNetwork.Bridge or DockerNetwork.User) || task.Ports.Contains(number)
+            ? number
+        : service.Task.Ports.Select((_, index) => PortAt(service, task, index)).FirstOrDefault(port => port?.Inside == number)?.Host;
 
     private static BoundPort? PortAt(ServiceDefinition service, ServiceTask task, int index) =>
         service.Task.Ports.ElementAtOrDefault(index) is { } port

@@ -17,7 +17,12 @@ internal static class ServiceTaskBuilder
         EnvironmentVariable[] variables = [new("MESOS_COPY_INDEX", $"{copy.Index}"), .. Variables(service)];
         var task = TaskBuilder.Build(service.Task, placement, new(copy.Id), name, defaultUser, variables);
         Label version = new(VersionLabel, $"{service.Version.ToUnixTimeMilliseconds()}/{service.ConfigVersion.ToUnixTimeMilliseconds()}");
-        return task with { Labels = DrainPolicy.TaskLabels(service).Add(version), HealthCheck = HealthRules.AgentCheck(service, copy) };
+        return task with
+        {
+            Labels = DrainPolicy.TaskLabels(service).Add(version),
+            HealthCheck = HealthRules.AgentCheck(service, copy),
+            Check = HealthRules.GeneralCheck(service, copy),
+        };
     }
 
     private static List<EnvironmentVariable> Variables(ServiceDefinition service)

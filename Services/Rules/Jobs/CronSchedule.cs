@@ -31,6 +31,11 @@ internal sealed class CronSchedule
             throw new FormatException($"'{text}' is not a cron expression: {Expected}");
         }
 
+        if (fields is ["@reboot"])
+        {
+            throw new FormatException("@reboot is not supported: use a service with everyAgent to run something on each machine");
+        }
+
         _isFixedTime = fields is [var macro]
             ? macro.ToLowerInvariant() is not ("@hourly" or "@every_minute" or "@every_second")
             : !fields[..^3].Any(part => part.AsSpan().ContainsAny("*?-/"));
@@ -42,7 +47,7 @@ internal sealed class CronSchedule
         try
         {
             var format = fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
-            _alternatives = [.. alternatives.Select(one => CronExpression.Parse(string.Join(' ', one), format))];
+            _alternatives = [.. alternatives.Select(one => CronExpression.Parse(Normalize(one), format))];
         }
         catch (Exception e) when (e is FormatException or MissingSeedException)
         {
@@ -101,6 +106,10 @@ internal sealed class CronSchedule
 
         return last;
     }
+
+    private static string Normalize(string[] fields) => fields is [var macro]
+        ? macro
+        : string.Join(' ', fields.Zip(CronField.All[^fields.Length..], (text, field) => field.Normalize(text)));
 
     /// <summary>The earliest wall-clock time that is still due at the Unix time <paramref name="from"/>, in seconds.</summary>
     private long EarliestWallClock(ZoneInterval period, long from)

@@ -86,7 +86,8 @@ internal sealed class JobRoutes(MarathonRequest request)
         }
 
         var job = await Change(old, new(JobAction.Put, definition.Id) { Definition = definition });
-        return Json(JobJson.Write(job), old is null ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var answer = JobJson.Write(job, preview: JobJson.Preview(definition, request.Now));
+        return Json(answer, old is null ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     private async Task<ImmutableArray<Job>> Read(string? id)

@@ -22,14 +22,25 @@ public sealed class MarathonAppTests
           'portMappings':[{'containerPort':80,'hostPort':81,'servicePort':82,'protocol':'udp,tcp','name':'http','labels':{'k':'v'}},
             {'containerPort':90,'hostPort':null}]},
         'healthChecks':[{'protocol':'COMMAND','command':{'value':'true'}},{'protocol':'HTTPS','path':'/h','port':8,'ipProtocol':'IPv6',
-          'gracePeriodSeconds':1,'intervalSeconds':2,'timeoutSeconds':3,'delaySeconds':4,'maxConsecutiveFailures':0}],
+          'gracePeriodSeconds':1,'intervalSeconds':2,'timeoutSeconds':3,'delaySeconds':4,'maxConsecutiveFailures':0,'ignoreHttp1xx':true}],
         'readinessChecks':[{'name':'r','protocol':'HTTPS','path':'/r','portName':'http','intervalSeconds':5,'timeoutSeconds':4,
-          'httpStatusCodesForReady':[204]}],
+          'httpStatusCodesForReady':[204],'preserveLastResponse':true}],
+        'check':{'http':{'portIndex':1,'path':'/c','scheme':'HTTPS'},'intervalSeconds':1,'timeoutSeconds':2,'delaySeconds':3},
         'upgradeStrategy':{'minimumHealthCapacity':0.85,'maximumOverCapacity':0.15},'killSelection':'OLDEST_FIRST',
         'backoffSeconds':2,'backoffFactor':3,'maxLaunchDelaySeconds':4,
         'unreachableStrategy':{'inactiveAfterSeconds':5,'expungeAfterSeconds':6},
         'rollout':{'canaries':1,'autoPromote':true,'deadlineSeconds':9,'autoRevert':false,'minHealthySeconds':2}
         """;
+
+    [Theory]
+    [InlineData("'instances':2", false), InlineData("'cmd':'new','healthChecks':[{}]", false)]
+    [InlineData("'healthChecks':[{'path':'/new'}]", true)]
+    public void A_check_of_an_earlier_release_stays_on_loopback_until_it_is_changed(string update, bool isFromOutside)
+    {
+        var stored = App() with { HealthChecks = [new() { PortIndex = 0 }] };
+        var edit = AppUpdate.Edit(stored, Read(AppUpdate.Merge(stored, Document(update))));
+        Assert.Equal(isFromOutside, edit.Definition!.HealthChecks[0].IsFromOutside);
+    }
 
     [Fact]
     public void Every_field_is_answered_as_it_was_given() =>
@@ -46,6 +57,14 @@ public sealed class MarathonAppTests
     [InlineData("'id':'//a/b/','dependencies':['c','../d']", "'id':'/a/b','dependencies':['/a/c','/d']")]
     [InlineData("'ports':[80,0],'uris':['/a']", "'portDefinitions':[{'port':80},{'port':0}],'fetch':[{'uri':'/a'}],'uris':null")]
     [InlineData("'ports':[]", "'portDefinitions':[]")]
+    [InlineData("'cpus':'0.5','ports':['80']", "'cpus':0.5,'portDefinitions':[{'port':80}]")]
+    [InlineData("'ports':[80,81]," + OldBridge, "'container':{'portMappings':[{'containerPort':80},{'containerPort':0,'hostPort':0}]}")]
+    [InlineData("'container':{'portMappings':[{}]}", "'container':null,'portDefinitions':[{'name':'default'}]")]
+    [InlineData("'container':{'docker':{'image':'i','network':'BRIDGE'}}", "'container':{'portMappings':[{'name':'default'}]}")]
+    [InlineData("'portDefinitions':[{'port':53},{'port':53,'protocol':'udp'}]", "'portDefinitions':[{'port':53},{'port':53}]")]
+    [InlineData("'healthChecks':[{'port':80,'portIndex':0}]", "'healthChecks':[{'port':80,'portIndex':null}]")]
+    [InlineData("'check':{'exec':{'command':{'argv':['a','b']}}}", "'check':{'exec':{'command':{'argv':['a','b']}},'delaySeconds':15}")]
+    [InlineData("'check':{'tcp':{'port':80}}", "'check':{'tcp':{'port':80}}")]
     [InlineData("'acceptedResourceRoles':['*','public']", "'role':'public'")]
     [InlineData("'secrets':{},'tty':false,'args':[],'user':null,'tasksRunning':3", "'cmd':'serve','tasksRunning':null")]
     [InlineData(OldBridge, "'networks':[{'mode':'container/bridge'}],'container':{'portMappings':[{'hostPort':0}]},'portDefinitions':null")]
@@ -81,8 +100,9 @@ public sealed class MarathonAppTests
     [InlineData("'constraints':[['a','MAX_PER']]", "/constraints(0) MAX_PER needs")]
     [InlineData("'constraints':[['a','UNIQUE'],['a','NEAR']]", "/constraints(1) has the operator 'NEAR'")]
     [InlineData("'ports':[80,80]", "/ports(1) repeats")]
-    [InlineData("'ports':[80]," + OldBridge, "/ports is only for")]
-    [InlineData("'container':{'portMappings':[{}]}", "/container/portMappings needs")]
+    [InlineData("'cpus':'NaN'", "/cpus must be a number")]
+    [InlineData("'check':{'tcp':{},'http':{}}", "/check needs exactly one")]
+    [InlineData("'check':{'tcp':{'portIndex':1}}", "/check/tcp/portIndex is 1")]
     [InlineData("'healthChecks':[{'portIndex':1}]", "/healthChecks(0)/portIndex is 1")]
     [InlineData("'healthChecks':[{'protocol':'COMMAND'}]", "/healthChecks(0)/command/value is required")]
     [InlineData("'healthChecks':[{'protocol':'MESOS_TCP'},{'protocol':'MESOS_HTTP'}]", "/healthChecks may have only one")]
@@ -94,7 +114,7 @@ public sealed class MarathonAppTests
 
     [Fact]
     public void All_errors_are_reported_together() => Assert.Equal(
-        ["/cpus", "/fetch(0)/uri", "/fetch(0)/url"], Errors(() => App("'cpus':'1','fetch':[{'url':'a'}]")).Select(e => e.Split(' ')[0]));
+        ["/cpus", "/fetch(0)/uri", "/fetch(0)/url"], Errors(() => App("'cpus':'x','fetch':[{'url':'a'}]")).Select(e => e.Split(' ')[0]));
 
     [Fact]
     public void A_wrong_type_or_unknown_field_is_refused_at_every_place()

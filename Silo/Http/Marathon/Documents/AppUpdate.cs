@@ -41,9 +41,16 @@ internal static class AppUpdate
     public static ServiceEdit Edit(ServiceDefinition? stored, ServiceDefinition next) => new()
     {
         Id = next.Id,
-        Definition = stored is null ? next : KeepRandomPorts(stored, next),
+        Definition = stored is null ? next : KeepRandomPorts(stored, KeepLoopbackChecks(stored, next)),
         MustBeNew = stored is null,
         ExpectedVersion = stored?.Version,
+    };
+
+    // A check that an earlier release stored may pass only on loopback, so it stays there until the user changes it.
+    private static ServiceDefinition KeepLoopbackChecks(ServiceDefinition stored, ServiceDefinition next) => next with
+    {
+        HealthChecks =
+            [.. next.HealthChecks.Select(one => stored.HealthChecks.FirstOrDefault(old => old == one with { IsFromOutside = false }, one))],
     };
 
     // With requirePorts, port 0 is answered as its assigned service port. Sending that back must not turn it into a fixed host port.

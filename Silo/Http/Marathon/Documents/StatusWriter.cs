@@ -80,7 +80,8 @@ internal static class StatusWriter
         task.ServiceId, task.AgentId, task.Host, task.Ports, Addresses(task), task.Version, task.Id, task.State.WireName(), task.Role,
         ServicePorts: [.. app.Task.Ports.Select(one => one.Port)], task.StagedAt, task.StartedAt,
         task.Health.IsEmpty ? null : [.. task.Health.Select(result => Health(task, result))],
-        [.. app.Volumes.Zip(task.VolumeIds, (volume, id) => new VolumeAnswer(app.Id, volume.ContainerPath, id))]);
+        [.. app.Volumes.Zip(task.VolumeIds, (volume, id) => new VolumeAnswer(app.Id, volume.ContainerPath, id))],
+        CheckResult: task.CheckResult is { } found ? new(found.Http, found.Tcp, found.Command) : null);
 
     /// <summary>The text for HAProxy scripts: a line for each service port, with the app, the port and the copies that serve.</summary>
     public static string Backends(ServiceStatus app)
@@ -94,7 +95,7 @@ internal static class StatusWriter
         [.. task.IpAddresses.Select(ip => new AddressAnswer(ip, ip.Contains(':') ? "IPv6" : "IPv4"))];
 
     public static ReadinessAnswer[] Readiness(ServiceStatus? app) => app is { DeploymentId: not null, Definition.ReadinessCheck: { } check }
-        ? [.. app.Tasks.Select(task => new ReadinessAnswer(check.Name, task.Id, task.Ready is not false))]
+        ? [.. app.Tasks.Select(task => new ReadinessAnswer(check.Name, task.Id, task.Ready is not false, Response(task)))]
         : [];
 
     public static FailureAnswer? Failure(TaskFailure? failure) => failure is not { Task: var task } ? null
@@ -127,6 +128,9 @@ internal static class StatusWriter
         && (task.Ready is false || task.Health.Any(result => result.FirstSuccess is null)
             || (task.Healthy is null && !app.Definition.HealthChecks.IsEmpty
                 && (task.ConfigVersion == app.Definition.ConfigVersion || !(task.ConfigVersion <= app.StableVersion))));
+
+    private static ResponseAnswer? Response(ServiceTask task) =>
+        task.LastResponse is var (status, type, body) ? new(status, type, body) : null;
 
     private static IdAnswer[] Deployments(ServiceStatus app) => app.DeploymentId is { } id ? [new(id)] : [];
 

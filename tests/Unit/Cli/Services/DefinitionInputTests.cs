@@ -28,6 +28,7 @@ public sealed class DefinitionInputTests
     [InlineData("{\"id\": 1,\n\"id\": 2}", "web:2: 'id' is given twice")]
     [InlineData("{\"id\": 1\n\"cmd\": 2}", "web:2: invalid JSON")]
     [InlineData("{}\n{}", "web:2: invalid JSON")]
+    [InlineData("id: a\nenv:\ncron:\ncmd: b", "web:3: 'cron' has no value")]
     [InlineData("{\"id\": \"\\ud800\"}", "web:1: invalid JSON")]
     [InlineData("id: a\ncmd: echo a: b", "web:2: invalid YAML")]
     [InlineData("id: a\nenv:\n\tA: b", "web:3: invalid YAML")]

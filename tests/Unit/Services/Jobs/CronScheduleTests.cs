@@ -9,6 +9,20 @@ public sealed class CronScheduleTests
     private static readonly NodaTime.DateTimeZone Berlin = CronSchedule.FindZone("Europe/Berlin")!;
 
     [Theory]
+    [InlineData("0 */24 * * *", "0 0 * * *"), InlineData("5-20/90 3 * * *", "5 3 * * *"), InlineData("7,*/30 3 * * *", "0,7,30 3 * * *")]
+    [InlineData("*/30,7 3 * * *", "0,7,30 3 * * *"), InlineData("000 3 */40 */13 *", "0 3 1 1 *")]
+    [InlineData("0 3 * march Tuesday-thurs", "0 3 * 3 2-4"), InlineData("0 3 * * 5-7", "0 3 * * 0,5,6")]
+    public void What_a_crontab_takes_is_due_when_its_plain_spelling_is(string cron, string plain) =>
+        Assert.Equal(Three(plain, "2027-01-02"), Three(cron, "2027-01-02"));
+
+    [Theory]
+    [InlineData("30 2 * * *", "at 02:30, every day"), InlineData("@weekly", "at 00:00, on Sunday")]
+    [InlineData("30 2 * * ? *", "at second 30 of minute 2 of every hour, every day")]
+    [InlineData("*/15 9-17 * * 1-FRI", "every 15 minutes of hour 9 to 17, on Monday to Friday")]
+    [InlineData("0 0 L jul 5L", "at 00:00, on the last day and also on the month's last Friday, in July")]
+    public void A_schedule_is_said_in_words(string cron, string words) => Assert.Equal(words, CronWords.Of(cron));
+
+    [Theory]
     [InlineData("30 2 * * *", "2027-03-27", "03-27 01:30, 03-28 01:00, 03-29 00:30")]
     [InlineData("0,30 2,3 * * *", "2027-03-28", "03-28 01:00, 03-28 01:30, 03-29 00:00")]
     [InlineData("30 2 * * *", "2027-10-30", "10-30 00:30, 10-31 00:30, 11-01 01:30")]

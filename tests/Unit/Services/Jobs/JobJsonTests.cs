@@ -23,6 +23,7 @@ public sealed class JobJsonTests
     [InlineData("'cron':'61 * * * *', 'retries':-1", "/retries /cron")]
     [InlineData("'cron':'0 0 30 2 *'", "/cron")]
     [InlineData("'cron':'@reboot'", "/cron")]
+    [InlineData("'cron':'CRON_TZ=Asia/Tokyo @daily', 'timeZone':'UTC'", "/timeZone")]
     [InlineData("'cron':'H H * * *'", "/cron")]
     [InlineData("'cron':'@daily', 'timeZone':'asia/tokyo'", "/timeZone")]
     [InlineData("'cron':'@daily', 'timeZone':'Europe'", "/timeZone")]
