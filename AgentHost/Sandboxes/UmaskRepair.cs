@@ -12,8 +12,15 @@ internal static partial class UmaskRepair
         foreach (var (name, depth) in Trees)
         {
             if (new DirectoryInfo(Path.Combine(workDirectory, name)) is not { Exists: true } top || IsOpen(top)) continue;
-            Open(top, depth);
             if (!IsOpen(work)) LogClosed(log, workDirectory);
+            try
+            {
+                Open(top, depth);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                LogClosed(log, top.FullName);
+            }
         }
     }
 
