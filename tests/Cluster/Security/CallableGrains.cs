@@ -28,7 +28,7 @@ internal sealed class CallableGrains(IClusterClient client, FrameworkId framewor
         nameof(IFrameworkGrain) => (client.Framework(framework), GuardedCluster.Ada),
         nameof(ITaskGrain) => (client.Task(framework, new TaskId("none")), GuardedCluster.Ada),
         nameof(ISlaveGrain) => (client.Slave(slave), GuardedCluster.Agents),
-        "IMachineAgentGrain" or "IExecAccessGrain" =>
+        "IMachineAgentGrain" or "IExecAccessGrain" or "IDriverCheckGrain" =>
             ((IGrain)client.Slave(slave).AsReference(method.DeclaringType), GuardedCluster.Agents),
         var name => throw new InvalidOperationException($"{name} is new: say here which one is called, and whose it is"),
     };
