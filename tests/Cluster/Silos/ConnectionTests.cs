@@ -41,7 +41,8 @@ public sealed class ConnectionTests
         var answering = Task.WhenAll(
             AnswerWith(cutOff, new GatewayDocument("cluster", "service", ["127.0.0.1:1", "127.0.0.1:2"], masters, "both", 5), end.Token),
             AnswerWith(other, new GatewayDocument("cluster", "service", ["127.0.0.1:2"], masters, "one", 6), end.Token));
-        using var directory = new GatewayDirectory([.. masters.Select(master => new Uri($"http://{master}/"))]);
+        // It learns of the other silo from the first. Given both, it would believe whichever answers sooner.
+        using var directory = new GatewayDirectory([new Uri($"http://{masters[0]}/")]);
         await directory.Fetch(CancellationToken.None);
         Assert.Equal(2, (await directory.GetGateways()).Count);
         var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -110,7 +111,8 @@ public sealed class ConnectionTests
             while (true)
             {
                 using var asker = await http.AcceptTcpClientAsync(end);
-                await asker.GetStream().ReadAtLeastAsync(new byte[16], 16, cancellationToken: end);
+                // Closing with unread bytes would reset the connection.
+                await asker.GetStream().ReadAtLeastAsync(new byte[4096], 16, cancellationToken: end);
                 await asker.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer), end);
             }
         }
