@@ -1,4 +1,5 @@
 using System.Net;
+using MesosOrleans.AgentHost.Adoption;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
@@ -46,10 +47,19 @@ internal static class AgentHosting
         CheckpointCodecStore.Prepare();
         try
         {
+            var adoption = new AdoptionCommand(flags);
+            adoption.ValidateDirectories();
+            if (flags.Get(AgentFlags.DryRun))
+            {
+                adoption.Run(ResourcesOf(flags, Path.GetFullPath(flags.Get(AgentFlags.WorkDir))));
+                return 0;
+            }
+
             // The port first: a refusal leaves no directory behind.
             using var reserved = new PortReservation(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)));
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
             using var tls = TlsFlags.IdentityOf(flags);
+            adoption.Run(ResourcesOf(flags, work.Path));
             using var log = new EarlyLog();
             await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end);
             UmaskRepair.Run(work.Path, app.Logger);
@@ -167,10 +177,17 @@ internal static class AgentHosting
             flags.Get(flag) is { } path ? new(path, services.GetRequiredService<TimeProvider>(), log) : null;
     }
 
+    private static Resources ResourcesOf(FlagValues flags, string workDirectory)
+    {
+        // A dry run does not create the work directory.
+        while (!Directory.Exists(workDirectory)) workDirectory = Path.GetDirectoryName(workDirectory)!;
+        return DetectedResources.Complete(
+            AgentFlags.ReadResources(flags) ?? Resources.Empty, ResourceNames.In(flags.Get(AgentFlags.Resources)),
+            MachineFactsService.Read(workDirectory), flags.Get(AgentFlags.DefaultRole));
+    }
+
     private static AgentIdentity IdentityOf(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt)
     {
-        var given = AgentFlags.ReadResources(flags) ?? Resources.Empty;
-        var names = ResourceNames.In(flags.Get(AgentFlags.Resources));
         var local = new IPEndPoint(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)), port);
         var advertised = new IPEndPoint(
             flags.Get(ProcessFlags.AdvertiseIp) ?? local.Address, flags.Get(ProcessFlags.AdvertisePort) ?? port);
@@ -179,7 +196,7 @@ internal static class AgentHosting
             Hostname = ProcessFlags.HostnameOf(flags, advertised.Address),
             Port = advertised.Port,
             Ip = advertised.Address.ToString(),
-            Resources = DetectedResources.Complete(given, names, MachineFactsService.Read(workDirectory), flags.Get(AgentFlags.DefaultRole)),
+            Resources = ResourcesOf(flags, workDirectory),
             Attributes = flags.Get(AgentFlags.Attributes) ?? Attributes.Empty,
             Checkpoint = flags.Get(AgentFlags.Checkpoint),
         };

@@ -19,8 +19,14 @@ internal sealed partial class DiskRoots : IDisposable
     private readonly List<SafeFileHandle> _locks = [];
 
     /// <exception cref="VolumeException">A disk cannot be used.</exception>
-    public DiskRoots(VolumeLayout layout, Resources configured)
+    public DiskRoots(VolumeLayout layout, Resources configured, string? adopted = null)
     {
+        if (Directory.Exists(adopted) && Lock(adopted) is not null)
+        {
+            Dispose();
+            throw new VolumeException($"another agent has adopted the volumes in {adopted}; stop it, and go on with its --work_dir");
+        }
+
         if (!configured.HasDetails) return;
         var work = Mounts.RealPath(layout.RootOf(null));
         var disks = configured.List.Select(entry => entry.Disk?.Source).OfType<DiskSource>()
@@ -29,6 +35,7 @@ internal sealed partial class DiskRoots : IDisposable
         {
             var isMount = source.Type == DiskSourceType.Mount;
             var problem = isMount && Contains(root, work) ? "contains --work_dir, which DESTROY would delete; use the type PATH"
+                : isMount && adopted is not null && Contains(root, adopted) ? $"contains {adopted}, which DESTROY would delete"
                 : AgentDirectories.Any(name => Contains(Path.Combine(work, name), root))
                     ? "lies in a directory that the agent cleans up; choose another root"
                 : disks.Count(other => Contains(root, other.Root) && (isMount || other.Source != source)) > (isMount ? 1 : 0)
@@ -45,7 +52,7 @@ internal sealed partial class DiskRoots : IDisposable
 
     public void Dispose() => _locks.ForEach(handle => handle.Dispose());
 
-    private static bool Contains(string outer, string inner) =>
+    public static bool Contains(string outer, string inner) =>
         (inner + "/").StartsWith(outer.TrimEnd('/') + "/", StringComparison.Ordinal);
 
     private string? Lock(string root)

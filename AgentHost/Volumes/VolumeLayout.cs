@@ -8,6 +8,8 @@ namespace MesosOrleans.AgentHost.Volumes;
 /// <summary>Where volumes keep their data (Mesos 1.11 <c>src/slave/paths.cpp</c>), and where they appear in a sandbox.</summary>
 internal readonly record struct VolumeLayout(string WorkDirectory)
 {
+    public string DefaultDisk => Path.Combine(RootOf(null), "volumes", "roles");
+
     /// <summary>A relative root lies in the work directory.</summary>
     public string RootOf(DiskSource? disk) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(disk?.Root ?? ".", WorkDirectory));
 

@@ -39,7 +39,7 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
                 + $"Start with the former --resources and unreserve them, or delete {_file.FullName}, which keeps the volumes' data");
         }
 
-        _roots = new DiskRoots(_layout, configured);
+        _roots = new DiskRoots(_layout, configured, Checkpoint.AdoptedFrom);
         attachments.SetErasing(Checkpoint.Erasing.Select(_layout.DirectoryOf));
         foreach (var directory in VolumesOf(Checkpoint).Keys.Where(directory => !Directory.Exists(directory)))
         {

@@ -39,6 +39,12 @@ public static class AgentFlags
     public static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos",
         "Directory for sandboxes and checkpoints. Created if missing. Each agent needs its own.");
 
+    internal static readonly Flag<string?> Adopt = Flag.Optional("adopt", FlagKinds.Path,
+        "Work directory of a stopped Mesos agent. This agent takes over its reservations and volumes once, and leaves the data there.");
+
+    internal static readonly Flag<bool> DryRun = Flag.Bool("dry_run", false,
+        "Shows what --adopt would take over, and exits without changing anything.").FromCommandLineOnly();
+
     /// <summary>Whether state is kept for a restarted agent; the masters know it too.</summary>
     public static readonly Flag<bool> Checkpoint = Flag.Bool("checkpoint", true,
         "Saves state so that a restarted agent can recover the tasks of checkpointing frameworks. Those frameworks get offers only "
@@ -99,7 +105,7 @@ public static class AgentFlags
     [
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
-        KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors,
+        KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors, Adopt, DryRun,
         .. MachineFlags.OfAgent, .. ContainerLogFlags.All,
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
@@ -108,6 +114,7 @@ public static class AgentFlags
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All, LibprocessFlags.Enabled,
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)
+        .WithRule(values => values.Get(DryRun) && values.Get(Adopt) is null ? "--dry_run needs --adopt=MESOS_WORK_DIR" : null)
         .Replacing(MesosPrograms.Agent);
 
     /// <summary>The value of <see cref="Resources"/>, with <see cref="DefaultRole"/> for entries without a role; null if absent.</summary>

@@ -21,6 +21,10 @@ internal sealed record ResourceCheckpoint
     [Id(2)]
     public ImmutableArray<ReservationUse> Usage { get; init; } = [];
 
+    /// <summary>The Mesos work directory whose reservations and volumes were adopted. A second adoption would undo later changes.</summary>
+    [Id(3)]
+    public string? AdoptedFrom { get; init; }
+
     public IEnumerable<OperationRecord> Pending => Operations.Where(record => record.State == OperationState.Pending);
 
     /// <summary>The volumes that are destroyed, but may still have data.</summary>

@@ -108,7 +108,8 @@ internal sealed class AgentOperations : IAgentOperations
         _usage.Observe(total, _used, _time.GetUtcNow(), madeBy);
         try
         {
-            Store.Save(new() { Converted = ResourceCheckpoint.ConvertedPart(total), Operations = records, Usage = _usage.All });
+            var converted = ResourceCheckpoint.ConvertedPart(total);
+            Store.Save(Store.Checkpoint with { Converted = converted, Operations = records, Usage = _usage.All });
             (Total, _records, IsDirty, error) = (total, records, false, null);
             return true;
         }

@@ -29,7 +29,7 @@ public sealed class GoogleProtobufTests
         (V0, "ContainerizerContainers", "containerizer.Containers"), (V0, "ResourceStatistics", "ResourceStatistics"),
         (V0, "StatusUpdate", "internal.StatusUpdate"), (V0, "TaskSummary", "Task"), (V0, "Offer", "Offer"), (V0, "Filters", "Filters"),
         (V0, "FrameworkInfo", "FrameworkInfo"), (V0, "SlaveInfo", "SlaveInfo"), (V0, "ResourceRequest", "Request"),
-        (V0, "DriverSubscribeCall", "scheduler.Call"), .. LibprocessRoots(),
+        (V0, "DriverSubscribeCall", "scheduler.Call"), (V0, "ResourceStateMessage", "internal.slave.ResourceState"), .. LibprocessRoots(),
     ];
 
     private static readonly List<(Schema Schema, Type Record, string Message)> Pairs = FindPairs();
