@@ -274,4 +274,8 @@ public sealed record SlaveView
     /// <summary>The service scheduler's frameworks among those with which the agent registered.</summary>
     [Id(72)]
     internal ImmutableArray<FrameworkId> HostedFrameworks { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The owners of the frameworks with which the agent registered. Null if none has one.</summary>
+    [Id(73)]
+    internal Dictionary<FrameworkId, string>? Principals { get; init; }
 }

@@ -32,7 +32,7 @@ public sealed partial class FrameworkGrain
         if (_state.State.Info is null)
         {
             // Its last words must reach the slaves first, or its tasks would run on; and those who follow it want to know how its tasks ended.
-            if (_channels.Slaves.IsEmpty && !Machine.Ends.IsAwaited)
+            if (_channels.Slaves.IsEmpty && !Machine.Ends.IsAwaited && !_formerOwner.IsAwaited)
             {
                 DeactivateOnIdle();
             }

@@ -31,6 +31,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
     private readonly MasterDowntime _downtime;
     private readonly MasterSettings _settings;
     private readonly FrameworkAccess _access;
+    private readonly FormerOwnerLookup _formerOwner;
     private readonly MasterInstruments _instruments;
     private readonly TimeProvider _time;
     private readonly ILogger<FrameworkGrain> _log;
@@ -67,6 +68,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         (_downtime, _downtimeSeen) = (downtime, downtime.Total);
         _settings = settings;
         _access = new(Id, _state, authorization, settings, log);
+        _formerOwner = new(Id, registry, codec, GrainFactory, time);
         _instruments = instruments;
         _upgrade = upgrade;
         _time = time;
@@ -96,8 +98,9 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
 
     internal double Now => _time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
-    private DriverSession Driver => _driver ??=
-        new(this, _state, Machine, _refused, ServiceProvider.GetRequiredService<IPeerLinks>(), _downtime, _time, _log);
+    private DriverSession Driver => _driver ??= new(
+        this, _state, Machine, _refused, ServiceProvider.GetRequiredService<IPeerLinks>(), _downtime,
+        new(_state.DriverRow, _downtime, _time, e => LogFailed(_log, Id.Value, "write of its driver's ledger", e)), _time, _log);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -146,6 +149,11 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         var principal = FrameworkAccess.PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
+        if (plan.Refusal is null && _state.Stored.MayBeMissing && !isListed && principal is not (null or HostedFramework.Principal))
+        {
+            owner = await _formerOwner.Find(ServiceProvider.GetRequiredService<MembershipFence>().Version);
+        }
+
         var refusal = plan.Refusal ?? _access.Forbids(subscription, principal, owner) ?? (claims ? await Record.Claim(principal) : null);
         if (refusal is not null)
         {

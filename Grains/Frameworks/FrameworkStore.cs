@@ -23,6 +23,8 @@ internal sealed class FrameworkStore(IGrainStorage storage, GrainId grain, Regis
 
     public static GrainStateRow<FrameworkState> RowOf(IGrainStorage storage, GrainId grain) => new(storage, "framework", grain);
 
+    public GrainStateRow<DriverCheckpoint> DriverRow => new(storage, "driver-ledger", grain);
+
     public StoredFramework Stored => new(State, IsCleared, MayBeMissing: _row.ETag is null && _restoreGrace);
 
     public async Task Load()

@@ -5,8 +5,8 @@ using MesosOrleans.Sessions;
 namespace MesosOrleans.Libprocess;
 
 /// <summary>One subscription of a driver. It lives in the framework grain's activation and writes the grain's events to the link.</summary>
-internal sealed class DriverObserver(DriverState driver, FrameworkInfo info, IFrameworkGrain framework, TimeProvider time)
-    : ISchedulerObserver
+internal sealed class DriverObserver(
+    DriverState driver, FrameworkInfo info, IFrameworkGrain framework, DriverLedgerStore store, TimeProvider time) : ISchedulerObserver
 {
     // A lost acknowledgement needs no handling: the update comes again with the next subscription.
     private readonly ClientSession<SchedulerCall> _session = new(framework.Submit, () => { }, _ => { }, time);
@@ -37,6 +37,11 @@ internal sealed class DriverObserver(DriverState driver, FrameworkInfo info, IFr
 
     public async Task<Receipt> Deliver(Epoch epoch, Batch<SchedulerEvent> events)
     {
+        if (await Ping(epoch) is Receipt.Taken && store.Ledger.Prepare(_session.Incoming.Fresh(events)))
+        {
+            await store.Flush();
+        }
+
         if (await Ping(epoch) is not Receipt.Taken)
         {
             return Receipt.UnknownSession;
@@ -45,6 +50,11 @@ internal sealed class DriverObserver(DriverState driver, FrameworkInfo info, IFr
         while (!Link.IsBehind && _session.Incoming.TryTakeOne(events, out var happening))
         {
             Send(happening);
+            if (store.Ledger.RecordSent(happening))
+            {
+                _ = store.Flush();
+            }
+
             // Drivers do not acknowledge what the master itself reports.
             if (happening is SchedulerEvent.TaskUpdated { Update: var update }
                 && update.Status is { IsReconciliation: false, Source: TaskStatusSource.Master })

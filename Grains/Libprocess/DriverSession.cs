@@ -16,7 +16,7 @@ namespace MesosOrleans.Libprocess;
 /// </summary>
 internal sealed partial class DriverSession(
     FrameworkGrain grain, FrameworkStore store, FrameworkMachine machine, RefusedCalls refused, IPeerLinks links, MasterDowntime downtime,
-    TimeProvider time, ILogger log)
+    DriverLedgerStore ledger, TimeProvider time, ILogger log)
 {
     public const string Disconnected = "Framework disconnected";
 
@@ -108,6 +108,7 @@ internal sealed partial class DriverSession(
             return Receipt.UnknownSession;
         }
 
+        await StoreAhead(calls);
         while (_current is { } current && _inbox.Fresh(calls) is [var call, ..] && await TryCarry(current, call))
         {
             _inbox.TryTakeOne(calls, out _);
@@ -146,9 +147,26 @@ internal sealed partial class DriverSession(
             _current?.Send(new SchedulerEvent.Error(error));
         }
 
+        if (error is not null && _current is not null)
+        {
+            ledger.Ledger.Reset(store.State.Epoch, []);
+            _ = ledger.Flush();
+        }
+
         _current?.Detach();
         _current?.Link.Dispose();
         _current = null;
+    }
+
+    private Task StoreAhead(Batch<DriverCall> calls)
+    {
+        var isDue = false;
+        foreach (var call in _inbox.Fresh(calls))
+        {
+            isDue |= call is DriverCall.Submit submit && ledger.Ledger.Prepare(grain.Id, submit.Call, machine.IsLive);
+        }
+
+        return isDue ? ledger.Flush() : Task.CompletedTask;
     }
 
     private bool IsLinkedTo(DriverState driver) => _current is { Link.Closed.IsCompleted: false } && _current.Driver.Pid == driver.Pid;
@@ -156,7 +174,8 @@ internal sealed partial class DriverSession(
     private async Task<string?> Subscribe(DriverState driver, FrameworkInfo info, DriverRegistration? registration)
     {
         var offers = IsLinkedTo(driver) ? machine.Describe(info).Offers : [];
-        var observer = new DriverObserver(driver, info, _self, time);
+        var former = store.State.Driver?.Pid == driver.Pid ? await ledger.Recall(store.State.Epoch) : new();
+        var observer = new DriverObserver(driver, info, _self, ledger, time);
         var subscription = new SchedulerSubscription
         {
             Info = info,
@@ -164,6 +183,7 @@ internal sealed partial class DriverSession(
             First = registration?.Force == true,
             Http = new HttpScheduler(driver.Principal),
             TakesOperations = !driver.IsLegacy,
+            Unfinished = [.. former.Launches.Select(launch => launch.Task)],
         };
         var answer = await grain.Subscribe(subscription, observer);
         if (answer.Error is not null)
@@ -172,6 +192,8 @@ internal sealed partial class DriverSession(
         }
 
         _current?.Detach();
+        ledger.Ledger.Reset(answer.Epoch.Number, former.Launches);
+        _ = former.Launches.IsEmpty ? null : ledger.Flush();
         observer.Open(answer.Epoch, _current?.Link ?? OpenLink(driver));
         _current = observer;
         if (registration is not null)
@@ -181,9 +203,9 @@ internal sealed partial class DriverSession(
             observer.Link.SendRegistered(registration);
         }
 
-        foreach (var offer in offers)
+        foreach (var offer in offers.Select(offer => offer.Id).Union(former.Offers))
         {
-            observer.Send(new SchedulerEvent.OfferRescinded(offer.Id));
+            observer.Send(new SchedulerEvent.OfferRescinded(offer));
         }
 
         return null;
@@ -223,6 +245,11 @@ internal sealed partial class DriverSession(
         {
             case DriverCall.Submit { Call: var unknown } when !FrameworkValidation.Concerns(unknown, store.State.Info!):
                 refused.Add("REVIVE or SUPPRESS names a role that the framework does not have");
+                break;
+            case DriverCall.Submit submit when ledger.Ledger.Withholds(submit.Call):
+                // The agent repeats the update, and the driver then acknowledges it again.
+                break;
+            case DriverCall.Submit submit when ledger.Ledger.IsRepeat(submit.Call):
                 break;
             case DriverCall.Submit submit:
                 return await grain.Submit(current.Epoch, new Batch<SchedulerCall>(_stream, _submitted++, [submit.Call])) != Receipt.Busy;

@@ -179,9 +179,13 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         : null;
 
     /// <summary>The SDK of 0.1.0 hears TASK_LOST whatever it declares, so slaves must not let its tasks survive an outage.</summary>
-    private FrameworkInfo InfoForSlaves(FrameworkState state) => state.Info is not { } info ? new() { Name = "", Id = id }
+    private FrameworkInfo InfoForSlaves(FrameworkState state) => WithOwner(state) is not { } info ? new() { Name = "", Id = id }
         : !_hidesPartitionAwareness ? info
         : info with { Capabilities = info.Capabilities.RemoveAll(capability => capability.Type == FrameworkCapabilityType.PartitionAware) };
+
+    /// <summary>After a restore, only the agents may know who owns the framework.</summary>
+    private static FrameworkInfo? WithOwner(FrameworkState state) =>
+        state is { Info: { Principal: null or "" } info, Principal: { } owner } ? info with { Principal = owner } : state.Info;
 
     private bool IsInherited(FrameworkState state) => state.Info is not null && !_hasSubscribed;
 }

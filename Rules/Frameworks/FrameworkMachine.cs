@@ -176,6 +176,8 @@ public sealed partial class FrameworkMachine
     /// <summary>Tasks that have not ended; each leaves the gauges when the grain goes.</summary>
     public IEnumerable<TaskSummary> Unfinished() => _tasks.Live.Values.Select(entry => entry.Task);
 
+    internal bool IsLive(TaskId task) => _tasks.Live.ContainsKey(task);
+
     public TaskSummary? Find(TaskId task) =>
         _tasks.Live.TryGetValue(task, out var entry) ? entry.Task : _tasks.Completed.Find(task);
 

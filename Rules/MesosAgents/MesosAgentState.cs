@@ -32,5 +32,9 @@ public sealed record Takeover([property: Id(0)] TimeSpan Grace, [property: Id(1)
     [Id(2)]
     public DateTimeOffset? BeganAt { get; init; }
 
+    /// <summary>The owner of each imported framework, or null for one without a principal.</summary>
+    [Id(3)]
+    public Dictionary<FrameworkId, string?>? Principals { get; init; }
+
     public bool AwaitsFrameworks(DateTimeOffset now) => BeganAt is not { } began || now - began < Grace;
 }

@@ -27,6 +27,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private LedgerReport? _lastReport;
     private ImmutableArray<TaskSummary> _history = [];
     private ImmutableArray<FrameworkId> _hostedFrameworks = [];
+    private Dictionary<FrameworkId, string>? _principals;
     private long? _firstSession;
     private bool _enforcesLimits;
 
@@ -97,6 +98,12 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Connected = false;
         _witness.Clear();
         (_firstSession, _hostedFrameworks) = (registration.FirstNumber, HostedFramework.Among(registration.Frameworks));
+        _principals = null;
+        foreach (var framework in registration.Frameworks)
+        {
+            if (framework is { Id: { } id, Principal: [_, ..] principal }) (_principals ??= [])[id] = principal;
+        }
+
         _enforcesLimits = registration.EnforcesLimits;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
@@ -338,6 +345,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Session = Epoch.Number,
         FirstSession = _firstSession,
         HostedFrameworks = _hostedFrameworks,
+        Principals = _principals,
     };
 
     public SlaveView Summarize(DateTimeOffset? registeredAt, DateTimeOffset? reregisteredAt) => new()

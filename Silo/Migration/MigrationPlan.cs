@@ -123,10 +123,13 @@ internal sealed class MigrationPlan
     private void AddFrameworks(JsonElement state, DateTimeOffset? beganAt)
     {
         var longest = All(state, "frameworks.failover_timeout").Select(it => it.GetDouble()).Append(MinGrace.TotalSeconds).Max();
-        var takeover = new Takeover(TimeSpan.FromSeconds(Math.Min(longest, MaxGrace.TotalSeconds)), []) { BeganAt = beganAt };
+        var grace = TimeSpan.FromSeconds(Math.Min(longest, MaxGrace.TotalSeconds));
+        var takeover = new Takeover(grace, []) { BeganAt = beganAt, Principals = [] };
         foreach (var framework in All(state, "frameworks"))
         {
-            takeover.Roles[new(Required(framework, "id"))] = Text(framework, "roles") ?? Text(framework, "role") ?? "*";
+            var id = new FrameworkId(Required(framework, "id"));
+            takeover.Roles[id] = Text(framework, "roles") ?? Text(framework, "role") ?? "*";
+            takeover.Principals[id] = Text(framework, "principal") is [_, ..] principal ? principal : null;
         }
 
         Put(RecordKinds.Takeover, takeover);

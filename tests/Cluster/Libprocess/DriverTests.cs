@@ -217,7 +217,7 @@ public sealed class DriverTests(DriverTests.Fixture fixture) : IClassFixture<Dri
     [Theory, InlineData("\x16\x03\x01"), InlineData("POST /master/X HTTP/1.1\r\nLibprocess-From: nonsense\r\n\r\n")]
     public async Task A_TLS_greeting_or_broken_framing_closes_the_connection(string input) => Assert.Equal("", await Exchange(input));
 
-    private static bool IsLarge(OfferMessage offer) => offer.Resources.Any(part => part is { Name: "cpus", Scalar.Value: >= 4 })
+    internal static bool IsLarge(OfferMessage offer) => offer.Resources.Any(part => part is { Name: "cpus", Scalar.Value: >= 4 })
         && offer.Resources.Any(part => part.Name == "disk");
 
     private async Task<string> Exchange(string input)

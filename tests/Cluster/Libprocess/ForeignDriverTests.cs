@@ -14,6 +14,65 @@ public sealed class ForeignDriverTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task A_restarted_silo_rescinds_the_old_offers_and_reports_only_the_launch_that_never_arrived()
+    {
+        await using var cluster = await TestCluster.Start(1, "--allocation_interval=50ms");
+        await using var driver = new TestDriver(cluster.Master);
+        await driver.Register(TestDriver.Plain with { Checkpoint = true });
+        await driver.Launch(await driver.Offer(), TestFramework.Command("done", "true"), TestFramework.Command("alive", "sleep 600"));
+        await driver.Reaches("done", ToldState.Finished);
+        await driver.Reaches("alive", ToldState.Running);
+        var used = await driver.Offer(DriverTests.IsLarge);
+
+        await cluster.Agents[0].Kill9();
+        await driver.Launch(used, TestFramework.Command("lost", "sleep 600"));
+        var held = await driver.Offer(DriverTests.IsLarge);
+        await cluster.Silo.Kill9();
+        await cluster.StartSilo();
+        await cluster.RestartAgent(0);
+
+        await driver.Peer.Receive(SchedulerMessages.RescindResourceOffer, rescind => rescind.OfferId == held.Id);
+        await driver.Reaches("lost", ToldState.Lost);
+        driver.Peer.Unlink();
+        await driver.Kill("alive");
+        await driver.Reaches("alive", ToldState.Killed);
+        var tasks = (await cluster.Get("/tasks"))["tasks"]!.AsArray();
+        Assert.Equal(["lost"], tasks.Where(task => (string?)task!["state"] == "TASK_LOST").Select(task => (string?)task!["id"]));
+    }
+
+    [Fact]
+    public async Task Only_its_owner_gets_a_framework_that_the_restored_backup_lacks()
+    {
+        await using var cluster = await TestCluster.Start(1, $"--credentials={GuardedCluster.Write(_folder.Path)}", "--authenticate");
+        var (chosen, work) = (TestDriver.Plain with { Id = new("job-1"), Checkpoint = true }, $"{cluster.Folder}/silo");
+        await Run("backup", $"--work_dir={work}", $"{_folder.Path}/backup");
+        await using var first = new TestDriver(cluster.Master);
+        Assert.True(await first.LogIn(GuardedCluster.Ada));
+        await first.Register(chosen);
+        await first.Launch(await first.Offer(), TestFramework.Command("t", "sleep 600"));
+        await first.Reaches("t", ToldState.Running);
+        await cluster.Agents[0].Kill9();
+        await cluster.Silo.Kill9();
+        Directory.Delete(work, recursive: true);
+        await Run("restore", $"--work_dir={work}", $"{_folder.Path}/backup");
+        await cluster.StartSilo();
+
+        await using var early = new TestDriver(cluster.Master);
+        Assert.True(await early.LogIn(GuardedCluster.Bob));
+        await early.Subscribe(chosen, force: true);
+        await cluster.Silo.Says("an agent that may know its owner has not returned");
+        await cluster.RestartAgent(0);
+        Assert.Contains("another principal", await Refusal(cluster.Master, chosen), StringComparison.Ordinal);
+        await early.Register(chosen with { Id = new("job-2") });
+
+        await using var owner = new TestDriver(cluster.Master);
+        Assert.True(await owner.LogIn(GuardedCluster.Ada));
+        await owner.Register(chosen);
+        await owner.Kill("t");
+        await owner.Reaches("t", ToldState.Killed);
+    }
+
+    [Fact]
     public async Task A_chosen_ID_belongs_to_its_principal_and_stays_ended_in_a_restored_cluster()
     {
         string[] flags = [$"--credentials={GuardedCluster.Write(_folder.Path)}", "--authenticate"];
