@@ -19,6 +19,8 @@ internal static class CommandExecutor
         Command = task.Command!,
         Name = NameOf(task),
         Source = task.TaskId.Value,
+        Labels = task.Labels,
+        Discovery = task.Discovery,
     };
 
     public static string NameOf(TaskInfo task)

@@ -62,7 +62,11 @@ internal sealed class FrameworkMetrics
 
     public void CountSubscription()
     {
-        lock (_gate) AddOne(Calls, "calls/subscribe");
+        lock (_gate)
+        {
+            AddOne(Calls, "calls/subscribe");
+            AddOne(Events, "events/subscribed");
+        }
     }
 
     public void Count(SchedulerCall call)
@@ -72,10 +76,10 @@ internal sealed class FrameworkMetrics
             AddOne(Calls, KeyOf(call));
             if (call is not SchedulerCall.Accept accept) return;
             Add(IsDecline(accept) ? "offers/declined" : "offers/accepted", accept.OfferIds.Length);
-            if (accept.Tasks.Any(task => task.Group is null)) AddOne("operations", "operations/launch");
             foreach (var placed in accept.Operations) AddOne("operations", OperationKeys.GetValueOrDefault(placed.Operation.Type));
             foreach (var task in accept.Tasks)
             {
+                if (task.Group is null) AddOne("operations", "operations/launch");
                 if (task.Group == task.TaskId) AddOne("operations", "operations/launch_group");
             }
         }

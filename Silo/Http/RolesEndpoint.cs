@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Http;
+using MesosOrleans.Quota;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -19,14 +20,21 @@ internal static class RolesEndpoint
     public static async Task<ImmutableArray<RoleView>> Read(ClusterReader cluster, CancellationToken cancelled)
     {
         var usage = cluster.ReadUsage(cancelled);
-        return [.. RoleView.Complete(await ReadFlat(cluster, cancelled), await usage).Where(role => cluster.Filter.ShowsRole(role.Name))];
+        var roles = await ReadAll(cluster, usage, cancelled);
+        return [.. RoleView.Complete(roles, await usage).Where(role => cluster.Filter.ShowsRole(role.Name))];
     }
 
     private static async Task<ImmutableArray<RoleView>> ReadFlat(ClusterReader cluster, CancellationToken cancelled) =>
-        RoleView.Of(
-                await cluster.ReadWeights(cancelled),
-                await cluster.ReadRegistry(cancelled) is { } registry ? await cluster.FirstPages(registry, cancelled) : [])
-            .RemoveAll(role => !cluster.Filter.ShowsRole(role.Name));
+        (await ReadAll(cluster, cluster.ReadUsage(cancelled), cancelled)).RemoveAll(role => !cluster.Filter.ShowsRole(role.Name));
+
+    private static async Task<ImmutableArray<RoleView>> ReadAll(
+        ClusterReader cluster, Task<UsageReport?> usage, CancellationToken cancelled)
+    {
+        var roles = RoleView.Of(
+            await cluster.ReadWeights(cancelled),
+            await cluster.ReadRegistry(cancelled) is { } registry ? await cluster.FirstPages(registry, cancelled) : []);
+        return RoleView.WithExecutors(roles, await usage);
+    }
 
     private static void Map(WebApplication app, string path, Func<ClusterReader, CancellationToken, Task<ImmutableArray<RoleView>>> read) =>
         app.Map(path, async Task<IResult> (ClusterReader cluster, string? jsonp, CancellationToken cancelled) =>

@@ -27,7 +27,7 @@ internal static class StateEndpoint
         using var body = JsonBody.Begin(http, jsonp);
         var frameworks = new PagedFrameworks(cluster, time, body, http.RequestAborted);
         var state = new StateWriter(body.Json, silo.VisibleTo(http), head, counts);
-        var writer = new FrameworkWriter(body.Json);
+        var writer = new FrameworkWriter(body.Json) { Executors = await frameworks.Executors(head) };
         state.Begin();
         await frameworks.Completed(head.Registry, writer);
         state.BeginFrameworks();

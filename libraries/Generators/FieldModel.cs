@@ -56,6 +56,11 @@ internal sealed class FieldModel
 
     public string? Wraps { get; private set; }
 
+    public string? AllocatedTo { get; private set; }
+
+    /// <summary>The expression that turns the property into its messages, if it has a <see cref="Conversion"/>.</summary>
+    public string Converted => $"{Conversion}.Of(message.{Property}{(AllocatedTo is null ? "" : $", message.{AllocatedTo}")})";
+
     /// <summary>The value of an entry, if the list is a map.</summary>
     public FieldModel? MapValue { get; private set; }
 
@@ -78,6 +83,7 @@ internal sealed class FieldModel
         field.NameV0 = Said<string>("Name") ?? Names.Snake(property.Name);
         field.NameV1 = Said<string>("V1Name") ?? Names.V1(field.NameV0);
         field.Wraps = Said<string>("Wraps");
+        field.AllocatedTo = Said<string>("AllocatedTo");
         field.IsRaw = Said<bool?>("Raw") ?? false;
         if (field is { IsRaw: false, V0: 0, V1: 0 })
             return null;

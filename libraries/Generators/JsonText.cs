@@ -43,7 +43,7 @@ internal static class JsonText
         var property = $"message.{field.Property}";
         if (field.Conversion is not null)
         {
-            text.Block($"if (!{property}.IsEmpty)", () => WriteList(text, field, $"{field.Conversion}.Of({property})"));
+            text.Block($"if (!{property}.IsEmpty)", () => WriteList(text, field, field.Converted));
         }
         else if (field.IsRepeated)
         {

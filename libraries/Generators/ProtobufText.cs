@@ -59,7 +59,7 @@ internal static class ProtobufText
         }
         else if (field.IsRepeated)
         {
-            var items = field.Conversion is null ? property : $"{field.Conversion}.Of({property})";
+            var items = field.Conversion is null ? property : field.Converted;
             text.Block($"foreach (var item in {items})", () => WriteItem(text, field, number, "item"));
         }
         else if (field.IsNullable)

@@ -1,5 +1,8 @@
 using System.Text.Json;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Http.Later;
+using MesosOrleans.Protocol;
+using MesosOrleans.Reservations;
 
 namespace MesosOrleans.Http;
 
@@ -8,6 +11,8 @@ public sealed class FrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
 {
     private FrameworkPage? _head;
     private Part _part;
+
+    internal ILookup<FrameworkId?, PlacedExecutor>? Executors { get; init; }
 
     private enum Part
     {
@@ -114,8 +119,10 @@ public sealed class FrameworkWriter(Utf8JsonWriter json) : IFrameworkWriter
                 json.WriteNumber("reregistered_time", StateDocuments.Seconds(framework.ReregisteredAt));
             }
 
+            var held = ((framework.UnregisteredAt is null ? Executors?[info.Id] : null) ?? [])
+                .Aggregate(FrameworkPages.Sum(_head.Held), (sum, executor) => sum + executor.Info.Resources.Amounts());
             json.WritePropertyName("resources");
-            JsonSerializer.Serialize(json, ResourcesDocument.Of(FrameworkPages.Sum(_head.Held)), StateJson.Default.ResourcesDocument);
+            JsonSerializer.Serialize(json, ResourcesDocument.Of(held), StateJson.Default.ResourcesDocument);
             json.WriteString("role", info.Role);
             json.WriteStartArray("tasks");
             _part = Part.Tasks;

@@ -21,8 +21,31 @@ public sealed record RoleView(string Name, double Weight, ImmutableArray<Framewo
     internal static IEnumerable<RoleView> Complete(ImmutableArray<RoleView> roles, UsageReport? usage)
     {
         var known = roles.ToDictionary(role => role.Name);
+        var below = roles.SelectMany(role => RolePath.Upwards(role.Name), (role, top) => (Top: top, role.Held)).ToLookup(it => it.Top);
         return RolePath.WithAncestors(known.Keys.Concat(usage?.Roles.Keys.AsEnumerable() ?? [])).Select(name =>
-            known.GetValueOrDefault(name, new(name, 1, [], default)) with { Usage = usage?.Roles.GetValueOrDefault(name, new()) });
+            known.GetValueOrDefault(name, new(name, 1, [], default)) with
+            {
+                Usage = usage?.Roles.GetValueOrDefault(name, new()),
+                Held = below[name].Aggregate(Resources.Empty, (sum, one) => sum + one.Held),
+            });
+    }
+
+    /// <summary>Adds the scalars of executors. A framework grain does not know them, but the allocator counts them.</summary>
+    internal static ImmutableArray<RoleView> WithExecutors(ImmutableArray<RoleView> roles, UsageReport? usage)
+    {
+        var totals = (usage?.Roles ?? []).ToDictionary(role => role.Key, role => Scalars(role.Value.Allocated.Concat(role.Value.Offered)));
+        var children = totals.ToLookup(role => RolePath.Parent(role.Key), role => role.Value);
+        return [.. roles.Select(role => role with { Held = role.Held + Uncounted(role) })];
+
+        Resources Uncounted(RoleView role) => Resources.Of([
+            .. from total in totals.GetValueOrDefault(role.Name).List
+               let rest = total.Milli - children[role.Name].Append(role.Held).Sum(counted => counted.Milli(total.Name))
+               where rest > 0
+               select total.WithMilli(rest),
+        ]);
+
+        static Resources Scalars(IEnumerable<KeyValuePair<string, double>> amounts) =>
+            amounts.Aggregate(Resources.Empty, (sum, it) => sum + Resources.Of(Resource.Scalar(it.Key, (long)Math.Round(it.Value * 1000))));
     }
 
     /// <summary>All roles by their names: those that the operator has named, and those that frameworks have.</summary>

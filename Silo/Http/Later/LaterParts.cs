@@ -25,7 +25,7 @@ internal static class LaterParts
         json.WriteString("pid", StateDocuments.PidOf(info));
         json.WriteBoolean("active", slave.Connected);
         json.WriteBoolean("deactivated", slave.IsDeactivated);
-        json.WriteString("version", MesosRelease.OfApis);
+        json.WriteString("version", info.MesosVersion ?? MesosRelease.OfApis);
         json.WriteStrings("capabilities", LaterJson.AgentCapabilities);
         json.WriteAttributes(info.Attributes);
         json.WriteNumber("registered_time", StateDocuments.Seconds(slave.RegisteredAt));

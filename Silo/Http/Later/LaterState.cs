@@ -32,7 +32,7 @@ public static class LaterState
         json.WriteString("pid", silo.Pid);
         json.WriteString("hostname", silo.Hostname);
         json.WriteNumber("start_time", StateDocuments.Seconds(silo.StartedAt));
-        json.WriteStrings("capabilities", ["AGENT_DRAINING"]);
+        json.WriteStrings("capabilities", ["AGENT_UPDATE", "AGENT_DRAINING", "QUOTA_V2"]);
         WriteLeader(json, silo, head);
         if (silo.Cluster is not null)
         {

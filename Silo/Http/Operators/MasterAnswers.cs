@@ -1,21 +1,24 @@
 using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Http.Later;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
 using MesosOrleans.Tasks;
-using MesosOrleans.Values;
 
 namespace MesosOrleans.Http.Operators;
 
 /// <summary>The cluster in the words of the operator API of Mesos 1.x.</summary>
 internal static class MasterAnswers
 {
+    private static readonly ImmutableArray<AgentCapability> AgentCapabilities =
+        [.. Enum.GetValues<AgentCapabilityType>().Except([AgentCapabilityType.Unknown]).Select(type => new AgentCapability(type))];
+
     public static StatePart State(ClusterView view, ExecutorsPart executors) => new()
     {
         GetTasks = Tasks(view),
         GetExecutors = executors,
-        GetFrameworks = Frameworks(view),
+        GetFrameworks = Frameworks(view, executors.Executors.Select(executor => executor.ExecutorInfo)),
         GetAgents = Agents(view.Slaves),
     };
 
@@ -43,37 +46,30 @@ internal static class MasterAnswers
         };
     }
 
-    public static FrameworksPart Frameworks(ClusterView view) => new()
+    public static FrameworksPart Frameworks(ClusterView view, IEnumerable<ExecutorInfo> executors)
     {
-        Frameworks = [.. view.Frameworks.Select(Framework)],
-        CompletedFrameworks = [.. view.Registry.Completed.Select(Framework)],
-    };
+        var byFramework = executors.ToLookup(executor => executor.FrameworkId);
+        return new()
+        {
+            Frameworks = [.. view.Frameworks.Select(framework => Framework(framework, byFramework[framework.Info.Id]))],
+            CompletedFrameworks = [.. view.Registry.Completed.Select(framework => Framework(framework))],
+        };
+    }
 
-    public static FrameworkPart Framework(FrameworkView framework)
+    public static FrameworkPart Framework(FrameworkView framework, params IEnumerable<ExecutorInfo> executors)
     {
-        Resources allocated = default, offered = default;
-        foreach (var task in framework.Tasks)
-        {
-            if (!task.State.IsTerminal())
-            {
-                allocated += task.Resources;
-            }
-        }
-
-        foreach (var offer in framework.Offers)
-        {
-            offered += offer.Resources;
-        }
+        var used = framework.Tasks.Where(task => !task.State.IsTerminal()).Select(task => (task.Role, task.Resources))
+            .Concat(executors.Select(executor => (executor.Role, executor.Resources)));
 
         return new FrameworkPart(framework.Info, framework.Active, framework.Active || framework.IsDeactivated, Recovered: false)
         {
             RegisteredTime = Since1970(framework.RegisteredAt),
-            ReregisteredTime = framework.ReregisteredAt == framework.RegisteredAt ? null : Since1970(framework.ReregisteredAt),
+            ReregisteredTime = Since1970(framework.ReregisteredAt),
             UnregisteredTime = Since1970(framework.UnregisteredAt),
-            Offers = framework.Offers,
+            Offers = [.. framework.Offers.Select(offer => OfferMessage.Of(offer, offer.Role))],
             InverseOffers = [.. framework.InverseOffers.Select(InverseOfferMessage.Of)],
-            AllocatedResources = allocated,
-            OfferedResources = offered,
+            AllocatedResources = AllocatedResources.ByRole(used),
+            OfferedResources = AllocatedResources.ByRole(framework.Offers.Select(offer => ((string?)offer.Role, offer.Resources))),
         };
     }
 
@@ -84,14 +80,15 @@ internal static class MasterAnswers
         RecoveredAgents = [.. slaves.Where(slave => slave is { RegisteredAt: null, UnreachableSince: null }).Select(slave => slave.Info)],
     };
 
-    public static AgentPart Agent(SlaveView slave) => new(slave.Info, slave.Connected, MesosRelease.OfApis)
+    public static AgentPart Agent(SlaveView slave) => new(slave.Info, slave.Connected, slave.Info.MesosVersion ?? MesosRelease.OfApis)
     {
         Pid = StateDocuments.PidOf(slave.Info),
         RegisteredTime = Since1970(slave.RegisteredAt),
         ReregisteredTime = Since1970(slave.ReregisteredAt),
         TotalResources = slave.Total,
-        AllocatedResources = slave.Used,
-        OfferedResources = slave.Offered,
+        AllocatedResources = AllocatedResources.Of(slave).Used,
+        OfferedResources = AllocatedResources.Of(slave).Offered,
+        Capabilities = AgentCapabilities,
         Deactivated = slave.IsDeactivated,
         DrainInfo = slave.Drain is { } drain ? new DrainPart(drain.IsDone ? DrainState.Drained : DrainState.Draining, new DrainConfigPart(drain.MarksGone) { MaxGracePeriod = drain.MaxGracePeriod }) : null,
         EstimatedDrainStartTime = Since1970(slave.Drain?.Since),
@@ -111,7 +108,10 @@ internal static class MasterAnswers
     /// <param name="asked">Who answers; it knows only of itself when it was started.</param>
     public static MasterPart Master(MasterInfo leader, SiloFacts asked) => new()
     {
-        MasterInfo = MasterInfoMessage.Of(leader, MesosRelease.OfApis),
+        MasterInfo = MasterInfoMessage.Of(leader, MesosRelease.OfApis) with
+        {
+            Capabilities = [new(MasterCapabilityType.AgentUpdate), new(MasterCapabilityType.AgentDraining)],
+        },
         StartTime = leader.Pid == asked.Pid ? StateDocuments.Seconds(asked.StartedAt) : null,
         ElectedTime = StateDocuments.Seconds(leader.ElectedAt),
     };

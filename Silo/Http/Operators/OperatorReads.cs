@@ -21,6 +21,13 @@ internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
     public async Task<MasterResponse?> Answer(MasterCallType type, CancellationToken cancelled) =>
         await cluster.ReadRegistry(cancelled) is { } registry ? await Answer(type, registry, cancelled) : null;
 
+    private async Task<FrameworksPart> ReadFrameworks(CancellationToken cancelled)
+    {
+        var view = await cluster.Read(cancelled);
+        var executors = await cluster.ReadExecutors(new(view.Registry, [.. view.Slaves]), cancelled);
+        return MasterAnswers.Frameworks(view, executors.SelectMany(all => all).Select(executor => executor.Info));
+    }
+
     private async Task<MasterResponse> Answer(MasterCallType type, RegistryView registry, CancellationToken cancelled) => type switch
     {
         MasterCallType.GetState => new()
@@ -29,7 +36,7 @@ internal sealed class OperatorReads(ClusterReader cluster, SiloFacts silo)
             GetState = MasterAnswers.State(await cluster.Read(cancelled), MasterAnswers.Executors(await cluster.ReadSlaves(registry, cancelled))),
         },
         MasterCallType.GetAgents => new() { Type = MasterResponseType.GetAgents, GetAgents = MasterAnswers.Agents(await cluster.SummarizeSlaves(registry, cancelled)) },
-        MasterCallType.GetFrameworks => new() { Type = MasterResponseType.GetFrameworks, GetFrameworks = MasterAnswers.Frameworks(await cluster.Read(cancelled)) },
+        MasterCallType.GetFrameworks => new() { Type = MasterResponseType.GetFrameworks, GetFrameworks = await ReadFrameworks(cancelled) },
         MasterCallType.GetExecutors => new() { Type = MasterResponseType.GetExecutors, GetExecutors = MasterAnswers.Executors(await cluster.ReadSlaves(registry, cancelled)) },
         MasterCallType.GetTasks => new() { Type = MasterResponseType.GetTasks, GetTasks = MasterAnswers.Tasks(await cluster.Read(cancelled)) },
         MasterCallType.GetRoles => new() { Type = MasterResponseType.GetRoles, GetRoles = MasterAnswers.Roles(await RolesEndpoint.Read(cluster, cancelled)) },

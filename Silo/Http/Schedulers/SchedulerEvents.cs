@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tasks;
-using MesosOrleans.Values;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Http.Schedulers;
@@ -61,7 +59,8 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
         SchedulerEvent.OperationUpdated e => new()
         {
             Type = SchedulerEventType.UpdateOperationStatus,
-            UpdateOperationStatus = new(OperationStatusMessage.Of(e.Status) with { ConvertedResources = Of(e.Status.Converted, null) }),
+            UpdateOperationStatus = new(
+                OperationStatusMessage.Of(e.Status) with { ConvertedResources = ResourceMessage.Of(e.Status.Converted, Format) }),
         },
         SchedulerEvent.OperationUnknown e => new()
         {
@@ -84,29 +83,10 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
     private InverseOfferMessage Of(InverseOffer offer) =>
         InverseOfferMessage.Of(offer) with { Url = UrlOf(offer.Machine.Hostname, offer.Machine.Ip, offer.Port) };
 
-    private OfferMessage Of(Offer offer)
-    {
-        var allocation = _hasRoles ? new AllocationMessage(offer.Role) : null;
-        return new()
-        {
-            Id = offer.Id,
-            FrameworkId = offer.FrameworkId,
-            SlaveId = offer.SlaveId,
-            Hostname = offer.Hostname,
-            Url = UrlOf(offer.Hostname, offer.Ip, offer.Port),
-            Unavailability = offer.Unavailability,
-            Resources = Of(offer.Resources, allocation),
-            Attributes = offer.Attributes,
-            ExecutorIds = offer.ExecutorIds,
-            AllocationInfo = allocation,
-        };
-    }
+    private OfferMessage Of(Offer offer) =>
+        OfferMessage.Of(offer, _hasRoles ? offer.Role : null, Format) with { Url = UrlOf(offer.Hostname, offer.Ip, offer.Port) };
 
-    private ImmutableArray<ResourceMessage> Of(Resources resources, AllocationMessage? allocation)
-    {
-        var messages = ResourceMessage.Of(resources, _hasReservations ? ResourceFormat.Stack : ResourceFormat.Role);
-        return allocation is null ? messages : ImmutableArray.CreateRange(messages, entry => entry with { AllocationInfo = allocation });
-    }
+    private ResourceFormat Format => _hasReservations ? ResourceFormat.Stack : ResourceFormat.Role;
 
     private TaskStatusMessage Of(StatusUpdate update)
     {

@@ -25,7 +25,7 @@ public sealed record ExecutorInfo
     public ExecutorType? Type { get; init; }
 
     /// <summary>What it uses itself, beside its tasks.</summary>
-    [Id(5)]
+    [Id(5), Wire(AllocatedTo = nameof(Role))]
     public Resources Resources { get; init; } = Resources.Empty;
 
     /// <summary>Shown to people.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using MesosOrleans.Wire;
 
@@ -57,6 +58,10 @@ internal sealed record MasterInfoMessage
 
     [Id(7)]
     public AddressMessage? Address { get; init; }
+
+    /// <summary>Only the operator API lists these. An agent of Mesos would change its protocol for them.</summary>
+    [Id(9)]
+    public ImmutableArray<MasterCapability> Capabilities { get; init; } = [];
 
     /// <param name="master">Who.</param>
     /// <param name="version">The release of Mesos that it speaks for.</param>

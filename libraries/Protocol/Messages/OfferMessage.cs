@@ -38,6 +38,19 @@ internal sealed record OfferMessage
 
     [Id(10)]
     public AllocationMessage? AllocationInfo { get; init; }
+
+    public static OfferMessage Of(Offer offer, string? allocatedTo, ResourceFormat format = ResourceFormat.Default) => new()
+    {
+        Id = offer.Id,
+        FrameworkId = offer.FrameworkId,
+        SlaveId = offer.SlaveId,
+        Hostname = offer.Hostname,
+        Unavailability = offer.Unavailability,
+        Resources = ResourceMessage.Of(offer.Resources, allocatedTo, format),
+        Attributes = offer.Attributes,
+        ExecutorIds = offer.ExecutorIds,
+        AllocationInfo = allocatedTo is null ? null : new(allocatedTo),
+    };
 }
 
 /// <summary>mesos.v1.URL.</summary>

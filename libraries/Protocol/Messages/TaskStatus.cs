@@ -137,7 +137,7 @@ public sealed record TaskSummary
     public required TaskState State { get; init; }
 
     /// <summary>What it uses.</summary>
-    [Id(7)]
+    [Id(7), Wire(AllocatedTo = nameof(Role))]
     public required Values.Resources Resources { get; init; }
 
     /// <summary>One entry a state, oldest first (rule 9.1).</summary>

@@ -131,16 +131,16 @@ internal sealed record FrameworkPart([property: Id(1)] FrameworkInfo FrameworkIn
     public TimeSpan? UnregisteredTime { get; init; }
 
     [Id(7)]
-    public ImmutableArray<Offer> Offers { get; init; } = [];
+    public ImmutableArray<OfferMessage> Offers { get; init; } = [];
 
     [Id(8)]
     public ImmutableArray<InverseOfferMessage> InverseOffers { get; init; } = [];
 
     [Id(9)]
-    public Resources AllocatedResources { get; init; } = Resources.Empty;
+    public ImmutableArray<ResourceMessage> AllocatedResources { get; init; } = [];
 
     [Id(10)]
-    public Resources OfferedResources { get; init; } = Resources.Empty;
+    public ImmutableArray<ResourceMessage> OfferedResources { get; init; } = [];
 }
 
 [Message]
@@ -171,10 +171,13 @@ internal sealed record AgentPart([property: Id(1)] SlaveInfo AgentInfo, [propert
     public Resources TotalResources { get; init; } = Resources.Empty;
 
     [Id(8)]
-    public Resources AllocatedResources { get; init; } = Resources.Empty;
+    public ImmutableArray<ResourceMessage> AllocatedResources { get; init; } = [];
 
     [Id(9)]
-    public Resources OfferedResources { get; init; } = Resources.Empty;
+    public ImmutableArray<ResourceMessage> OfferedResources { get; init; } = [];
+
+    [Id(10)]
+    public ImmutableArray<AgentCapability> Capabilities { get; init; } = [];
 
     [Id(12)]
     public bool? Deactivated { get; init; }

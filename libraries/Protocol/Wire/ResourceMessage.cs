@@ -58,6 +58,11 @@ internal sealed record ResourceMessage
         return messages.MoveToImmutable();
     }
 
+    public static ImmutableArray<ResourceMessage> Of(
+        Resources resources, string? allocatedTo, ResourceFormat format = ResourceFormat.Default) => allocatedTo is null
+        ? Of(resources, format)
+        : ImmutableArray.CreateRange(Of(resources, format), (entry, role) => entry with { AllocationInfo = new(role) }, allocatedTo);
+
     public static ResourceMessage Of(Resource entry, ResourceFormat format = ResourceFormat.Default)
     {
         var hasRole = format != ResourceFormat.Stack && entry.Details is not { Stack.Length: > 1 };

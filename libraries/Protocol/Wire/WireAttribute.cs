@@ -42,6 +42,9 @@ public sealed class WireAttribute : Attribute
     /// <summary>The name of the one repeated field (number 1) of the message that wraps this list on the wire; null without one.</summary>
     public string? Wraps { get; set; }
 
+    /// <summary>The property with the role that these resources name in <c>allocation_info</c>.</summary>
+    public string? AllocatedTo { get; set; }
+
     /// <summary>True if the list is a map: its items are entries with <c>Key</c> and <c>Value</c>, and JSON shows them as one object.</summary>
     public bool IsMap { get; set; }
 
