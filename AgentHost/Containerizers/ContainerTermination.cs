@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Containerizers;
 
@@ -10,6 +11,12 @@ internal sealed record ContainerTermination(bool IsLimitation, string? Message, 
 {
     /// <summary>Why <c>mesos-executor</c> sent no terminal update. If set, <see cref="Exit"/> says nothing about the command.</summary>
     public string? ExecutorFailure { get; init; }
+
+    /// <summary>The containerizer protocol names the limit only in its message, whose first words are Mesos's.</summary>
+    public TaskStatusReason LimitationReason =>
+        Message?.StartsWith("Memory limit exceeded", StringComparison.Ordinal) == true ? TaskStatusReason.ContainerLimitationMemory
+        : Message?.StartsWith("Disk usage", StringComparison.Ordinal) == true ? TaskStatusReason.ContainerLimitationDisk
+        : TaskStatusReason.ContainerLimitation;
 
     /// <summary>No isolator had a hand in it.</summary>
     public static ContainerTermination Of(TaskExit exit) => new(false, null, exit);

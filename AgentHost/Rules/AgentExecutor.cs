@@ -67,6 +67,9 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     /// <summary>Why the agent ends it; null if it does not.</summary>
     public string? EndReason { get; set; }
 
+    /// <summary>The agent ended the executor because it did not register in time.</summary>
+    public bool HasTimedOut { get; set; }
+
     /// <summary>Tasks that wait until it can take them, in order.</summary>
     public ArrivalDictionary<TaskId, AgentTask> Queued { get; } = [];
 

@@ -286,6 +286,7 @@ internal sealed class AgentMachine
         executor.Deadline = null;
         if (executor.State == ExecutorState.Registering)
         {
+            executor.HasTimedOut = true;
             // Rule 11.7, 13.8: its tasks become LOST or FAILED when its container has ended.
             executor.Destroy(executor.EndReason ?? "Executor did not register in time", effects);
         }

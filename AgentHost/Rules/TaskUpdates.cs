@@ -95,12 +95,13 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
             var isQueued = executor.Queued.ContainsKey(task.Id);
             var message = isQueued && executor.EndReason is { } late ? $"{late}: {end.Message}" : end.Message;
             Change(executor, task, TaskState.Failed, message,
-                isQueued ? TaskStatusReason.ContainerLaunchFailed : TaskStatusReason.ContainerLimitation, now, effects);
+                isQueued ? TaskStatusReason.ContainerLaunchFailed : end.LimitationReason, now, effects);
         }
         else if (!executor.IsCommand)
         {
+            var neverRegistered = executor.HasTimedOut && executor.Queued.ContainsKey(task.Id);
             Change(executor, task, TaskState.Lost, $"{executor.EndReason ?? "Executor terminated"} ({end.Exit.Message})",
-                TaskStatusReason.ExecutorTerminated, now, effects);
+                neverRegistered ? TaskStatusReason.ExecutorRegistrationTimeout : TaskStatusReason.ExecutorTerminated, now, effects);
         }
         else if (executor.Queued.ContainsKey(task.Id))
         {

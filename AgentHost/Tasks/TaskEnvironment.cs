@@ -94,7 +94,15 @@ internal static class TaskEnvironment
         if (settings.ExecutorEnvironment is not null) variables.TryAdd("PATH", DefaultPath);
         if (executor.IsCommand)
         {
+            variables["MESOS_ALLOCATION_ROLE"] = task.Role ?? framework.Role;
             variables["MESOS_TASK_ID"] = task.TaskId.Value;
+        }
+
+        variables["MESOS_AGENT_ENDPOINT"] = settings.AgentPid[(settings.AgentPid.IndexOf('@', StringComparison.Ordinal) + 1)..];
+        // Without this, libmesos listens on the address of the host name, and ends if that does not resolve.
+        if (Pid.ParseOrNull(settings.AgentPid) is { } agent)
+        {
+            variables.TryAdd("LIBPROCESS_IP", agent.Endpoint.Address.ToString());
         }
 
         if (isExecutor)
@@ -108,13 +116,6 @@ internal static class TaskEnvironment
     /// <summary>What an executor needs to find its agent, now and after a restart of it (facts of Mesos 1.x: the executor HTTP API).</summary>
     private static void Add(Dictionary<string, string> variables, ContainerSettings settings, AgentExecutor executor, bool checkpoint)
     {
-        variables["MESOS_AGENT_ENDPOINT"] = settings.AgentPid[(settings.AgentPid.IndexOf('@', StringComparison.Ordinal) + 1)..];
-        // Without this, libmesos listens on the address of the host name, and ends if that does not resolve.
-        if (Pid.ParseOrNull(settings.AgentPid) is { } agent)
-        {
-            variables.TryAdd("LIBPROCESS_IP", agent.Endpoint.Address.ToString());
-        }
-
         if (settings.ExecutorSocket is { } socket)
         {
             variables[ExecutorSocketStore.Variable] = socket;

@@ -65,6 +65,21 @@ internal sealed class CgroupStore(string containerId)
         }
     }
 
+    /// <summary>On version 2, runtimes turn one CPU's shares into a weight as low as 39, where a plain task's CPU has 100.</summary>
+    public void SetCpuWeight(long? shares)
+    {
+        if (Version != CgroupVersion.V2 || shares is null) return;
+        var (file, weight) = CgroupCpu.Limits(Version, (long)(shares * 1000 / SharesPerCpu), quota: false)[0];
+        try
+        {
+            File.WriteAllText(Path.Combine(FolderOf("cpu"), file), weight);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The container has ended already, or keeps the runtime's weight.
+        }
+    }
+
     private string FolderOf(string controller) => (Version == CgroupVersion.V1 ? $"{Top}/{controller}" : Top) + OciSpecRules.CgroupOf(containerId);
 
     private string? Text(string controller, string file)

@@ -33,6 +33,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             BundleStore.Make(bundle, plan, root, image, CgroupStore.CountsSwap);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
+            new CgroupStore(plan.Id).SetCpuWeight(plan.Limits.CpuShares);
             cancellation.ThrowIfCancellationRequested();
             return Task.CompletedTask;
         }
@@ -74,6 +75,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     public Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation)
     {
         _runtime.Update(containerId, limits, CgroupStore.CountsSwap);
+        new CgroupStore(containerId).SetCpuWeight(limits.CpuShares);
         if (limits.CpuQuotaMicroseconds is null) new CgroupStore(containerId).RemoveCpuQuota();
         return Task.CompletedTask;
     }

@@ -71,7 +71,8 @@ internal sealed class PosixDiskIsolator(TimeSpan interval, bool enforce, TimePro
 
         private void Enforce(ulong used, ulong limit, string where)
         {
-            if (_enforce && used > limit)
+            // As in Mesos, a container without disk has no quota. Spark asks for none.
+            if (_enforce && limit > 0 && used > limit)
             {
                 Volatile.Read(ref _tell)?.Invoke(new Limitation(string.Create(
                     CultureInfo.InvariantCulture, $"Disk usage ({used / 1024}KB) exceeds quota ({limit / 1024}KB){where}")));

@@ -52,6 +52,21 @@ public sealed class VolumeTests(VolumeCluster shared) : IClassFixture<VolumeClus
 
     public ValueTask DisposeAsync() => _owner.DisposeAsync();
 
+    [Fact]
+    public async Task A_task_without_disk_has_no_quota()
+    {
+        await _owner.Launch(Command("diskless", "echo some output; sleep 600"));
+        await _owner.Reaches("diskless", TaskState.Running);
+        using var http = new HttpClient { BaseAddress = new(await shared.Cluster.Agents[0].Line("agent ready: ")) };
+        await Eventually.Holds("its sandbox is measured", async () => JsonNode.Parse(await http.GetStringAsync("/containers"))!.AsArray()
+            .Any(one => (string?)one!["executor_id"] == "diskless" && one["statistics"]?["disk_used_bytes"] is not null));
+
+        _owner.Scheduler.Kill(new TaskId("diskless"));
+
+        await _owner.End(["diskless"]);
+        Assert.Equal([TaskState.Killed], _owner.EndsOf("diskless"));
+    }
+
     [Fact, Trait("Invariant", "9 the last copy stays")]
     public async Task What_a_task_writes_outlives_its_sandbox_until_the_volume_is_destroyed()
     {
@@ -80,6 +95,7 @@ public sealed class VolumeTests(VolumeCluster shared) : IClassFixture<VolumeClus
 
         var end = await _owner.RunOn(small, Command("too-large", "sleep 600", "cpus:0.1;mem:16;disk:50"));
         Assert.Contains("exceeds quota (1024KB) of the persistent volume 'sized'", end.Message, StringComparison.Ordinal);
+        Assert.Equal(TaskStatusReason.ContainerLimitationDisk, end.Reason);
         Assert.Equal(3_000_000, new FileInfo(shared.Home("sized/rows")).Length);
     }
 

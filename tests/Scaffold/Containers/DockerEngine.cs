@@ -17,6 +17,9 @@ public sealed class DockerEngine : IAsyncLifetime
     private readonly string _folder = Directory.CreateTempSubdirectory("mesos-docker-").FullName;
     private Process? _process;
 
+    /// <summary>Keeps the bridges of named networks off this machine.</summary>
+    public bool HasOwnNetwork { get; init; }
+
     public string Socket => _folder + "/docker.sock";
 
     private string Log => _folder + "/dockerd.log";
@@ -87,7 +90,8 @@ public sealed class DockerEngine : IAsyncLifetime
     {
         var start = new ProcessStartInfo("/bin/sh",
         [
-            "-c", "exec dockerd \"$@\" >> \"$0\" 2>&1", Log, "--iptables=false", "--bridge=none", "-H", "unix://" + Socket, "--data-root", _folder + "/data",
+            "-c", $"exec {(HasOwnNetwork ? "unshare --net" : "")} dockerd \"$@\" >> \"$0\" 2>&1", Log,
+            "--iptables=false", "--bridge=none", "-H", "unix://" + Socket, "--data-root", _folder + "/data",
             "--exec-root", _folder + "/exec", "--pidfile", _folder + "/pid", "--cgroup-parent", "/" + CgroupParent,
         ]);
         _process = Process.Start(start)!;

@@ -6,6 +6,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Unit.Guest;
 
 /// <summary>Repeats tests on a kernel with cgroups v2, which this machine may not have.</summary>
+[Collection(nameof(UnifiedHierarchyTests)), CollectionDefinition(nameof(UnifiedHierarchyTests), DisableParallelization = true)]
 public sealed class UnifiedHierarchyTests
 {
     [Fact]

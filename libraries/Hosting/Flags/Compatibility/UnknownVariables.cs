@@ -10,7 +10,7 @@ internal static class UnknownVariables
         // An agent sets these for tasks and containerizers, and a silo or agent may run as a task.
         "AGENT_ENDPOINT", "CONTAINERIZER_CALL", "CONTAINERIZER_REPORT", "DIRECTORY", "EXECUTOR_AUTHENTICATION_TOKEN", "EXECUTOR_ID",
         "EXECUTOR_SOCKET", "EXECUTOR_URIS", "FRAMEWORK_ID", "LIBEXEC_DIRECTORY", "NATIVE_JAVA_LIBRARY", "NATIVE_LIBRARY", "SANDBOX",
-        "SLAVE_ID", "SLAVE_PID", "SUBSCRIPTION_BACKOFF_MAX", "TASK_ID", "USER", "WORK_DIRECTORY",
+        "SLAVE_ID", "SLAVE_PID", "SUBSCRIPTION_BACKOFF_MAX", "TASK_ID", "USER", "WORK_DIRECTORY", "ALLOCATION_ROLE",
 
         // Our own programs and scripts read these.
         "BRANCH", "COMMIT", "EXIT_WITH_STDIN", "HOME", "RECORD_GENERICS", "RECORD_START", "ROOT", "TAG",

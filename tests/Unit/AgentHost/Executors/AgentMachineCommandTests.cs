@@ -132,7 +132,7 @@ public sealed class AgentMachineCommandTests
         _agent.Ended(1, new ContainerTermination(true, "Memory limit exceeded", TaskExit.OfRawStatus(9)));
 
         Assert.Equal("t1 TASK_FAILED: Memory limit exceeded", _agent.Told.Last());
-        Assert.Equal(TaskStatusReason.ContainerLimitation, _agent.Reports[^1].Status.Reason);
+        Assert.Equal(TaskStatusReason.ContainerLimitationMemory, _agent.Reports[^1].Status.Reason);
     }
 
     [Fact]

@@ -131,6 +131,7 @@ public sealed class AgentMachineExecutorTests
         Assert.Equal("t2 TASK_LOST: Executor terminating/terminated", agent.Told.Last());
         agent.Ended(1, ContainerTermination.Of(TaskExit.OfRawStatus(9)));
         Assert.Equal("t1 TASK_LOST: Executor did not register within 1mins (Command terminated with signal Killed)", agent.Told.Last());
+        Assert.Equal(TaskStatusReason.ExecutorRegistrationTimeout, agent.Reports[^1].Status.Reason);
         Assert.Equal(new AgentAction.Exited(AnAgent.F, AnAgent.E, 9), agent.Effects.Actions.OfType<AgentAction.Exited>().Single());
     }
 

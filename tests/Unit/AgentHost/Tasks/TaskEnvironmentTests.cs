@@ -18,7 +18,10 @@ public sealed class TaskEnvironmentTests
         Assert.Equal(
             new Dictionary<string, string>
             {
+                ["LIBPROCESS_IP"] = "127.0.0.1",
                 ["LIBPROCESS_PORT"] = "0",
+                ["MESOS_AGENT_ENDPOINT"] = "127.0.0.1:5051",
+                ["MESOS_ALLOCATION_ROLE"] = "*",
                 ["MESOS_CHECKPOINT"] = "1",
                 ["MESOS_DIRECTORY"] = Sandbox,
                 ["MESOS_EXECUTOR_ID"] = "t1",
@@ -51,7 +54,8 @@ public sealed class TaskEnvironmentTests
 
         Assert.Equal("/bin", variables["PATH"]);
         Assert.Equal("/lib/libmesos.so", variables["MESOS_NATIVE_LIBRARY"]);
-        Assert.DoesNotContain(variables.Keys, name => name is "MESOS_PORT" or "MESOS_CREDENTIAL" or "LIBPROCESS_IP" or "ASPNETCORE_URLS");
+        Assert.DoesNotContain(variables.Keys, name => name is "MESOS_PORT" or "MESOS_CREDENTIAL" or "ASPNETCORE_URLS");
+        Assert.Equal("127.0.0.1", variables["LIBPROCESS_IP"]);
     }
 
     [Fact]
