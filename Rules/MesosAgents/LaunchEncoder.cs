@@ -14,26 +14,32 @@ internal static class LaunchEncoder
     // Field numbers of mesos.proto and messages.proto.
     private const int RunTask = 4, GroupExecutor = 2, Group = 3, GroupTasks = 1, TaskResources = 4, TaskExecutor = 5;
     private const int ExecutorResources = 5, Command = 7, CommandEnvironment = 2, CommandValue = 3, Variables = 1;
+    private const int RunFramework = 2, GroupFramework = 1, FrameworkRole = 6;
 
     public static (string Name, byte[] Body) Encode(AgentCommand.Launch launch, MesosAgentVersion version, string masterPid)
     {
         var (framework, task) = (launch.Framework, launch.Task);
         var role = task.Role ?? framework.AllRoles()[0];
-        if (!version.KnowsMultiRole)
-        {
-            var capabilities = framework.Capabilities.RemoveAll(it => it.Type == FrameworkCapabilityType.MultiRole);
-            framework = framework with { Role = role, Roles = [], Capabilities = capabilities };
-        }
+        var hasRoles = version.KnowsMultiRole && (!framework.Roles.IsEmpty || framework.Has(FrameworkCapabilityType.MultiRole));
+        var others = framework.Capabilities.RemoveAll(it => it.Type == FrameworkCapabilityType.MultiRole);
+        framework = hasRoles
+            ? framework with { Roles = framework.AllRoles(), Capabilities = others.Add(new(FrameworkCapabilityType.MultiRole)) }
+            : framework with { Role = role, Roles = [], Capabilities = others };
 
         if (task.Group is null)
         {
             // The agent sends executors' messages to this PID.
             var single = TaskMessages.RunTask.Write(new(framework.Id, framework, masterPid, task));
-            return (TaskMessages.RunTask.Name, version.CanBeRecalled ? Edit(single, RunTask, OfTask) : single);
+            return (TaskMessages.RunTask.Name,
+                version.CanBeRecalled ? Edit(Edit(single, RunFramework, OfFramework), RunTask, OfTask) : single);
         }
 
         var group = SlaveMessages.RunTaskGroup.Write(new(framework, task.Executor!, new() { Tasks = [task, .. launch.Others] }));
+        group = Edit(group, GroupFramework, OfFramework);
         return (SlaveMessages.RunTaskGroup.Name, Edit(Edit(group, GroupExecutor, OfExecutor), Group, it => Edit(it, GroupTasks, OfTask)));
+
+        // The agent keeps this info. A Mesos master would refuse the agent for a framework that has both forms of roles.
+        byte[] OfFramework(byte[] it) => Edit(it, FrameworkRole, name => hasRoles ? null : name);
 
         byte[] OfTask(byte[] it) => Edit(Edit(Edit(it, TaskResources, Allocate), TaskExecutor, OfExecutor), Command, OfCommand);
 

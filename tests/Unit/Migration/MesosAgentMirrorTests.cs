@@ -30,6 +30,16 @@ public sealed class MesosAgentMirrorTests
 
     private readonly MesosAgentMirror _mirror = new(Empty, Guid.NewGuid);
 
+    [Theory, InlineData("1.11.0", true), InlineData("1.2.0", false)]
+    public void A_launch_has_one_form_of_roles_so_that_a_Mesos_master_takes_the_agent_back(string version, bool hasRoles)
+    {
+        var (_, body) = LaunchEncoder.Encode(new(Framework with { Role = "a" }, Plain), MesosAgentVersion.Parse(version), Master);
+
+        var sent = TaskMessages.RunTask.Read(body).Framework;
+        Assert.Equal((hasRoles, hasRoles), (sent.Has(FrameworkCapabilityType.MultiRole), !sent.Roles.IsEmpty));
+        Assert.Equal(!hasRoles, ProtobufPath.Find(body, 2, 6).Count > 0);
+    }
+
     [Fact]
     public void The_captured_run_leaves_the_mirror_with_what_the_restarted_agent_lists()
     {
