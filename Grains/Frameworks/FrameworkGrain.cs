@@ -149,12 +149,14 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         var principal = FrameworkAccess.PrincipalOf(subscription);
         // IDs can be guessed: until its first subscription a framework belongs to the principal that drew its ID.
         var owner = _state.State.Info is null ? registry.Owner : _state.State.Principal;
-        if (plan.Refusal is null && _state.Stored.MayBeMissing && !isListed && principal is not (null or HostedFramework.Principal))
+        var isMissing = _state.Stored.MayBeMissing && !isListed;
+        var refusal = plan.Refusal ?? (isMissing ? ChosenIds.ValidateMissing(Id, registry.Master.Id) : null);
+        if (refusal is null && isMissing && principal is not (null or HostedFramework.Principal))
         {
             owner = await _formerOwner.Find(ServiceProvider.GetRequiredService<MembershipFence>().Version);
         }
 
-        var refusal = plan.Refusal ?? _access.Forbids(subscription, principal, owner) ?? (claims ? await Record.Claim(principal) : null);
+        refusal ??= _access.Forbids(subscription, principal, owner) ?? (claims ? await Record.Claim(principal) : null);
         if (refusal is not null)
         {
             LogRefused(_log, Id.Value, principal ?? subscription.Info.Principal ?? "(nobody)", refusal);

@@ -28,6 +28,8 @@ public sealed partial class RegistrarGrain : IChosenIdsGrain
 
         _downtime.ThrowIfDatabaseDown();
         var framework = _identity.NewFrameworkId();
+        // After a restore, a scheduler can have claimed an ID of this silo while another one led.
+        while (_index.Frameworks.Contains(framework)) framework = _identity.NewFrameworkId();
         if (_owners.Add(framework, owner) is { } refusal)
         {
             throw new NotAuthorizedException(refusal);

@@ -20,6 +20,11 @@ internal static partial class ChosenIds
             ? $"The framework ID is not valid: choose a name of up to {MaxLength} characters, without slashes, blanks or control characters"
             : null;
 
+    /// <summary>After a restore or a takeover, an unknown ID may be a former master's. The leader lists all that it has given.</summary>
+    public static string? ValidateMissing(FrameworkId id, string leaderId) => IsChosen(id) ? Validate(id)
+        : id.Value.StartsWith($"{leaderId}-", StringComparison.Ordinal) ? SubscribeAnswer.Removed
+        : null;
+
     /// <summary>The oldest tombstones go a hundredth at a time, so that few removals have to sort them.</summary>
     public static IEnumerable<string> Expired(IReadOnlyDictionary<string, DateTimeOffset> tombstones) =>
         tombstones.OrderBy(one => one.Value).Take(tombstones.Count - (MaxTombstones * 99 / 100)).Select(one => one.Key);

@@ -10,7 +10,7 @@ internal sealed class MigratedFlags
     private static readonly string[] OfMachine =
         ["ip", "port", "hostname", "advertise_ip", "advertise_port", "work_dir", "log_dir", "quorum", "registry", "registry_strict"];
 
-    private static readonly string[] Concealed = ["zk", "credentials", "acls"];
+    private static readonly string[] Concealed = ["zk", "credentials"];
 
     public MigratedFlags(IEnumerable<(string Name, string Value)> flags, Version oldest)
     {
@@ -21,6 +21,7 @@ internal sealed class MigratedFlags
             var (list, line) = OfMachine.Contains(name) ? (own, $"--{name}")
                 : !SiloFlags.Set.TryGet(name, out var flag)
                     ? row?.Refuses(value) == false ? (idle, $"--{name}") : (refused, $"--{name}: {row?.Reason ?? "silos do not know it"}")
+                : name == "acls" ? (same, "--acls (as on the masters; if not permissive, also allow get_endpoints and change_endpoints)")
                 : Concealed.Contains(name) || flag.IsSecret ? (same, $"--{name} (as on the masters)")
                 : (same, $"--{name}={value}");
             list.Add(line);

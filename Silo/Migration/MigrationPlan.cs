@@ -37,7 +37,7 @@ internal sealed class MigrationPlan
         }
 
         AddAgents(registry, state);
-        AddFrameworks(state, All(registry, "slaves.slaves").Any() ? null : now);
+        AddFrameworks(state, All(registry, "slaves.slaves").Any() ? null : now, now);
         AddRoles(registry);
         AddSchedule(registry);
         _lost.Add("Completed tasks and frameworks, outstanding offers and offer filters");
@@ -120,7 +120,7 @@ internal sealed class MigrationPlan
         Count(_lost, "Fault domains of agents", All(registry, "slaves.slaves.info.domain"));
     }
 
-    private void AddFrameworks(JsonElement state, DateTimeOffset? beganAt)
+    private void AddFrameworks(JsonElement state, DateTimeOffset? beganAt, DateTimeOffset now)
     {
         var longest = All(state, "frameworks.failover_timeout").Select(it => it.GetDouble()).Append(MinGrace.TotalSeconds).Max();
         var grace = TimeSpan.FromSeconds(Math.Min(longest, MaxGrace.TotalSeconds));
@@ -132,10 +132,22 @@ internal sealed class MigrationPlan
             takeover.Principals[id] = Text(framework, "principal") is [_, ..] principal ? principal : null;
         }
 
+        foreach (var ended in All(state, "completed_frameworks").Select(framework => Required(framework, "id")))
+        {
+            if (!takeover.Roles.ContainsKey(new(ended))) Put(RecordKinds.EndedFramework, now, ended);
+        }
+
+        if (Cpus("slaves") > Cpus("frameworks") + 0.001)
+        {
+            _lost.Add("The owners and timeouts of frameworks that this login cannot see; give --credential of a principal that sees all");
+        }
+
         Put(RecordKinds.Takeover, takeover);
         Put(RecordKinds.RestoreGrace, true);
         Count(_kept, $"Frameworks, if their schedulers return within {DurationText.Format(takeover.Grace)}", takeover.Roles);
         Count(_kept, "Tasks", All(state, "frameworks.tasks"));
+
+        double Cpus(string holders) => All(state, $"{holders}.used_resources.cpus").Sum(it => it.GetDouble());
     }
 
     private void AddRoles(JsonElement registry)

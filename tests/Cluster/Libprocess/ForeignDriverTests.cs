@@ -63,7 +63,9 @@ public sealed class ForeignDriverTests : IDisposable
         await cluster.Silo.Says("an agent that may know its owner has not returned");
         await cluster.RestartAgent(0);
         Assert.Contains("another principal", await Refusal(cluster.Master, chosen), StringComparison.Ordinal);
-        await early.Register(chosen with { Id = new("job-2") });
+        var master = await early.Register(chosen with { Id = new("job-2") });
+        Assert.Contains("not valid", await Refusal(cluster.Master, chosen with { Id = new("a/b") }), StringComparison.Ordinal);
+        Assert.Equal("Framework has been removed", await Refusal(cluster.Master, chosen with { Id = new($"{master.Id}-0007") }));
 
         await using var owner = new TestDriver(cluster.Master);
         Assert.True(await owner.LogIn(GuardedCluster.Ada));

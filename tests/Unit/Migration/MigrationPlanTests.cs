@@ -25,6 +25,20 @@ public sealed class MigrationPlanTests
         """;
 
     [Fact]
+    public void Owners_and_ended_IDs_carry_over_and_hidden_frameworks_are_reported()
+    {
+        var plan = MigrationPlan.Of(Registry, """
+            {"pid": "m", "leader": "m", "slaves": [{"used_resources": {"cpus": 2}}], "completed_frameworks": [{"id": "E"}],
+             "frameworks": [{"id": "F", "principal": "ada", "used_resources": {"cpus": 1}}]}
+            """, DateTimeOffset.UnixEpoch);
+
+        var (records, codec) = (plan.Registry.Records, OfflineRegistry.Records);
+        Assert.Equal("ada", codec.Get(records, RecordKinds.Takeover)!.Principals![new("F")]);
+        Assert.Equal(["E"], codec.GetAll(records, RecordKinds.EndedFramework).Keys);
+        Assert.Contains("this login cannot see", plan.Report, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_registry_of_1_11_carries_over_and_the_report_names_the_rest()
     {
         var plan = MigrationPlan.Of(Registry, State, DateTimeOffset.UnixEpoch);
