@@ -37,8 +37,7 @@ internal sealed class AdoptionCommand(FlagValues flags)
             if (own.AdoptedFrom is { } former && (_mesos is null || _mesos == Resolve(former)))
             {
                 if (_isDryRun) Print($"This agent has adopted {former} already.");
-                // A reboot can start the Mesos agent again. This is no refusal, because any task could pose as that agent.
-                if (StillRunning(Resolve(former)) is { } problem) Console.Error.WriteLine(TerminalText.Escape($"warning: {problem}"));
+                ValidateAdopted(Resolve(former), own.AdoptedAt);
             }
             else if (_mesos is not null)
             {
@@ -64,6 +63,17 @@ internal sealed class AdoptionCommand(FlagValues flags)
         ? $"Mesos still uses {mesos}: {string.Join(", ", processes.Take(MaxProcessesNamed))}. End its tasks, and stop and disable its agent"
         : null;
 
+    private static void ValidateAdopted(string path, DateTimeOffset adoptedAt)
+    {
+        var mesos = new MesosWorkDirectory(path);
+        // A process alone proves nothing, because any task could pose as one of Mesos and so keep this agent from starting.
+        if (mesos.HasRunSince(adoptedAt) && StillRunning(path) is { } problem) throw new VolumeException(TerminalText.Escape(problem));
+        if (mesos.HasReservedSince(adoptedAt))
+        {
+            Print($"Mesos has changed its reservations in {path} since the adoption. To take those over, adopt into a new --work_dir.");
+        }
+    }
+
     private void Adopt(string mesos, Resources configured)
     {
         if (!new MesosWorkDirectory(mesos).BelongsToMesos)
@@ -87,7 +97,7 @@ internal sealed class AdoptionCommand(FlagValues flags)
 
         if (StillRunning(mesos) is { } problem) throw new VolumeException(TerminalText.Escape(problem));
         using var locks = new DiskRoots(new(mesos), Resources.Empty, mesos);
-        plan.Apply();
+        plan.Apply(TimeProvider.System.GetUtcNow());
         Print($"This agent has adopted them. The data stays where it is, so do not delete {mesos}.");
     }
 }

@@ -37,6 +37,10 @@ internal sealed class AdoptionPlan
             Report.Add($"  Not adopted, because --resources lacks them: static reservations or disks among {special}");
         }
 
+        Report.AddRange(
+            from path in _checkpoint.Converted.Volumes.List.Where(volume => !volume.IsShared).Select(_old.DirectoryOf)
+            where Directory.Exists(path) && File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherExecute)
+            select $"  Tasks of every user can read {path}; run 'chmod 700' on it unless they need to");
         if (mesos.HasResourceProviders) Report.Add("  Not adopted: the volumes of resource providers (CSI)");
     }
 
@@ -44,7 +48,7 @@ internal sealed class AdoptionPlan
 
     public string[] Problems { get; }
 
-    public void Apply()
+    public void Apply(DateTimeOffset now)
     {
         foreach (var (path, target) in _links)
         {
@@ -55,7 +59,10 @@ internal sealed class AdoptionPlan
             parent.Flush();
         }
 
-        new ResourceCheckpointFile(_new.WorkDirectory).Write(_checkpoint);
+        // An entry without usage would count as made by the next framework that changes a reservation.
+        var usage = new ReservationUsage();
+        usage.Observe(_checkpoint.Converted, Resources.Empty, now);
+        new ResourceCheckpointFile(_new.WorkDirectory).Write(_checkpoint with { AdoptedAt = now, Usage = usage.All });
     }
 
     private string Describe(Resource entry) => entry.IsVolume ? $"  volume {entry} at {_old.DirectoryOf(entry)}" : $"  reservation {entry}";

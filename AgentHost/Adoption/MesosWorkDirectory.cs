@@ -26,6 +26,11 @@ internal sealed class MesosWorkDirectory(string path)
 
     public bool HasResourceProviders => Directory.Exists(Meta("slaves/latest/resource_providers"));
 
+    /// <summary>Mesos writes the boot ID at each start.</summary>
+    public bool HasRunSince(DateTimeOffset time) => File.GetLastWriteTimeUtc(_layout.BootId) > time;
+
+    public bool HasReservedSince(DateTimeOffset time) => File.GetLastWriteTimeUtc(Meta(InfoFile)) > time;
+
     /// <summary>Null if the agent has shut down, which removes the link to its ID.</summary>
     public SlaveInfo? ReadAgent() => Read("slaves/latest/slave.info", bytes => HostFrame.Read(SlaveInfoCodec.Instance, bytes));
 

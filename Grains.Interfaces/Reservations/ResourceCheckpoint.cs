@@ -25,6 +25,9 @@ internal sealed record ResourceCheckpoint
     [Id(3)]
     public string? AdoptedFrom { get; init; }
 
+    [Id(4)]
+    public DateTimeOffset AdoptedAt { get; init; }
+
     public IEnumerable<OperationRecord> Pending => Operations.Where(record => record.State == OperationState.Pending);
 
     /// <summary>The volumes that are destroyed, but may still have data.</summary>

@@ -32,7 +32,9 @@ internal readonly record struct ResourceConversion(Resources Consumed, Resources
         var (consumed, converted) = Of(operation);
         var free = total - used;
         error = VolumeConflict(operation, total, used)
-            ?? (free.Contains(consumed) ? null : $"The operation needs {consumed}, but the agent has {Describe(free, consumed)} free");
+            ?? (free.Contains(consumed) ? null
+                : consumed.Volumes.Intersect(used) is { IsEmpty: false } busy ? $"{busy}: The volume is in use; end its tasks first"
+                : $"The operation needs {consumed}, but the agent has {Describe(free, consumed)} free");
         after = error is null ? total - consumed + converted : total;
         return error is null;
     }

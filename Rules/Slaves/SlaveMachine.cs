@@ -206,6 +206,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
                 SlaveEpoch = Epoch,
                 Ip = Info.Ip,
                 Port = Info.Port,
+                IsOfMesosAgent = Info.MesosVersion is not null,
             })));
         }
     }

@@ -67,12 +67,15 @@ internal static class ServiceWaits
 
         var taken = current.Where(_ => definition.EveryAgent).Select(copy => copy.AgentId).ToHashSet();
         var hasCopy = Obstacle.Has("constraint", "everyAgent", "a copy already");
+        var isOld = Obstacle.Is("resource", "volume", "still run by Mesos, where the silos cannot create volumes");
         var onRootDisk = definition.Volumes.Where(volume => volume.Type == PersistentVolumeType.Root).Sum(volume => volume.Size);
         return demand with
         {
             Amounts = demand.Amounts + Resources.Of(Scalar("disk", onRootDisk)).Allocatable,
             OtherShortages = resources => MissingDisks(definition, resources),
-            Objections = agent => taken.Contains(agent.Id!.Value.Value) ? [hasCopy] : demand.Objections(agent),
+            Objections = agent => taken.Contains(agent.Id!.Value.Value) ? [hasCopy]
+                : agent.MesosVersion is not null && !definition.Volumes.IsEmpty ? [isOld]
+                : demand.Objections(agent),
         };
     }
 

@@ -65,6 +65,7 @@ internal static class VolumeMatcher
     public static Placement? Match(
         ServiceDefinition service, string instance, bool mayCreate, OfferPool pool, string principal, out OfferMismatch why)
     {
+        mayCreate &= !pool.Offer.IsOfMesosAgent;
         var (own, free) = (pool.Left.Where(entry => OwnerOf(entry) == instance), OfferMatcher.Usable(service.Task, pool));
         free = free.Where(entry => entry.Role == Resource.AnyRole || entry.Role == service.Task.Role);
         var (ids, disks) = (VolumeIds(service, instance), new List<Resource>());

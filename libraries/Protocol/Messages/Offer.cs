@@ -55,6 +55,10 @@ public sealed record Offer
     /// <summary>As which of its roles the framework is offered it. Ours; Mesos 1.x has it as <c>allocation_info</c>.</summary>
     [Id(103)]
     public string Role { get; init; } = Resource.AnyRole;
+
+    /// <summary>The agent is one of Mesos, on which the silos cannot make reservations or volumes.</summary>
+    [Id(104)]
+    internal bool IsOfMesosAgent { get; init; }
 }
 
 /// <summary>What shall not be offered again for a while after a decline, or what a launch left over (mesos.Filters).</summary>

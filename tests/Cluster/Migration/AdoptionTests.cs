@@ -86,9 +86,14 @@ public sealed class AdoptionTests : IDisposable
 
         await owner.Apply(Resources.Of(volumes["orders"]), OfferOperation.Destroy(volumes["orders"]));
         await agent.Kill9();
+        await using var task = await StartMesosTask();
+        await File.WriteAllTextAsync($"{Old}/meta/boot_id", "Mesos has started again");
+        await Run(1, "Mesos still uses", $"--work_dir={work}", Disks);
+        File.Delete($"{Old}/meta/boot_id");
         await cluster.RestartAgent(0, Flags);
         Assert.Equal((false, true), (Directory.Exists(Orders), File.Exists($"{Fast}/rows")));
         var listed = (await cluster.Get("/reservations")).ToJsonString();
+        Assert.DoesNotContain(owner.Scheduler.FrameworkId.Value, listed, StringComparison.Ordinal);
         Assert.Contains("\"id\":\"fast\"", listed, StringComparison.Ordinal);
         Assert.DoesNotContain("\"id\":\"orders\"", listed, StringComparison.Ordinal);
     }
@@ -113,9 +118,8 @@ public sealed class AdoptionTests : IDisposable
         await Run(1, "overlaps", [$"--work_dir={Old}/inner", .. Flags]);
         await Run(1, "no checkpoints of a Mesos agent", $"--work_dir={New}", $"--adopt={Old}/meta");
         await Run(1, "give it the --resources of the Mesos agent", $"--work_dir={New}", $"--adopt={Old}");
-        await using (var task = TestProgram.StartCommand(["env", $"MESOS_SANDBOX={Old}/slaves/s", "sh", "-c", "echo up; exec sleep 600"]))
+        await using (var task = await StartMesosTask())
         {
-            await task.Says("up");
             await Run(1, $"(process {task.Pid})", usual);
         }
 
@@ -127,6 +131,13 @@ public sealed class AdoptionTests : IDisposable
         await File.WriteAllBytesAsync(StateFile, Convert.FromBase64String(State)[..^1]);
         await Run(1, $"{StateFile} is damaged", usual);
         Assert.Equal([$"{New}/lock"], Directory.GetFileSystemEntries(New));
+    }
+
+    private async Task<TestProgram> StartMesosTask()
+    {
+        var task = TestProgram.StartCommand(["env", $"MESOS_SANDBOX={Old}/slaves/s", "sh", "-c", "echo up; exec sleep 600"]);
+        await task.Says("up");
+        return task;
     }
 
     private static string[] Snapshot(string directory) =>

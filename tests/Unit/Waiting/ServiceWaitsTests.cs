@@ -32,6 +32,8 @@ public sealed class ServiceWaitsTests
         var service = Waiting(new());
         PersistentVolume mount = new() { ContainerPath = "data", Size = 5, Type = PersistentVolumeType.Mount };
         Assert.Matches("no MOUNT disk of 5 MB", Explain(service with { Definition = service.Definition with { Volumes = [mount] } }));
+        var demand = ServiceWaits.DemandOf(service with { Definition = service.Definition with { Volumes = [mount] } });
+        Assert.Matches("run by Mesos", demand.Objections(new() { Id = new("a"), Hostname = "a", MesosVersion = "1.11.0" }).Single().OfOne);
     }
 
     [Fact]

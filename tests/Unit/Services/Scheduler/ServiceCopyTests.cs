@@ -11,6 +11,19 @@ public sealed class ServiceCopyTests
 {
     private readonly ServiceWorld _world = new();
 
+    [Fact]
+    public void A_copy_with_a_volume_is_not_placed_on_an_agent_of_Mesos()
+    {
+        _world.Put(App("db", 1) with { Volumes = [new() { ContainerPath = "data", Size = 10 }] });
+        var ours = _world.Offer(_world.Agents["m0"]);
+        var old = new OfferPool(ours.Offer with { IsOfMesosAgent = true }, Random.Shared);
+
+        _world.Turn(turn => _world.Book.Offer(old, turn));
+        _world.Turn(turn => _world.Book.Offer(ours, turn));
+
+        Assert.Equal((0, 1), (old.Launches.Count, ours.Launches.Count));
+    }
+
     [Theory]
     [InlineData("hostname Unique", "m0 m1 m2")]
     [InlineData("rack Unique", "m0 m1")]
