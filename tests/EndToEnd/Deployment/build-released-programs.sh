@@ -24,6 +24,8 @@ trap 'rm -rf "$sources" "$folder.$$"' EXIT
 git archive "$commit" | tar -C "$sources" -xf -
 programs=(Silo AgentHost Cli)
 (cd "$sources" && echo "<Solution>$(printf '<Project Path="%s" />' {Silo,AgentHost,Cli}/*.csproj)</Solution>" > programs.slnx)
+# Where clang is installed, the releases would choose llvm-objcopy, whose version 14 cannot strip a static program.
+export ObjCopyName=objcopy
 mesos_compile "$sources/programs.slnx" -p:RunAnalyzers=false -p:QuickBuild=true -p:ShouldUnsetParentConfigurationAndPlatform=false 9>&-
 
 mkdir -p "$folder.$$"
