@@ -49,8 +49,8 @@ public abstract partial class ContainerContract
 
         Assert.Equal(0, (await program.Termination(task)).Status);
         var lines = (await Lines(task, "stdout")).Select(line => line.Split(' ')[0]).ToArray();
-        // 512 shares are a weight of 20 in version 2 of cgroups.
-        Assert.Contains(lines[0], (string[])["512", "20"]);
+        // 512 shares are a weight of 20 under Docker, and of 50 under the OCI backend, in version 2 of cgroups.
+        Assert.Contains(lines[0], (string[])["512", Flags.Contains("--backend=oci") ? "50" : "20"]);
         Assert.Equal(["50000", "100000"], lines[1..]);
     }
 }

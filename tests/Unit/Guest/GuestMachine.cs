@@ -9,7 +9,7 @@ internal static class GuestMachine
     public const string Booted = "guest: cgroup2fs";
 
     /// <summary>Returns all that the guest printed.</summary>
-    public static async Task<string> Run(string arguments)
+    public static async Task<string> Run(string suite, string arguments)
     {
         using var folder = new TemporaryFolder();
         var dotnet = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
@@ -24,9 +24,10 @@ internal static class GuestMachine
             mkdir /run/dotnet /run/repository /dev/pts /dev/shm; mount -t devpts devpts /dev/pts; ip link set lo up
             mount --bind "{dotnet}" /run/dotnet; mount --bind "{Repository.Root}" /run/repository
             mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /var/tmp
+            busybox insmod /usr/lib/uml/modules/*/kernel/fs/overlayfs/overlay.ko
             echo "guest: $(stat -fc %T /sys/fs/cgroup)"
             set -f; cd /tmp
-            dotnet exec /run/repository/artifacts/bin/Unit/release/MesosOrleans.Tests.Unit.dll \
+            dotnet exec /run/repository/artifacts/bin/{suite}/release/MesosOrleans.Tests.{suite}.dll \
                 --progress off --no-ansi --results-directory /tmp {arguments}
             echo "guest: the tests ended with $?"
             echo o > /proc/sysrq-trigger

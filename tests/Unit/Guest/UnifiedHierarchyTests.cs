@@ -17,13 +17,17 @@ public sealed class UnifiedHierarchyTests
         typeof(CgroupStoreTests), typeof(IsolationTests), typeof(TaskLauncherTests), typeof(TaskLauncherKillTests),
         typeof(TaskLauncherAgentLossTests), typeof(CgroupIsolationTests)));
 
+    [Fact, Trait("Category", "Long")]
+    public Task An_OCI_container_gets_the_weight_of_a_plain_task_on_cgroups_v2() =>
+        Passes("--filter-class *.OciContainerTests --filter-method *Shares_and_quota*", "Containers");
+
     private static string Of(params Type[] classes) => $"--filter-class {string.Join(' ', classes.Select(type => type.FullName))} "
         + $"--filter-not-trait {KernelCgroups.Trait}={KernelCgroups.OnlyV1}";
 
-    private static async Task Passes(string filter)
+    private static async Task Passes(string filter, string suite = "Unit")
     {
         Assert.SkipUnless(RuntimeInformation.ProcessArchitecture == Architecture.X64, "User-mode Linux runs only on x86-64");
-        var console = await GuestMachine.Run(filter);
+        var console = await GuestMachine.Run(suite, filter);
 
         // Its 6.1 kernel cannot run where ptrace is forbidden, or on processors with a larger register state than it knows.
         Assert.SkipWhen(Has("ptrace") && !Has("guest: "), $"User-mode Linux cannot run here: {console}");
