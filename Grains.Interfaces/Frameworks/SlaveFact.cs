@@ -46,6 +46,10 @@ public abstract record SlaveFact
         [Id(3)]
         public long Seen { get; init; }
 
+        /// <summary>The framework's principal as the agent knew it when it registered.</summary>
+        [Id(31)]
+        public string? Principal { get; init; }
+
         /// <summary>The framework's operations that have an ID and are pending or unacknowledged.</summary>
         [Id(30)]
         public ImmutableArray<OperationRecord> Operations { get => field.IsDefault ? [] : field; init; } = [];

@@ -13,7 +13,12 @@ namespace MesosOrleans.Slaves;
 /// <param name="Calls">In order.</param>
 [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("mesos.FrameworkSubmission")]
 public sealed record FrameworkSubmission(
-    [property: Id(0)] FrameworkInfo Framework, [property: Id(1)] Epoch Epoch, [property: Id(2)] Batch<FrameworkCall> Calls);
+    [property: Id(0)] FrameworkInfo Framework, [property: Id(1)] Epoch Epoch, [property: Id(2)] Batch<FrameworkCall> Calls)
+{
+    /// <summary>The principal that brought the framework's ID. Null if the registrar gave the ID out, or without authentication.</summary>
+    [Id(3)]
+    public string? Claimant { get; init; }
+}
 
 /// <summary>One thing that a framework wants of a slave.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.FrameworkCall"), Sparse]

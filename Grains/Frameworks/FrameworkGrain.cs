@@ -173,7 +173,12 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
             : [.. registry.Slaves.Select(slave => slave.Id!.Value)];
         var driver = (scheduler as DriverObserver)?.Driver;
         await Record.Persist(
-            state => FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow(), driver), copiesToLog: true);
+            state =>
+            {
+                state.Claimant ??= state.Info is null && (isMissing || ChosenIds.IsChosen(Id)) ? principal : null;
+                FrameworkTenure.Subscribe(state, subscription, principal, _time.GetUtcNow(), driver);
+            },
+            copiesToLog: true);
         _driver?.Replace(driver);
         var epoch = new Epoch(Guid.NewGuid(), _state.State.Epoch);
         var speaksHttp = subscription.Http is not null && driver is null;
@@ -280,6 +285,8 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
             case ReportResult.EndedButOffered:
                 _offersEnd.Raise();
                 return Receipt.Gone;
+            case ReportResult.Foreign:
+                return Receipt.UnknownSession;
             case ReportResult.Ended:
                 return Receipt.Gone;
         }

@@ -145,14 +145,24 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
         var (target, id) = (grains.Framework(framework), grain.Id);
         return new Outbox<SlaveFact>(
             batch => instruments.Latency.Call("framework", target.Report(id, grain.Lifecycle.Fences.EpochOf(framework), batch)),
-            _ => EndFramework(framework),
+            receipt => Refused(framework, receipt),
             time,
             e => LogFailed(log, id.Value, "facts to a framework", e));
     }
 
-    private void EndFramework(FrameworkId framework)
+    private void Refused(FrameworkId framework, Receipt receipt)
     {
-        grain.Machine?.EndFramework(framework, grain.Effects);
+        if (receipt == Receipt.UnknownSession)
+        {
+            LogIsolated(log, grain.Id.Value, framework.Value);
+            Frameworks.Close(framework);
+            grain.Machine?.Isolate(framework, grain.Effects);
+        }
+        else
+        {
+            grain.Machine?.EndFramework(framework, grain.Effects);
+        }
+
         grain.CarryOut();
     }
 }

@@ -13,7 +13,7 @@ public sealed partial class SlaveGrain : IExecAccessGrain, IDriverCheckGrain
     private ExecTickets Tickets => field ??= new();
 
     async Task<bool> IDriverCheckGrain.IsDriver(FrameworkId framework, string pid, string source) =>
-        Machine?.Users.Contains(framework) == true
+        Machine?.Users.Contains(framework) == true && Machine.Foreign?.IsIsolated(framework) != true
         && await GrainFactory.Framework(framework).AsReference<IDriverIdentityGrain>().IsDriver(pid, source);
 
     Task<string?> IExecAccessGrain.IssueTicket(string principal)

@@ -332,6 +332,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     internal void CarryOut(bool untilOffered = false)
     {
         Lifecycle.AnnounceMaintenance(Effects);
+        Machine?.Foreign?.Filter(Machine.Work, Effects);
         _channels.Send(untilOffered);
         _instruments.Operations.CountEnded(Effects.EndedOperations);
         _operators?.Complete(Effects.EndedOperations);

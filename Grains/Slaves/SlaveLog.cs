@@ -19,6 +19,10 @@ internal static partial class SlaveLog
     [LoggerMessage(230, LogLevel.Warning, "Slave {SlaveId} is not removed but unreachable: its agent may come back")]
     public static partial void LogUnreachable(ILogger log, string slaveId);
 
+    [LoggerMessage(239, LogLevel.Warning, "Agent {SlaveId} has tasks of framework {FrameworkId}, whose ID another principal has claimed. "
+        + "They run on without a scheduler; drain the agent to end them")]
+    public static partial void LogIsolated(ILogger log, string slaveId, string frameworkId);
+
     [LoggerMessage(205, LogLevel.Information, "Slave {SlaveId} is removed")]
     public static partial void LogRemoved(ILogger log, string slaveId);
 

@@ -32,7 +32,8 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
 
     /// <summary>Wraps calls to a slave. The last calls of an ended framework may leave after its stored state was cleared.</summary>
     public FrameworkSubmission Submission(FrameworkState state, Batch<FrameworkCall> calls) =>
-        new(InfoForSlaves(state), _session ?? new Epoch(Guid.Empty, Math.Max(_lastEpochNumber, state.Epoch)), calls);
+        new(InfoForSlaves(state), _session ?? new Epoch(Guid.Empty, Math.Max(_lastEpochNumber, state.Epoch)), calls)
+        { Claimant = state.Claimant };
 
     public bool HasReportFrom(SlaveId slave) => _inboxes.ContainsKey(slave);
 
@@ -127,6 +128,11 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             return ReportResult.Superseded;
         }
 
+        if (state.Claimant is not null && facts.Items.Any(fact => ForeignWork.Conflicts(state.Claimant, OwnerIn(fact))))
+        {
+            return ReportResult.Foreign;
+        }
+
         if (FrameworkTenure.HasEnded(state))
         {
             return facts.Items.Any(fact => fact is SlaveFact.Offered) ? ReportResult.EndedButOffered : ReportResult.Ended;
@@ -186,6 +192,8 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
     /// <summary>After a restore, only the agents may know who owns the framework.</summary>
     private static FrameworkInfo? WithOwner(FrameworkState state) =>
         state is { Info: { Principal: null or "" } info, Principal: { } owner } ? info with { Principal = owner } : state.Info;
+
+    private static string? OwnerIn(SlaveFact fact) => (fact as SlaveFact.TasksListed ?? (fact as SlaveFact.SlaveLost)?.Last)?.Principal;
 
     private bool IsInherited(FrameworkState state) => state.Info is not null && !_hasSubscribed;
 }

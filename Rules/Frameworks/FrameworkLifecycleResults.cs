@@ -21,6 +21,9 @@ public enum ReportResult
 
     /// <summary>The allocator still has the ended framework, and would make offers to it for ever unless it is told again.</summary>
     EndedButOffered,
+
+    /// <summary>The slave lists another principal's tasks under this ID, and must isolate them.</summary>
+    Foreign,
 }
 
 public enum RefusalResult

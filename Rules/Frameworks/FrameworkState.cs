@@ -44,6 +44,10 @@ public sealed class FrameworkState
     [Id(40)]
     public DriverState? Driver { get; set; }
 
+    /// <summary>The principal that brought an ID which the registry lacked. An agent may yet return and name another owner.</summary>
+    [Id(41)]
+    public string? Claimant { get; set; }
+
     public FrameworkState Copy() => (FrameworkState)MemberwiseClone();
 
     /// <summary>Without the deadline: a framework that is rebuilt from the log gets its whole failover timeout.</summary>

@@ -250,11 +250,19 @@ public sealed class SlaveLifecycle(SlaveId id, Guid activation, HealthProbe heal
             return new(Receipt.Gone);
         }
 
+        var owner = Machine?.Foreign?.Principals.GetValueOrDefault(submission.Framework.Id!.Value);
+        var isForeign = ForeignWork.Conflicts(submission.Claimant, owner);
         var lostMessages = 0;
         foreach (var call in calls)
         {
+            if (isForeign && call is not FrameworkCall.ListTasks) continue;
             lostMessages += call is FrameworkCall.Message && !Machine!.Connected ? 1 : 0;
             Machine!.Submit(submission.Framework, call, now, effects);
+            if (call is FrameworkCall.Kill && submission.Claimant is { } claimant && Machine.Epoch == Epoch.None)
+            {
+                Machine.Work.EarlyClaimants[submission.Framework.Id!.Value] = claimant;
+            }
+
             if (call is FrameworkCall.Accept { Tasks.IsEmpty: false })
             {
                 _holdings.Add(submission.Framework);

@@ -60,6 +60,14 @@ public sealed partial class SlaveMachine
         }
     }
 
+    /// <summary>The framework has refused this slave's list, because another principal owns the tasks in it.</summary>
+    internal void Isolate(FrameworkId framework, SlaveEffects effects)
+    {
+        Foreign?.Isolate(framework);
+        foreach (var (offer, _) in _ledger.Offers(framework)) _ledger.Take(offer);
+        if (Epoch != Epoch.None) effects.Facts.Add((framework, List(framework)));
+    }
+
     /// <summary>Kills that wait for the agent's registration.</summary>
     public int EarlyKillCount => Work.EarlyKillCount;
 

@@ -27,7 +27,6 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     private LedgerReport? _lastReport;
     private ImmutableArray<TaskSummary> _history = [];
     private ImmutableArray<FrameworkId> _hostedFrameworks = [];
-    private Dictionary<FrameworkId, string>? _principals;
     private long? _firstSession;
     private bool _enforcesLimits;
 
@@ -77,6 +76,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public SlaveOperations Operations => field ??= new(_ledger);
 
+    internal ForeignWork? Foreign { get; private set; }
+
     internal SlaveWork Work => field ??= new(Id, _ledger, newUuid);
 
     /// <summary>
@@ -98,11 +99,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Connected = false;
         _witness.Clear();
         (_firstSession, _hostedFrameworks) = (registration.FirstNumber, HostedFramework.Among(registration.Frameworks));
-        _principals = null;
-        foreach (var framework in registration.Frameworks)
-        {
-            if (framework is { Id: { } id, Principal: [_, ..] principal }) (_principals ??= [])[id] = principal;
-        }
+        Foreign = ForeignWork.Of(registration.Frameworks);
 
         _enforcesLimits = registration.EnforcesLimits;
         _ledger.Reset(registration.Total ?? Info.Resources);
@@ -188,6 +185,12 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             var (id, framework) = (newOfferId(), request.Holder.FrameworkId);
             if (!Connected || Removing || Work.Drain is not null || !_ledger.TryOffer(id, request.Holder, request.Resources))
             {
+                continue;
+            }
+
+            if (Foreign?.IsIsolated(framework) == true)
+            {
+                _ledger.Refuse(request.Holder, _ledger.Take(id), ForeignWork.RefuseSeconds, revives: long.MaxValue);
                 continue;
             }
 
@@ -346,7 +349,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Session = Epoch.Number,
         FirstSession = _firstSession,
         HostedFrameworks = _hostedFrameworks,
-        Principals = _principals,
+        Principals = Foreign?.Principals,
     };
 
     public SlaveView Summarize(DateTimeOffset? registeredAt, DateTimeOffset? reregisteredAt) => new()
@@ -385,6 +388,6 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         var entries = Work.Tasks.Of(framework);
         return new SlaveFact.TasksListed(
             Epoch, [.. entries.Select(entry => entry.Task)], [.. entries.SelectMany(entry => entry.Pending)])
-        { Operations = Operations.Of(framework) };
+        { Operations = Operations.Of(framework), Principal = Foreign?.Principals.GetValueOrDefault(framework) };
     }
 }

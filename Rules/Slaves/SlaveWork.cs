@@ -21,11 +21,20 @@ internal sealed class SlaveWork(SlaveId slave, SlaveLedger ledger, Func<Guid> ne
 
     public int EarlyKillCount => _earlyKills.Count;
 
+    /// <summary>The senders of early kills that count only if the agent names the same owner.</summary>
+    public Dictionary<FrameworkId, string> EarlyClaimants => field ??= [];
+
     public TaskOutcomes Outcomes => field ??= new();
 
     /// <summary>Replaces all with what a registration shows, and repeats the kills of tasks that still run.</summary>
     public void Restore(AgentRegistration registration, SlaveEffects effects)
     {
+        foreach (var (framework, task) in _earlyKills.Keys)
+        {
+            var owner = registration.Frameworks.FirstOrDefault(one => one.Id == framework && one.Principal is [_, ..])?.Principal;
+            if (ForeignWork.Conflicts(EarlyClaimants.GetValueOrDefault(framework), owner)) _earlyKills.Remove((framework, task));
+        }
+
         var killed = KillsAsked();
         Tasks.Clear();
         ShowExecutors(registration.Executors, effects);

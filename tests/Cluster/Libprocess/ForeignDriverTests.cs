@@ -75,6 +75,45 @@ public sealed class ForeignDriverTests : IDisposable
     }
 
     [Fact]
+    public async Task An_ID_that_was_claimed_while_its_agent_was_away_gives_none_of_the_former_tasks()
+    {
+        await using var cluster = await TestCluster.Start(0, $"--credentials={GuardedCluster.Write(_folder.Path)}", "--authenticate");
+        var (chosen, work) = (TestDriver.Plain with { Id = new("job-1"), Checkpoint = true }, $"{cluster.Folder}/silo");
+        // The answer shows that the allocator has started, which a backup needs.
+        await cluster.Get("/master/weights");
+        await Run("backup", $"--work_dir={work}", $"{_folder.Path}/backup");
+        await cluster.StartAgent();
+        await using var first = new TestDriver(cluster.Master);
+        Assert.True(await first.LogIn(GuardedCluster.Ada));
+        await first.Register(chosen);
+        var offer = await first.Offer();
+        await first.Launch(offer, TestFramework.Command("t", $"cd {_folder.Path}; until [ -e go ]; do sleep 0.1; done; touch alive"));
+        await first.Reaches("t", ToldState.Running);
+        await cluster.Agents[0].Kill9();
+        await cluster.Silo.Kill9();
+        Directory.Delete(work, recursive: true);
+        await Run("restore", $"--work_dir={work}", $"{_folder.Path}/backup");
+        await cluster.StartSilo();
+        await using var claimant = new TestDriver(cluster.Master);
+        Assert.True(await claimant.LogIn(GuardedCluster.Bob));
+        await claimant.Register(chosen);
+
+        await cluster.RestartAgent(0);
+        await cluster.Silo.Says("whose ID another principal has claimed");
+        await claimant.Kill("t");
+        await claimant.Reaches("t", ToldState.Lost);
+
+        await using var other = new TestDriver(cluster.Master);
+        Assert.True(await other.LogIn(GuardedCluster.Ada));
+        await other.Register();
+        Assert.Equal(offer.SlaveId, (await other.Offer()).SlaveId);
+        await claimant.Teardown();
+        await Eventually.Holds("it has ended", async () => await Refusal(cluster.Master, chosen) == "Framework has been removed");
+        _folder.File("go", "");
+        await Eventually.Holds("the task still runs", () => File.Exists($"{_folder.Path}/alive"));
+    }
+
+    [Fact]
     public async Task A_chosen_ID_belongs_to_its_principal_and_stays_ended_in_a_restored_cluster()
     {
         string[] flags = [$"--credentials={GuardedCluster.Write(_folder.Path)}", "--authenticate"];
