@@ -163,6 +163,12 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
                 Source = executor is { IsCommand: true } && reason is null ? TaskStatusSource.Executor : TaskStatusSource.Slave,
                 Reason = reason,
                 ContainerStatus = executor?.ContainerStatus,
+                Limitation = reason switch
+                {
+                    TaskStatusReason.ContainerLimitationMemory => LimitationOf(task, "mem"),
+                    TaskStatusReason.ContainerLimitationDisk => LimitationOf(task, "disk"),
+                    _ => null,
+                },
             },
         };
     }
@@ -175,6 +181,9 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
             effects.Actions.Add(new AgentAction.Resize(executor.Container, executor.Resources, rules.LimitsOf(executor)));
         }
     }
+
+    private static TaskResourceLimitation LimitationOf(TaskInfo task, string resource) =>
+        new() { Resources = task.Resources.Where(entry => entry.Name == resource) };
 
     private static StatusUpdate WithDrain(AgentTask task, StatusUpdate update) =>
         task.IsDrained && update.Status.State is TaskState.Killing or TaskState.Killed

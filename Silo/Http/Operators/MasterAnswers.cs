@@ -28,7 +28,7 @@ internal static class MasterAnswers
         var (tasks, completed) = (ImmutableArray.CreateBuilder<TaskSummary>(), ImmutableArray.CreateBuilder<TaskSummary>());
         foreach (var framework in view.Frameworks)
         {
-            tasks.AddRange(framework.Tasks);
+            tasks.AddRange(framework.Tasks.Select(WithUpdateState));
             completed.AddRange(framework.CompletedTasks.Select(task => task.AsListed(framework.Info)));
         }
 
@@ -41,9 +41,11 @@ internal static class MasterAnswers
         return new TasksPart
         {
             Tasks = tasks.DrainToImmutable(),
-            CompletedTasks = completed.DrainToImmutable(),
-            UnreachableTasks = [.. view.Frameworks.SelectMany(framework => framework.UnreachableTasks)],
+            CompletedTasks = [.. completed.Select(WithUpdateState)],
+            UnreachableTasks = [.. view.Frameworks.SelectMany(framework => framework.UnreachableTasks).Select(WithUpdateState)],
         };
+
+        static TaskSummary WithUpdateState(TaskSummary task) => task with { StatusUpdateState = task.Statuses.LastOrDefault()?.State };
     }
 
     public static FrameworksPart Frameworks(ClusterView view, IEnumerable<ExecutorInfo> executors)

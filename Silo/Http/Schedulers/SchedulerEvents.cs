@@ -107,6 +107,7 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
             Uuid = IsAcknowledged(status) ? update.Uuid : null,
             Healthy = status.Healthy,
             CheckStatus = status.CheckStatus,
+            Limitation = status.Limitation,
             Labels = status.Labels,
             ContainerStatus = status.ContainerStatus,
             UnreachableTime = status.UnreachableTime,

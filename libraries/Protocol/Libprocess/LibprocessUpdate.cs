@@ -31,6 +31,7 @@ internal sealed record LibprocessUpdate(
         Reason = Status.Reason ?? (Status.State is ToldState.Error ? TaskStatusReason.TaskInvalid : null),
         Labels = Status.Labels,
         CheckStatus = Status.CheckStatus,
+        Limitation = Status.Limitation,
         ContainerStatus = Status.ContainerStatus,
     };
 }

@@ -70,6 +70,10 @@ public sealed record TaskStatus
     [Id(14)]
     public TimeSpan? UnreachableTime { get; init; }
 
+    /// <summary>The resource whose limit ended the task (since Mesos 1.5).</summary>
+    [Id(16)]
+    public TaskResourceLimitation? Limitation { get; init; }
+
     /// <summary>What the masters or the agent say of it in words of their own, without a state change behind it: an answer to reconciliation. Ours.</summary>
     [Id(100)]
     public bool IsReconciliation { get; init; }
@@ -143,6 +147,10 @@ public sealed record TaskSummary
     /// <summary>One entry a state, oldest first (rule 9.1).</summary>
     [Id(8)]
     public ImmutableArray<TaskStatus> Statuses { get; init; } = [];
+
+    /// <summary>The state of the last update that went to the framework. Only the operator API's answers set it.</summary>
+    [Id(9)]
+    public TaskState? StatusUpdateState { get; init; }
 
     /// <summary>Marks for people and tools (since Mesos 0.22).</summary>
     [Id(11), Wire(Wraps = "labels")]

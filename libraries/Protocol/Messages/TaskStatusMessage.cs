@@ -52,6 +52,9 @@ internal sealed record TaskStatusMessage
 
     [Id(14)]
     public TimeSpan? UnreachableTime { get; init; }
+
+    [Id(16)]
+    public TaskResourceLimitation? Limitation { get; init; }
 }
 
 /// <summary>The states that schedulers of Mesos 1.x are told (mesos.v1.TaskState). Those that <see cref="TaskState"/> has not are ways to be lost.</summary>

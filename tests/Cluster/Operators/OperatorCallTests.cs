@@ -83,6 +83,8 @@ public sealed class OperatorCallTests(SharedCluster shared)
         Assert.Equal(Agent.Split(':')[0], (string?)place["network_infos"]![0]!["ip_addresses"]![0]!["ip_address"]);
         Assert.Contains("sleep 600", await File.ReadAllTextAsync($"/proc/{place["executor_pid"]}/cmdline"), StringComparison.Ordinal);
         Assert.True((double)container["resource_statistics"]!["timestamp"]! > 0);
+        Assert.Contains((await OperatorApi.Ask(shared.Cluster.Master, "GET_TASKS"))["get_tasks"]!["tasks"]!.AsArray(),
+            one => Id(one, "task_id") == "op-long" && (string?)one!["status_update_state"] == "TASK_RUNNING");
         Assert.Contains((await OperatorApi.Ask(Agent, "GET_TASKS"))["get_tasks"]!["launched_tasks"]!.AsArray(), one => Id(one, "task_id") == "op-long");
         Assert.Equal(slave, Id((await OperatorApi.Ask(Agent, "GET_AGENT"))["get_agent"]!["agent_info"], "id"));
     }

@@ -133,6 +133,7 @@ public sealed class AgentMachineCommandTests
 
         Assert.Equal("t1 TASK_FAILED: Memory limit exceeded", _agent.Told.Last());
         Assert.Equal(TaskStatusReason.ContainerLimitationMemory, _agent.Reports[^1].Status.Reason);
+        Assert.Equal("mem", Assert.Single(_agent.Reports[^1].Status.Limitation!.Resources.List).Name);
     }
 
     [Fact]
