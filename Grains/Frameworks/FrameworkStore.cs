@@ -27,9 +27,12 @@ internal sealed class FrameworkStore(IGrainStorage storage, GrainId grain, Regis
 
     public StoredFramework Stored => new(State, IsCleared, MayBeMissing: _row.ETag is null && _restoreGrace);
 
+    private GrainStateRow<FrameworkState> ClaimRow => new(storage, "ended-claim", grain);
+
     public async Task Load()
     {
         _row = await _storage.Read();
+        if (IsCleared) State.Claimant = (await ClaimRow.Read()).State?.Claimant;
         if (IsCleared || await registry.Read(
             (RecordKinds.Framework.Name, _key), (RecordKinds.EndedFramework.Name, _key), (RecordKinds.RestoreGrace.Name, ""))
             is not { } records)
@@ -48,7 +51,14 @@ internal sealed class FrameworkStore(IGrainStorage storage, GrainId grain, Regis
 
     public Task Write() => _writing = _storage.Write(_row);
 
-    public Task Clear() => _writing = _storage.Clear(_row);
+    public async Task Clear()
+    {
+        // An agent may still return with the former owner's tasks, which the claimant's teardown must not end.
+        var claimant = _restoreGrace ? State.Claimant : null;
+        if (claimant is not null) await ClaimRow.Write(new(new() { Claimant = claimant }) { ETag = (await ClaimRow.Read()).ETag });
+        await (_writing = _storage.Clear(_row));
+        State.Claimant = claimant;
+    }
 
     /// <summary>Brings the registry's copy up to date. The registrar deletes it when the framework has ended.</summary>
     public async Task CopyToLog()

@@ -154,7 +154,9 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
     {
         if (receipt == Receipt.UnknownSession)
         {
-            LogIsolated(log, grain.Id.Value, framework.Value);
+            var listed = grain.Machine?.List(framework);
+            var tasks = string.Join(", ", (listed?.Tasks ?? []).Select(task => task.TaskId));
+            LogIsolated(log, grain.Id.Value, framework.Value, listed?.Principal, tasks);
             Frameworks.Close(framework);
             grain.Machine?.Isolate(framework, grain.Effects);
         }

@@ -20,8 +20,8 @@ internal static partial class SlaveLog
     public static partial void LogUnreachable(ILogger log, string slaveId);
 
     [LoggerMessage(239, LogLevel.Warning, "Agent {SlaveId} has tasks of framework {FrameworkId}, whose ID another principal has claimed. "
-        + "They run on without a scheduler; drain the agent to end them")]
-    public static partial void LogIsolated(ILogger log, string slaveId, string frameworkId);
+        + "They belong to {Owner}, and run on without a scheduler; drain the agent to end them: {Tasks}")]
+    public static partial void LogIsolated(ILogger log, string slaveId, string frameworkId, string? owner, string tasks);
 
     [LoggerMessage(205, LogLevel.Information, "Slave {SlaveId} is removed")]
     public static partial void LogRemoved(ILogger log, string slaveId);

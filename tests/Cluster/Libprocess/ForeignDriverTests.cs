@@ -109,6 +109,9 @@ public sealed class ForeignDriverTests : IDisposable
         Assert.Equal(offer.SlaveId, (await other.Offer()).SlaveId);
         await claimant.Teardown();
         await Eventually.Holds("it has ended", async () => await Refusal(cluster.Master, chosen) == "Framework has been removed");
+        await cluster.Silo.Kill9();
+        await cluster.StartSilo();
+        await cluster.Silo.Says("whose ID another principal has claimed");
         _folder.File("go", "");
         await Eventually.Holds("the task still runs", () => File.Exists($"{_folder.Path}/alive"));
     }
