@@ -74,7 +74,7 @@ internal sealed class MasterHttp : IDisposable
         }
         catch (SiloException e) when (e.Answer.Headers.Location is { IsAbsoluteUri: true } leader)
         {
-            return leader.Authority;
+            return e.Answer.Headers.TryGetValues(Api.ApiHeaders.Leader, out var address) ? address.First() : leader.Authority;
         }
     }
 

@@ -14,6 +14,9 @@ internal static class ApiHeaders
 
     public const string KillFeature = "kill", CommandImageFeature = "command-image", AllFeatures = $"{KillFeature},{CommandImageFeature}";
 
+    /// <summary>The leader's <c>IP:PORT</c>, on <c>/master/redirect</c>. Its host name may resolve to another address.</summary>
+    public const string Leader = "Mesos-Leader";
+
     /// <summary>The percent-encoded image for the commands of an ACCEPT. The v1 API has no <c>CommandInfo.container</c>.</summary>
     public const string CommandImage = "Mesos-Command-Image";
 }

@@ -36,7 +36,7 @@ internal sealed partial class Leadership(IGrainFactory grains, SiloFacts silo, T
     }
 
     /// <summary><c>http://HOST:PORT</c> of the leader, or of this silo while no leader is known.</summary>
-    public async Task<string> LeaderAddress()
+    public async Task<string> LeaderAddress(HttpResponse? response = null)
     {
         MasterInfo? leader = null;
         try
@@ -48,6 +48,7 @@ internal sealed partial class Leadership(IGrainFactory grains, SiloFacts silo, T
             // No leader is known then, and the client is better sent here than left to wait.
         }
 
+        response?.Headers[Api.ApiHeaders.Leader] = (leader?.Pid ?? silo.Pid).Split('@')[^1];
         return string.Create(CultureInfo.InvariantCulture, $"{silo.Scheme}://{leader?.Hostname ?? silo.Hostname}:{leader?.Port ?? silo.Port}");
     }
 

@@ -13,6 +13,13 @@ public sealed class ListCommandTests(LocalCluster cluster)
     private string Master => $"--master={cluster.Master}";
 
     [Fact]
+    public async Task Resolve_prints_the_leaders_own_address_whatever_its_name_resolves_to()
+    {
+        await using var named = await Support.TestCluster.Start(0, "--hostname=127.0.0.9");
+        Assert.Equal(named.Master, (await Mesos.Run("resolve", named.Master)).Printed);
+    }
+
+    [Fact]
     public async Task Slaves_frameworks_and_roles_are_tables_and_json()
     {
         await using var framework = await TestFramework.Subscribe(
