@@ -24,6 +24,15 @@ internal sealed class AgentEnd : IDisposable
     /// <summary>Closing the terminal of <c>mesos local</c> sends SIGHUP to its agents, which must still end their tasks.</summary>
     public IDisposable? StopOnHangUp(Action stop) => KillsTasks ? Handle(PosixSignal.SIGHUP, stop) : null;
 
+    /// <summary>The masters no longer listen to this agent.</summary>
+    public bool IsExpelled { get; private set; }
+
+    public void Expel()
+    {
+        IsExpelled = true;
+        _leave.TrySetResult();
+    }
+
     public void Dispose() => _signal.Dispose();
 
     private static PosixSignalRegistration Handle(PosixSignal signal, Action action) => PosixSignalRegistration.Create(signal, context =>

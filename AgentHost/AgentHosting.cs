@@ -13,6 +13,7 @@ using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Http.Access;
 using MesosOrleans.AgentHost.Http.Executors;
 using MesosOrleans.AgentHost.Http.Operators;
+using MesosOrleans.AgentHost.Joining;
 using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Machines;
 using MesosOrleans.AgentHost.Sandboxes;
@@ -58,6 +59,7 @@ internal static class AgentHosting
             // The port first: a refusal leaves no directory behind.
             using var reserved = new PortReservation(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)));
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
+            if (flags.Folder is { } folder) await new AgentEnrollment(flags, folder).JoinIfNeeded();
             using var tls = TlsFlags.IdentityOf(flags);
             adoption.Run(ResourcesOf(flags, work.Path));
             using var log = new EarlyLog();
@@ -70,7 +72,7 @@ internal static class AgentHosting
             return end.Code;
         }
         catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or IsolatorException or ContainerizerException or CredentialsException
-            or TlsException or VolumeException)
+            or TlsException or VolumeException or JoinException)
         {
             await Console.Error.WriteLineAsync($"{flags.Set.Name}: {e.Message}");
             return CannotStart;
@@ -127,6 +129,11 @@ internal static class AgentHosting
                 services.GetRequiredService<ILogger<MachineReporter>>()))
             .AddHostedService(services => services.GetRequiredService<AgentService>());
 
+        if (flags.Folder is { } folder && master.Connection.IsValueCreated)
+        {
+            builder.Services.AddSingleton(new AgentEnrollment(flags, folder)).AddHostedService<RenewalService>();
+        }
+
         builder.Services.AddAgentTelemetry();
         builder.AddMesosExport("mesos-agent", identity.Pid[(identity.Pid.IndexOf('@', StringComparison.Ordinal) + 1)..]);
         builder.Services.AddHttpDoor<AgentCallersService>(AgentRoutes.Rules)
@@ -135,6 +142,7 @@ internal static class AgentHosting
         // What cannot be read is told before anything is served.
         _ = app.Services.GetRequiredService<AgentReaders>();
         TlsFlags.CheckKey(flags, app.Logger);
+        app.ObserveTls(master.Tls);
         DetectedResources.CheckNames(flags.Get(AgentFlags.Resources), app.Logger);
         app.UseRequestLimits(isStreamed: ExecEndpoint.IsStreamed);
         app.MapLibprocess();

@@ -151,6 +151,7 @@ internal sealed partial class AgentService(
         {
             Operations = new AgentOperations(identity.Info.Resources, volumes, time),
             EnforcesLimits = true,
+            TakesSecrets = true,
         };
         _session = session;
         effects.Reports = new SessionReports(session);
@@ -192,6 +193,13 @@ internal sealed partial class AgentService(
     {
         LogLeaving(_log);
         await executors.EndAll(all: true, TimeSpan.MaxValue);
+        if (end.IsExpelled)
+        {
+            recovery.ForgetSlave(Info.Id);
+            End(1);
+            return;
+        }
+
         if (session is not null) await AwaitAcknowledgements(session);
         using var timeout = new CancellationTokenSource(UnregisterTimeout, time);
         try

@@ -14,6 +14,7 @@ using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.Migration;
 using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Silo.Telemetry;
+using MesosOrleans.Silo.Trust;
 using MesosOrleans.Silo.Web;
 using MesosOrleans.Storage;
 using MesosOrleans.Web;
@@ -26,6 +27,11 @@ if (args is ["log", .. var asked])
 if (args is ["backup", ..])
 {
     return await LogCommand.Run((BackupCommand.Flags, BackupCommand.Run), args[1..]);
+}
+
+if (args is ["init", ..])
+{
+    return await LogCommand.Run((InitCommand.Flags, InitCommand.Run), args[1..]);
 }
 
 if (args is ["migrate", ..])
@@ -49,15 +55,24 @@ var stop = new CancellationTokenSource();
 ParentWatch.Start(stop.Cancel);
 try
 {
+    if (await SiloSetup.JoinIfNeeded(flags, stop.Token) && !ProgramFlags.Read(SiloFlags.Set, args, out flags, out exitCode))
+    {
+        return exitCode;
+    }
+
     var started = TimeProvider.System.GetUtcNow();
     // The ports first: a refusal leaves no directory behind.
     using var ports = SiloAddresses.Reserve(flags);
     var addresses = SiloAddresses.Of(flags, ports);
+    WorkDirectory TakeWorkDir() => WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
+    // A second process must not rewrite the certificate of the one that runs.
+    using var lockedEarly = flags.Folder is null ? null : TakeWorkDir();
+    var identity = SiloIdentity.Open(flags, addresses);
     using var tls = TlsFlags.IdentityOf(flags);
     var hasDatabases = flags.Get(SiloFlags.ClusterDatabase) is not null || flags.Get(SiloFlags.LogReplicas) is not null;
     await using var startup = new StartupServer(addresses, tls, TimeProvider.System, hasDatabases);
     var address = $"{(tls is null ? "http" : "https")}://{addresses.Local}:{addresses.Http}";
-    using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
+    using var work = lockedEarly ?? TakeWorkDir();
     await using var database = flags.Get(SiloFlags.ClusterDatabase) is { } given
         ? await DatabaseWait.Until(cancel => ClusterDatabase.Open(given, flags.Get(SiloFlags.Cluster), cancel), flags, stop)
         : null;
@@ -78,6 +93,7 @@ try
         kestrel.Limits.MaxRequestBodySize = flags.Get(SiloFlags.MaxRequestBody);
     });
     builder.Services.AddGrainsOfMesos(flags, addresses, work, database, started);
+    builder.Services.AddTrust(flags, identity, tls);
     builder.Services.AddSystemd();
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddMesosEndpoints();
@@ -94,6 +110,7 @@ try
     // What cannot be read is told before anything is served.
     _ = app.Services.GetRequiredService<CredentialsSource>();
     TlsFlags.CheckKey(flags, app.Logger);
+    app.ObserveTls(tls);
     _ = app.Services.GetRequiredService<AuthorizationService>();
     WhitelistCheck.Run(app.Services.GetRequiredService<MesosOrleans.MasterSettings>().Whitelist, app.Logger);
     await app.Services.GetRequiredService<RegistrarLogHomeStore>().Check(CancellationToken.None);
@@ -106,7 +123,7 @@ catch (OperationCanceledException) when (stop.IsCancellationRequested)
     return 0;
 }
 catch (Exception e) when (e is WorkDirectoryException or PortInUseException or LogDirectoryException or ClusterDatabaseException or StoreException
-    or CredentialsException or AclsException or TlsException)
+    or CredentialsException or AclsException or TlsException or JoinException)
 {
     await Console.Error.WriteLineAsync($"mesos silo: {e.Message}");
     return 1;

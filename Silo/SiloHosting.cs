@@ -153,7 +153,11 @@ internal static class SiloHosting
     {
         connections.ConfigureSiloOutboundConnection(connection => connection.UseTls(tls.AsClient));
         connections.ConfigureSiloInboundConnection(connection => connection.UseTls((stream, cancel) => tls.AsServer(stream, silosOnly: true, cancel)));
-        connections.ConfigureGatewayInboundConnection(connection => connection.UseTls((stream, cancel) => tls.AsServer(stream, silosOnly: false, cancel)));
+        connections.ConfigureGatewayInboundConnection(connection =>
+        {
+            if (connection.ApplicationServices.GetService<Trust.NodeConnections>() is { } nodes) nodes.Use(connection, tls);
+            else connection.UseTls((stream, cancel) => tls.AsServer(stream, silosOnly: false, cancel));
+        });
     }
 
     private static AuthenticationSettings AuthenticationOf(FlagValues flags) =>

@@ -56,6 +56,9 @@ internal sealed record ContainerSpec
     /// <summary>What an external program is told; null on an agent without one.</summary>
     public External.ExternalRequest? External { get; init; }
 
+    /// <summary>The first task, if it came with stored secrets.</summary>
+    public TaskInfo? SecretsOf { get; init; }
+
     /// <summary>Null if its logs do not rotate.</summary>
     public Sandboxes.LogPolicy? Logs { get; init; }
 

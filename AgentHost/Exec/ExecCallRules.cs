@@ -18,6 +18,8 @@ internal static class ExecCallRules
         if (!command.Uris.IsEmpty) return "A session cannot fetch 'command.uris'";
         if (command.Environment.Any(variable => variable.Name.Length == 0 || variable.Name.Contains('=', StringComparison.Ordinal)))
             return "A variable's name must not be empty or contain '='";
+        if (TaskSecrets.InVariables(command.Environment).Any())
+            return "A session cannot name a stored secret; it already has the variables of its task";
         return call.Container is null or
         {
             Type: ContainerType.Mesos, Volumes: [], NetworkInfos: [], RlimitInfo: [], Docker: null, LinuxInfo: null,

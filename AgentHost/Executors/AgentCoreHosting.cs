@@ -5,6 +5,7 @@ using MesosOrleans.AgentHost.Detection;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
@@ -31,6 +32,7 @@ internal static class AgentCoreHosting
             .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Logs = logs,
+                Vault = given.GetRequiredService<SecretVault>(),
                 AgentHosts = [identity.Info.Hostname, identity.Info.Ip!],
                 HeartbeatInterval = flags.Get(ContainerLogFlags.Heartbeat),
                 Secrets = given.GetRequiredService<ExecutorSecrets>(),
@@ -40,6 +42,8 @@ internal static class AgentCoreHosting
                 IsAdditive = flags.Get(AgentFlags.ReconfigurationPolicy) == "additive",
             })
             .AddSingleton(new CheckpointStore(new CheckpointLayout(workDirectory), bootId))
+            .AddSingleton(new SecretVault(flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path"))
+            .AddSingleton<SecretFiles>()
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()
             .AddSingleton<EffectsService>()

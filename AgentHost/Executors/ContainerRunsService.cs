@@ -38,7 +38,7 @@ internal interface IContainerEvents
 /// </summary>
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
-    VolumeAttachments volumes, ExternalSettings? external = null) : IDisposable
+    VolumeAttachments volumes, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null) : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
@@ -180,7 +180,8 @@ internal sealed partial class ContainerRunsService(
                 Link(run, socket.Link(run.Sandbox!.Directory));
             }
 
-            var spec = run.Claims.IsEmpty ? run.Spec : run.Spec with
+            var spec = run.Spec.SecretsOf is { } task ? secrets!.Prepare(run.Spec, task) : run.Spec;
+            spec = run.Claims.IsEmpty ? spec : spec with
             {
                 PersistentVolumes = await volumes.Attach(run.Claims, ContainerUserClient.Account(run.Spec.User), either.Token),
             };

@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -32,6 +33,8 @@ internal sealed record ContainerSettings
 
     /// <summary>What executors show with their calls; null: they are told of none.</summary>
     public ExecutorSecrets? Secrets { get; init; }
+
+    public SecretVault? Vault { get; init; }
 
     /// <summary>Whether tasks run as their own user (<c>--switch_user</c>).</summary>
     public bool SwitchUser { get; init; } = true;
@@ -84,6 +87,7 @@ internal sealed record ContainerSettings
             CommandContainer = command.Container,
             External = HasExternal ? ExternalOf(executor, start.Task) : null,
             Logs = Logs,
+            SecretsOf = start.Task.Secrets is null ? null : start.Task,
             RunsGroups = executor.Info.Type is ExecutorType.Default,
             Checkpoint = outlives,
             RunDirectory = outlives ? runDirectory() : null,
@@ -96,8 +100,8 @@ internal sealed record ContainerSettings
 
     private ExternalRequest ExternalOf(AgentExecutor executor, TaskInfo task) => new()
     {
-        Task = executor.IsCommand ? task : null,
-        Executor = WithExecutorEnvironment(executor.Info),
+        Task = executor.IsCommand ? Vault.Resolve(task) : null,
+        Executor = WithExecutorEnvironment(executor.Info with { Command = Vault.Resolve(task, executor.Info.Command) }),
         SlaveId = task.SlaveId,
         SlavePid = AgentPid,
         Environment = TaskEnvironment.OfProgram(this with { ExecutorEnvironment = null }, executor, task)
@@ -122,7 +126,7 @@ internal sealed record ContainerSettings
         var times = isJudged ? task.Health! : task.CheckTimes!;
         return new HealthTarget
         {
-            Check = isJudged ? HealthCheckKind.Of(task.Info)! : task.Info.Check!.AsHealthCheck(),
+            Check = Vault.Resolve(task.Info, isJudged ? HealthCheckKind.Of(task.Info)! : task.Info.Check!.AsHealthCheck()),
             Container = executor.Container,
             ContainerInfo = executor.IsCommand ? task.Info.Container : executor.Info.Container,
             Hosts = task.Info.HealthCheck?.HostPort is null

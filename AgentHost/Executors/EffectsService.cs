@@ -2,6 +2,8 @@ using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Secrets;
+using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Executors;
@@ -103,7 +105,7 @@ internal sealed partial class EffectsService(
                 containers.DetachVolumes(detach.Container, detach.Task);
                 break;
             case AgentAction.Send send:
-                send.Connection.Send(send.Event);
+                Send(send);
                 break;
             case AgentAction.Close close:
                 close.Connection.Close();
@@ -141,9 +143,42 @@ internal sealed partial class EffectsService(
         }
     }
 
+    private void Send(AgentAction.Send send)
+    {
+        try
+        {
+            send.Connection.Send(send.Event switch
+            {
+                ExecutorEvent.Launch { Task.Secrets: not null } launch => new ExecutorEvent.Launch(settings.Vault.Resolve(launch.Task)),
+                ExecutorEvent.LaunchGroup group => new ExecutorEvent.LaunchGroup([.. group.Tasks.Select(settings.Vault.Resolve)]),
+                var other => other,
+            });
+        }
+        catch (IOException e)
+        {
+            // The executor subscribes again without the task, which is then reported lost.
+            LogSecretLost(log, e.Message);
+            send.Connection.Close();
+        }
+    }
+
+    private HealthTarget TargetOf(AgentAction.Check check)
+    {
+        try
+        {
+            return settings.TargetOf(check.Executor, check.Task, check.IsJudged);
+        }
+        catch (IOException e)
+        {
+            // Most checks do not need the secret, and a task must not go unchecked.
+            LogSecretLost(log, e.Message);
+            return (settings with { Vault = null }).TargetOf(check.Executor, check.Task, check.IsJudged);
+        }
+    }
+
     private void Start(AgentAction.Check check)
     {
-        var target = settings.TargetOf(check.Executor, check.Task, check.IsJudged);
+        var target = TargetOf(check);
         if (target.Check.Command is { User.Length: > 0 } or { Uris.IsEmpty: false })
         {
             LogCheckFieldsIgnored(log, check.Task.Id.Value);
@@ -164,11 +199,22 @@ internal sealed partial class EffectsService(
 
         collector.Unschedule(executor.Sandbox.Directory);
         var run = new RunKey(executor.Framework.Id, executor.Id, executor.Container);
-        containers.Start(executor.Sandbox, settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run)), start.Volumes);
+        try
+        {
+            var spec = settings.SpecOf(start, () => checkpoints.RunDirectory(_slave().Id!.Value, run));
+            containers.Start(executor.Sandbox, spec, start.Volumes);
+        }
+        catch (IOException e) when (start.Task.Secrets is not null)
+        {
+            containers.Refuse(executor.Container, $"The task could not be started: {e.Message}");
+        }
     }
 
     [LoggerMessage(210, LogLevel.Warning, "Task {TaskId}: 'user' and 'uris' of a check's command have no effect; set them on the task")]
     private static partial void LogCheckFieldsIgnored(ILogger log, string taskId);
+
+    [LoggerMessage(7310, LogLevel.Warning, "A launch or check failed to read a secret: {Reason}")]
+    private static partial void LogSecretLost(ILogger log, string reason);
 
     [LoggerMessage(211, LogLevel.Warning, "The disk of {Directory} is full: checkpoints wait in memory, and new tasks are refused")]
     private static partial void LogBacklog(ILogger log, string directory);

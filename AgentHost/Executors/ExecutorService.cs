@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.HealthChecks;
+using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
@@ -25,6 +26,7 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     private readonly EffectsService _effects;
     private readonly TimeProvider _time;
     private readonly IgnoredFieldsLog? _ignored;
+    private readonly SecretVault? _vault;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _wake = new(0);
     private Group _pending = new();
@@ -32,9 +34,9 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     public ExecutorService(
         AgentRules rules, ContainerRunsService containers, TaskChecksService checks, EffectsService effects, TimeProvider time,
-        IgnoredFieldsLog? ignored = null)
+        IgnoredFieldsLog? ignored = null, SecretVault? vault = null)
     {
-        _ignored = ignored;
+        (_ignored, _vault) = (ignored, vault);
         (_rules, _containers, _effects, _time) = (rules, containers, effects, time);
         _machine = new AgentMachine(rules, () => new ContainerId(Guid.NewGuid().ToString()), Guid.NewGuid);
         containers.Begin(this);
@@ -75,6 +77,7 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
         lock (_gate)
         {
             _slave = slave;
+            SweepSecrets();
         }
     }
 
@@ -88,6 +91,7 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
             try
             {
                 await _effects.CarryOut(group.Effects);
+                if (_vault is { IsEmpty: false } && group.Effects.Actions.Exists(EndsWork)) SweepSecrets();
                 group.Durable.SetResult();
             }
             catch (Exception e)
@@ -110,6 +114,12 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
         var refusal = task.Executor is null ? null : _effects.CheckDisk();
         Step((machine, now, effects) =>
         {
+            if (_vault is not null && (task.Secrets is not null || others.Any(other => other.Secrets is not null)))
+            {
+                (task, others) = (_vault.Take(task), [.. others.Select(_vault.Take)]);
+                refusal ??= task.Executor is null ? null : others.Prepend(task).Select(_vault.FailureOf).FirstOrDefault(f => f is not null);
+            }
+
             if (refusal is null || !machine.RefuseIfExecutorExists(framework.Id!.Value, [task, .. others], refusal, now, effects))
             {
                 machine.Launch(framework, [task, .. others], now, effects);
@@ -200,6 +210,22 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
         }
 
         await AwaitEnds(KillTimeout);
+        SweepSecrets();
+    }
+
+    private static bool EndsWork(AgentAction action) => action is AgentAction.Exited or AgentAction.Discard
+        || (action is AgentAction.Report report && report.Update.Status.State.IsTerminal());
+
+    private void SweepSecrets()
+    {
+        lock (_gate)
+        {
+            // Until recovery has ended, the table lacks tasks that run.
+            if (_vault is not { IsEmpty: false } || _slave is null) return;
+            _vault.Sweep(_machine.Table.LiveExecutors.Where(executor => executor.State != ExecutorState.Terminated)
+                .SelectMany(executor => executor.Queued.Values.Concat(executor.Launched.Values).Select(task => $"{task.Info.Secrets?.Id}")
+                    .Append(executor.Container.Value)).ToHashSet());
+        }
     }
 
     // A task that arrives during the shutdown never starts, so the agent does not wait for it.

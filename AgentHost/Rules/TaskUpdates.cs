@@ -16,6 +16,12 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
     public void Enter(AgentExecutor executor, AgentTask task, StatusUpdate update, DateTimeOffset now, AgentEffects effects)
     {
         update = WithDrain(task, TaskChecks.WithCheck(executor, task, TaskChecks.WithHealth(executor, task, update)));
+        if (task.Info.Secrets is { } secrets)
+        {
+            var labels = update.Status.Labels.Union(secrets.Items.Select(item => item.Version));
+            update = update with { Status = update.Status with { Labels = [.. labels] } };
+        }
+
         if (!task.Keep(update))
         {
             return;

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.Flags;
-using MesosOrleans.Libprocess;
 using MesosOrleans.Hosting;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Tasks;
@@ -46,7 +47,7 @@ internal static class TaskEnvironment
             LoginVariables.Remove(variables);
         }
 
-        foreach (var variable in executor.Info.Command.Environment)
+        foreach (var variable in settings.Vault.Resolve(task, executor.Info.Command).Environment)
         {
             variables[variable.Name] = variable.Reveal();
         }
@@ -60,7 +61,7 @@ internal static class TaskEnvironment
         var variables = Of(settings, executor, task);
         if (executor.Info.Type is ExecutorType.Default)
         {
-            foreach (var variable in task.Command?.Environment ?? [])
+            foreach (var variable in settings.Vault.Resolve(task).Command?.Environment ?? [])
             {
                 variables[variable.Name] = variable.Reveal();
             }

@@ -21,6 +21,11 @@ internal static class TaskRefusal
             return "the command contains a NUL byte; remove it";
         }
 
+        if (task.Secrets is null && TaskSecrets.AreUsedBy(task))
+        {
+            return "the masters sent the task without its secrets; upgrade all silos";
+        }
+
         var bad = command.Environment.FirstOrDefault(variable => !IsVariable(variable));
         if (bad is not null)
         {

@@ -20,7 +20,7 @@ internal static class AgentTelemetryHosting
         }, given.GetRequiredService<LaterAgentMetrics>));
         services.AddSingleton(_ => new SnapshotReader((instrument, _) => AgentInstruments.KeyOf(instrument), AgentInstruments.MeterName));
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
-            .AddMeter(AgentInstruments.MeterName, LimitInstruments.MeterName, "System.Runtime")
+            .AddMeter(AgentInstruments.MeterName, LimitInstruments.MeterName, TlsInstruments.MeterName, "System.Runtime")
             .LimitSeries()
             .AddPrometheusExporter());
         return services;

@@ -32,7 +32,10 @@ internal sealed class MasterHttp : IDisposable
         Credential = SecurityFlags.CredentialOf(values);
         try
         {
-            Transport = new(new MasterLocator(masters, Tls is not null), Tls, Credential, TimeProvider.System);
+            Transport = new(new MasterLocator(masters, Tls is not null), Tls, Credential, TimeProvider.System)
+            {
+                Refresh = values.Folder is { } login && values.Get(TlsFlags.Authority) == login.Authority ? new(login, Tls!) : null,
+            };
         }
         catch (FormatException problem)
         {

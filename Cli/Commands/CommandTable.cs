@@ -13,6 +13,7 @@ using MesosOrleans.Cli.Processes;
 using MesosOrleans.Cli.Quota;
 using MesosOrleans.Cli.Reservations;
 using MesosOrleans.Cli.SandboxFiles;
+using MesosOrleans.Cli.Security;
 using MesosOrleans.Cli.Services;
 using MesosOrleans.Cli.Settings;
 using MesosOrleans.Cli.Tasks;
@@ -37,6 +38,8 @@ internal static class CommandTable
     public static readonly Command[] All =
     [
         new("local", "Runs a silo and agents on this machine until Ctrl-C.", args => LocalCommand.Run(args), () => LocalFlags.Set),
+        new("init", "Sets up a secure cluster, and prints the commands that start it.",
+            args => Task.FromResult(OtherProgram.Silo.Become(["init", .. args]))),
         new("silo", "Runs a silo: the master of a cluster.", args => Task.FromResult(OtherProgram.Silo.Become(args)), () => SiloFlags.Set),
         new("agent", "Runs an agent: offers this machine to a cluster.", args => Task.FromResult(OtherProgram.Agent.Become(args)), () => AgentFlags.Set),
         new("execute", "Runs one command as a task, and returns its output and exit code.",
@@ -48,6 +51,7 @@ internal static class CommandTable
         new("job", "Runs a command on a cron schedule or on request, with retries.",
             args => CommandGroup.Run("job", JobCommands.All, args), () => JobCommands.All[0].Flags!())
             { Subcommands = () => JobCommands.All },
+        Group("secret", "Stores passwords and keys for tasks.", () => SecretCommands.All),
         new("ps", "Shows running tasks and their resource usage.", args => PsCommand.Run(args), () => PsCommand.Set),
         new("top", "Shows a cluster and its busiest tasks on a live screen.", args => TopCommand.Run(args), () => TopCommand.Set),
         new("state", "Shows a cluster's agents, frameworks and totals.", args => StateCommand.Run(args), () => StateCommand.Set),
@@ -82,6 +86,11 @@ internal static class CommandTable
         new("undrain", "Returns machines to service.", args => MachinesCommands.Undrain(args), () => MachinesCommands.UndrainFlags),
         new("maintenance", "Runs rolling maintenance and manages the maintenance schedule.", args => MaintenanceCommand.Run(args),
             () => MaintenanceCommand.All[0].Flags!()) { Subcommands = () => MaintenanceCommand.All },
+        new("login", "Saves a cluster's address, CA and your credential.", args => LoginCommand.Run(args), () => LoginCommand.Set),
+        Group("user", "Adds, lists and removes users.", () => AccessCommands.User),
+        Group("token", "Creates, lists and revokes the tokens with which machines join.", () => AccessCommands.Token),
+        Group("node", "Lists joined machines, or ends the access of one.", () => AccessCommands.Node),
+        Group("ca", "Replaces the cluster's CA, or issues a client certificate.", () => AccessCommands.Authority),
         new("resolve", "Prints the leading silo's address.", args => ResolveCommand.Run(args), () => ResolveCommand.Set),
         new("log", "Inspects the replicated log and manages its replicas.",
             args => Task.FromResult(OtherProgram.Silo.Become(["log", .. args]))),
@@ -152,6 +161,9 @@ internal static class CommandTable
         return await Run([.. args, "--help"]);
     }
 
+    private static Command Group(string name, string summary, Func<Command[]> verbs) =>
+        new(name, summary, args => CommandGroup.Run(name, verbs(), args), () => verbs()[0].Flags!()) { Subcommands = verbs };
+
     private static Command List(Listing listing)
     {
         var command = new Lazy<ListCommand>(() => new ListCommand(listing));
@@ -168,7 +180,7 @@ internal static class CommandTable
         MasterUnreachableException { InnerException: HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded } } =>
             new CliException($"{problem.Message}. The server closed the connection: if it uses TLS, give --tls_ca"),
         MasterUnreachableException or NotAuthenticatedException or NotAuthorizedException or CredentialsException or TlsException => new CliException(problem.Message),
-        IOException or UnauthorizedAccessException or WorkDirectoryException => new CliException(problem.Message),
+        IOException or UnauthorizedAccessException or WorkDirectoryException or JoinException => new CliException(problem.Message),
         _ => null,
     };
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using MesosOrleans.Connection;
 using Npgsql;
 
@@ -15,7 +16,7 @@ internal static class ClusterProbe
     /// <summary>One master: whether it is ready, and how far its clock is from this one.</summary>
     public static async Task<Finding> Master(Uri master, TlsIdentity? tls, TimeProvider time, CancellationToken cancel)
     {
-        using var http = new HttpClient(tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = Patience };
+        using var http = new HttpClient(tls?.SiloHandler() ?? new SocketsHttpHandler()) { Timeout = Patience };
         try
         {
             using var ready = await http.GetAsync(new Uri(master, "master/ready"), cancel);
@@ -42,12 +43,27 @@ internal static class ClusterProbe
         }
         catch (HttpRequestException problem)
         {
-            return DoctorRules.Unreachable(master.Authority, problem.Message);
+            return DoctorRules.Unreachable(master.Authority, TlsException.ReasonOf(problem));
         }
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
             return DoctorRules.Unreachable(master.Authority, $"not within {Patience.TotalSeconds} s");
         }
+    }
+
+    /// <summary>The certificate that a master shows, or null if it does not answer.</summary>
+    public static async Task<X509Certificate2?> Certificate(Uri master, TlsIdentity tls, CancellationToken cancel)
+    {
+        X509Certificate2? shown = null;
+        var handler = tls.Handler();
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+        {
+            shown = certificate is null ? null : new(certificate);
+            return false;
+        };
+        using var http = new HttpClient(handler) { Timeout = Patience };
+        await ((Task)http.GetAsync(master, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return shown;
     }
 
     /// <summary>One database: whether its server lets a silo in. What is in it, <c>mesos log status</c> tells.</summary>

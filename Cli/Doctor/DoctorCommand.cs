@@ -42,12 +42,14 @@ internal static class DoctorCommand
     private static async Task<IReadOnlyList<Finding>> Look(FlagValues values, CancellationToken cancel)
     {
         var ip = values.Get(ProcessFlags.Ip);
+        using var tls = TlsFlags.IdentityOf(values);
         List<Finding> findings =
         [
             .. MachineProbe.Programs(),
-            await MachineProbe.Port("silo", ip, values.Get(SiloFlags.Port), cancel),
-            await MachineProbe.Port("agent", ip, values.Get(AgentPort), cancel),
-            MachineProbe.Name(ProcessFlags.AdvertisedName(values), ip),
+            await MachineProbe.Port("silo", ip, values.Get(SiloFlags.Port), tls, cancel),
+            await MachineProbe.Port("agent", ip, values.Get(AgentPort), tls, cancel),
+            MachineProbe.Name(
+                values.Folder is null ? ProcessFlags.AdvertisedName(values) : values.Get(ProcessFlags.Hostname) ?? $"{ip}", ip),
             MachineProbe.Disk(values.Get(WorkDir)),
             await MachineProbe.Clock(cancel),
             await MachineProbe.Containers(cancel),
@@ -58,11 +60,22 @@ internal static class DoctorCommand
             findings.AddRange(MachineProbe.Limits());
         }
 
-        using var tls = TlsFlags.IdentityOf(values);
+        if (tls?.Files.Current is { } files)
+        {
+            var now = TimeProvider.System.GetUtcNow();
+            findings.Add(CertificateChecks.Expiry("the CA", files.Authorities.MaxBy(one => one.NotAfter)!, now));
+            if (files.Own is { } own) findings.Add(CertificateChecks.Expiry(values.Get(TlsFlags.Certificate)!, own, now));
+        }
+
         foreach (var master in values.Get(Master) is { } masters ? await new MasterLocator(masters, tls is not null).Resolve(cancel) : [])
         {
             findings.Add(await ClusterProbe.Master(master, tls, TimeProvider.System, cancel));
+            if (tls is not null && await ClusterProbe.Certificate(master, tls, cancel) is { } shown)
+                findings.Add(CertificateChecks.Expiry($"the certificate of {master.Authority}", shown, TimeProvider.System.GetUtcNow()));
         }
+
+        if (values.Folder is { } folder && File.Exists(folder.ClusterKey) && !File.Exists(folder.SecretsKey))
+            findings.Add(new("secrets", Verdict.Warning, $"{folder.SecretsKey} is missing", "put back your copy of that file"));
 
         string?[] databases = [values.Get(SiloFlags.ClusterDatabase), .. values.Get(SiloFlags.LogReplicas) ?? []];
         foreach (var database in databases.OfType<string>())

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Processes;
 using MesosOrleans.Cli.Transport;
+using MesosOrleans.Connection;
 
 namespace MesosOrleans.Cli.Doctor;
 
@@ -15,7 +16,7 @@ internal static class MachineProbe
     private static readonly string[] OciRuntimes = ["runc", "crun"];
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    public static async Task<Finding> Port(string name, IPAddress ip, int port, CancellationToken cancel)
+    public static async Task<Finding> Port(string name, IPAddress ip, int port, TlsIdentity? tls, CancellationToken cancel)
     {
         var isFree = true;
         try
@@ -28,7 +29,9 @@ internal static class MachineProbe
             isFree = false;
         }
 
-        return DoctorRules.Port(name, port, isFree, isFree ? null : await WhoAnswers(ip, port, cancel));
+        // The CA may be that of a login to another cluster.
+        var who = isFree || tls is null ? null : await WhoAnswers(ip, port, tls, cancel);
+        return DoctorRules.Port(name, port, isFree, isFree ? null : who ?? await WhoAnswers(ip, port, tls: null, cancel));
     }
 
     public static Finding Cgroups()
@@ -124,15 +127,15 @@ internal static class MachineProbe
         }
     }
 
-    private static async Task<string?> WhoAnswers(IPAddress ip, int port, CancellationToken cancel)
+    private static async Task<string?> WhoAnswers(IPAddress ip, int port, TlsIdentity? tls, CancellationToken cancel)
     {
-        using var http = new HttpClient { Timeout = Patience };
+        using var http = new HttpClient(tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = Patience };
         var host = ip.Equals(IPAddress.Any) ? "127.0.0.1" : ip.ToString();
         foreach (var (name, path) in new[] { ("silo", "master/health"), ("agent", "slave(1)/health") })
         {
             try
             {
-                using var answer = await http.GetAsync(new Uri($"http://{host}:{port}/{path}"), cancel);
+                using var answer = await http.GetAsync(new Uri($"{(tls is null ? "http" : "https")}://{host}:{port}/{path}"), cancel);
                 if (answer.IsSuccessStatusCode || (await SiloAnswer.Of(answer, cancel)).Refusal == ApiHeaders.Starting)
                 {
                     return name;

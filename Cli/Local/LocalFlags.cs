@@ -16,7 +16,7 @@ internal static class LocalFlags
     public static readonly Flag<bool> Verbose = Flag.Bool(
         "verbose", false, "Prints the silo's and agents' logs, prefixed with their names.").FromCommandLineOnly();
 
-    private static readonly string[] OfOneProcess = ["master", "advertise_port", "config_dir"];
+    private static readonly string[] OfOneProcess = ["master", "advertise_port", "config_dir", "join"];
 
     public static readonly FlagSet Set = new FlagSet("mesos local", "Runs a silo and agents on this machine until Ctrl-C or SIGTERM.",
         [Agents, Port, WorkDir, Verbose]).Sharing("port", "work_dir")

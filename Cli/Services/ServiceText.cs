@@ -31,6 +31,11 @@ internal static class ServiceText
         ("waiting", service.Failure is null ? waitReason ?? service.HoldReason : null),
         .. Task(service),
         ("version", service.Version),
+        ("old secrets", service.Tasks.SelectMany(task => task.OldSecrets ?? []).Distinct().ToList() is [_, ..] old
+            ? string.Join(", ", old) + (service.Failure is null
+                ? $"; 'mesos service restart {service.Id}' gives the copies the stored values"
+                : "; set them again before you apply the definition")
+            : null),
         (service.LastDeployment?.Reverts is null ? "deployment" : "rollback",
             service.LastDeployment is { } deployment ? Outcome(deployment) : null),
         ("last failure", service.LastTaskFailure is { } last ? $"{Time(last.Timestamp)} {Failure(last)}" : null),
@@ -48,6 +53,7 @@ internal static class ServiceText
                 : task.Ready is false ? "unready"
                 : task.Healthy is true ? "healthy"
                 : "running";
+            state += task.OldSecrets is null ? "" : ",old-secret";
             var address = Join(":", task.Host, Join(",", task.Ports))!;
             table.Add(address, task.Outdated is true ? $"{state},old" : state, task.Id, Cell(task.Index));
         }

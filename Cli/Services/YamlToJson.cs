@@ -15,7 +15,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     private static readonly HashSet<string> TextFields =
     [
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
-        "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone",
+        "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone", "secret", "source",
     ];
 
     /// <summary>Collections that mean the same empty as absent. A template leaves them so when it has no items.</summary>

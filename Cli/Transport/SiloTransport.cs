@@ -26,6 +26,9 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
     private IReadOnlyList<Uri>? _silos;
     private LocalLogin? _local;
 
+    /// <summary>Null unless the CA comes from <c>mesos login</c>.</summary>
+    public LoginRefresh? Refresh { get; init; }
+
     /// <summary>A directory for a long session, which also learns of silos that join. The caller disposes it.</summary>
     public GatewayDirectory NewDirectory() => new(locator.Listed, tls) { Locator = locator.Listed.Count == 0 ? locator : null };
 
@@ -79,6 +82,7 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
             {
                 var until = request.IsStream ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
                 var response = await _http.SendAsync(message, until, deadline.Token);
+                if (Refresh is not null && request != LoginRefresh.Request) await Refresh.Follow(this, silo, response, cancel);
                 if (response.IsSuccessStatusCode) return response;
                 using (response) refusal = await SiloAnswer.Of(response, deadline.Token);
             }
@@ -100,7 +104,7 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
 
     private static HttpClient NewClient(TlsIdentity? tls)
     {
-        var handler = tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
+        var handler = tls?.SiloHandler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
         handler.ConnectTimeout = ConnectTimeout;
         // An event stream never ends, so an abandoned one is closed and not drained.
         handler.MaxResponseDrainSize = 0;
@@ -121,7 +125,8 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
 
     private static string LoginAdvice(Credential? login) => login is null
         ? "the master needs a login from its --credentials: give --credential=PATH, or set it with 'mesos config credential PATH'"
-        : $"Master refused authentication of principal {login.Principal}; check the principal and secret in --credential";
+        : $"Master refused authentication of principal {login.Principal}; check the principal and secret in --credential, "
+            + "or repeat 'mesos login'";
 
     private async Task<SiloAnswer> SendToFirst(SiloRequest request, CancellationToken cancel)
     {

@@ -28,7 +28,8 @@ internal static class RegistryCredentialStore
         var own = Environment.GetEnvironmentVariable("DOCKER_CONFIG") is { Length: > 0 } folder
             ? [Path.GetFullPath(Path.Combine(folder, "config.json"))]
             : FilesIn(Environment.GetEnvironmentVariable("HOME"));
-        string?[] files = [.. FilesIn(sandbox), configured, .. own];
+        var secret = SecretsDirectory.PathOf(Protocol.TaskSecrets.RegistryLoginFile);
+        string?[] files = [secret, .. FilesIn(sandbox), configured, .. own];
         foreach (var file in files)
         {
             if (!File.Exists(file)) continue;
@@ -43,7 +44,8 @@ internal static class RegistryCredentialStore
                 throw new ContainerizerException($"{file}: expected credentials as docker login writes them, but it is empty or a pipe");
             try
             {
-                if (Read(registry, File.ReadAllText(file), mayRunHelpers: !isFetched, log) is { } login) return login;
+                if (Read(registry, File.ReadAllText(file), mayRunHelpers: !isFetched && file != secret, log) is { } login) return login;
+                if (file == secret) log.WriteLine($"the task's secret has no login for the registry {registry}");
             }
             catch (Exception e) when (e is JsonException or FormatException or IOException or UnauthorizedAccessException or InvalidOperationException)
             {

@@ -51,7 +51,9 @@ internal sealed class OciExec(Settings settings, string containerId) : IExecTarg
     private (int Pid, int Terminal) Start(ExecRequest request)
     {
         var runtime = RuntimeClient.Find(settings.Runtime) ?? throw new ContainerizerException("there is no OCI runtime");
-        var folder = Path.Combine(_layout.BundleOf(containerId).Folder, "exec-" + Environment.ProcessId);
+        // The description repeats the spec's variables, so it goes beside the spec, which may be in memory.
+        var spec = new FileInfo(_layout.BundleOf(containerId).Spec);
+        var folder = Path.Combine(Path.GetDirectoryName(spec.LinkTarget ?? spec.FullName)!, "exec-" + Environment.ProcessId);
         var process = ProcessOf(request);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         try

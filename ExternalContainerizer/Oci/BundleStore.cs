@@ -45,6 +45,8 @@ internal static partial class BundleStore
             });
             if ((plan.StopSignal ?? image.StopSignal) is { Length: > 0 } signal)
                 File.WriteAllText(bundle.StopSignal, $"{StopSignal.Parse(signal)}");
+            // The spec lists the variables, so it stays off the disk if they may be secrets.
+            if (SecretsDirectory.PathOf("config.json") is { } inMemory) File.CreateSymbolicLink(bundle.Spec, inMemory);
             File.WriteAllBytes(bundle.Spec, OciSpecText.Of(spec));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

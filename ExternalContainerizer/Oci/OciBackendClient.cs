@@ -33,6 +33,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             BundleStore.Make(bundle, plan, root, image, CgroupStore.CountsSwap);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
+            if (new FileInfo(bundle.Spec).LinkTarget is not null) EraseCopiedVariables(Path.Combine(_layout.State, plan.Id, "config.json"));
             new CgroupStore(plan.Id).SetCpuWeight(plan.Limits.CpuShares);
             cancellation.ThrowIfCancellationRequested();
             return Task.CompletedTask;
@@ -110,6 +111,15 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         foreach (var id in left.Except(Started())) Remove(id);
         _puller.Prune();
         return Task.CompletedTask;
+    }
+
+    /// <summary>crun copies the spec into its state. It does not need the variables again.</summary>
+    private static void EraseCopiedVariables(string copy)
+    {
+        if (!File.Exists(copy)) return;
+        var spec = System.Text.Json.Nodes.JsonNode.Parse(File.ReadAllText(copy))!;
+        spec["process"]!["env"]!.AsArray().Clear();
+        File.WriteAllText(copy, spec.ToJsonString());
     }
 
     private Task AwaitMonitor(string containerId, CancellationToken cancellation)

@@ -13,6 +13,10 @@ namespace MesosOrleans.Api;
 [JsonSerializable(typeof(DeploymentAnswer[])), JsonSerializable(typeof(ChangeAnswer))]
 [JsonSerializable(typeof(JobList)), JsonSerializable(typeof(RunList))]
 [JsonSerializable(typeof(ErrorAnswer)), JsonSerializable(typeof(TaskStateAnswer))]
+[JsonSerializable(typeof(JoinRequest)), JsonSerializable(typeof(JoinAnswer)), JsonSerializable(typeof(MessageAnswer))]
+[JsonSerializable(typeof(TokenRequest)), JsonSerializable(typeof(TokenAnswer[])), JsonSerializable(typeof(NodeAnswer[]))]
+[JsonSerializable(typeof(UserRequest)), JsonSerializable(typeof(UserAnswer[])), JsonSerializable(typeof(AuthorityAnswer[]))]
+[JsonSerializable(typeof(SecretRequest)), JsonSerializable(typeof(SecretAnswer[])), JsonSerializable(typeof(ClientCertificate))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {
     public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Default.Options.GetTypeInfo(typeof(T));

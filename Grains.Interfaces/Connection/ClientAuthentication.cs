@@ -19,7 +19,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>So long after a success a refusal is not the last word: a secret is changed here and at each master, one after the other.</summary>
-    private static readonly TimeSpan ChangeMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ChangeMax = TimeSpan.FromMinutes(15);
 
     /// <summary>Between two tries meanwhile.</summary>
     internal static readonly TimeSpan ChangePause = TimeSpan.FromSeconds(3);
@@ -27,6 +27,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
     private readonly CancellationTokenSource _end = new();
     private readonly SemaphoreSlim _doubted = new(0);
     private volatile string? _token;
+    private Credential? _accepted;
     private Task _keeping = Task.CompletedTask;
 
     /// <summary>Why the masters do not take the caller, for good: there is no credential, or it was refused. Null: they do, or may still.</summary>
@@ -45,7 +46,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
 
         try
         {
-            var lifetime = await Authenticate(grains, cancel);
+            var lifetime = await Authenticate(grains, credential, cancel);
             _keeping = Task.Run(() => Keep(grains, lifetime), CancellationToken.None);
         }
         catch (NotAuthenticatedException e)
@@ -99,7 +100,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
 
             try
             {
-                (next, success) = (await Authenticate(grains, _end.Token) / 2, time.GetTimestamp());
+                (next, success) = (await Renew(grains) / 2, time.GetTimestamp());
             }
             catch (NotAuthenticatedException e) when (time.GetElapsedTime(success) < ChangeMax)
             {
@@ -115,14 +116,28 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
         }
     }
 
-    private async Task<TimeSpan> Authenticate(IGrainFactory grains, CancellationToken cancel)
+    /// <summary>During a rotation, the file may have a secret that the silos do not know yet.</summary>
+    private async Task<TimeSpan> Renew(IGrainFactory grains)
+    {
+        try
+        {
+            return await Authenticate(grains, credential!, _end.Token);
+        }
+        catch (NotAuthenticatedException e) when (_accepted is { } previous && previous != credential!())
+        {
+            LogPrevious(log, e.Message);
+            return await Authenticate(grains, () => previous, _end.Token);
+        }
+    }
+
+    private async Task<TimeSpan> Authenticate(IGrainFactory grains, Func<Credential> source, CancellationToken cancel)
     {
         while (true)
         {
             cancel.ThrowIfCancellationRequested();
             try
             {
-                var session = await Exchange(grains).WaitAsync(Patience, time, cancel);
+                var session = await Exchange(grains, source()).WaitAsync(Patience, time, cancel);
                 _token = session?.Text;
                 return session?.Lifetime ?? TimeSpan.FromMinutes(1);
             }
@@ -135,10 +150,9 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
         }
     }
 
-    private async Task<SessionToken?> Exchange(IGrainFactory grains)
+    private async Task<SessionToken?> Exchange(IGrainFactory grains, Credential shown)
     {
         var authenticator = grains.GetGrain<IAuthenticatorGrain>(Guid.NewGuid());
-        var shown = credential!();
         var authenticatee = new Authenticatee(shown, RandomNumberGenerator.GetHexString(32, lowercase: true));
         var move = authenticatee.Start(await authenticator.Mechanisms());
         while (true)
@@ -152,6 +166,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
                     move = authenticatee.Hear(await authenticator.Step(step.Data));
                     break;
                 case AuthenticateeMove.Authenticated done:
+                    _accepted = shown;
                     return done.Session;
                 case AuthenticateeMove.Refused:
                     throw new NotAuthenticatedException($"Master refused authentication of principal {shown.Principal}");
@@ -163,6 +178,9 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
 
     [LoggerMessage(11, LogLevel.Warning, "Authentication did not finish, trying again: {Reason}")]
     private static partial void LogAgain(ILogger log, string reason);
+
+    [LoggerMessage(13, LogLevel.Warning, "{Reason}; using the previous secret until the silos have the new one")]
+    private static partial void LogPrevious(ILogger log, string reason);
 
     [LoggerMessage(12, LogLevel.Error, "{Reason}")]
     private static partial void LogRefused(ILogger log, string reason);

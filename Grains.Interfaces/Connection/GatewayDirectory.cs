@@ -74,7 +74,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     {
         (Configured, _order) = (masters, masters);
         _scheme = tls is null ? "http" : "https";
-        _http = new HttpClient(tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
+        _http = new HttpClient(tls?.SiloHandler() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
     }
 
     /// <inheritdoc/>
@@ -269,5 +269,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 
 /// <summary>No silo answers where one was expected.</summary>
 public sealed class MasterUnreachableException(IReadOnlyList<Uri> masters, Exception inner) : Exception(
-    $"no master answers at {string.Join(", ", masters.Select(master => master.Authority))} ({inner.Message}); "
-    + "is it running? 'mesos silo' starts one, --master=HOST:PORT names another", inner);
+    $"no master answers at {string.Join(", ", masters.Select(master => master.Authority))} ({TlsException.ReasonOf(inner)})"
+    + (inner.InnerException is System.Security.Authentication.AuthenticationException
+        ? ""
+        : "; is it running? 'mesos silo' starts one, --master=HOST:PORT names another"), inner);

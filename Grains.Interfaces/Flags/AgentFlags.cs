@@ -37,7 +37,11 @@ public static class AgentFlags
 
     /// <summary>Where sandboxes and <c>meta/</c> lie; created if missing.</summary>
     public static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos",
-        "Directory for sandboxes and checkpoints. Created if missing. Each agent needs its own.");
+        "Directory for sandboxes and checkpoints. Created if missing. Each agent needs its own. With --join, the default is "
+        + "/var/lib/mesos/agent for root, and ~/.local/state/mesos/agent for others.");
+
+    internal static readonly Flag<string> SecretsDir = Flag.Of("secrets_dir", FlagKinds.Path, "/dev/shm",
+        "Directory on a file system in memory, below which the secrets of running tasks are kept.");
 
     internal static readonly Flag<string?> Adopt = Flag.Optional("adopt", FlagKinds.Path,
         "Work directory of a stopped Mesos agent. This agent takes over its reservations and volumes once, and leaves the data there.");
@@ -110,7 +114,7 @@ public static class AgentFlags
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials,
-        SecurityFlags.MetricsCredentials, SecurityFlags.Insecure,
+        SecurityFlags.MetricsCredentials, SecurityFlags.Insecure, JoinFlags.Join, SecretsDir,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All, LibprocessFlags.Enabled,
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)

@@ -52,13 +52,17 @@ public static class ProgramFlags
     {
         ArgumentNullException.ThrowIfNull(set);
         (values, exitCode) = (null, 0);
+        // A value can be needed twice, and its file may be a pipe.
+        var files = new Dictionary<string, string>();
         try
         {
             // Help must not depend on a settings file being in order, so that is read only when Parse would look at it.
             var read = CommandLine.Read(set, args).OnlyAsks
                 ? set.Parse(args)
                 : set.Parse(args, environment, Settings(set, directories),
-                    path => SavedText.Read(path, warning => errors.WriteLine($"{set.Name}: {warning}")));
+                    path => files[path] = files.GetValueOrDefault(path)
+                        ?? SavedText.Read(path, warning => errors.WriteLine($"{set.Name}: {warning}")),
+                    SavedSettings.Find);
             if (read.Get(FlagSet.Help))
             {
                 output.Write(set.Usage);
@@ -95,7 +99,7 @@ public static class ProgramFlags
         .Select(directory => Path.Combine(directory, SettingsFile)).Where(File.Exists).Select(path => ReadSettings(set, path))
         .FirstOrDefault(settings => !settings.IsEmpty, ImmutableDictionary<string, string>.Empty);
 
-    private static ImmutableDictionary<string, string> ReadSettings(FlagSet set, string path)
+    internal static ImmutableDictionary<string, string> ReadSettings(FlagSet set, string path)
     {
         try
         {

@@ -64,7 +64,7 @@ public sealed partial class AgentSession
             registration = registration with { FirstNumber = _firstNumber ??= _number };
         }
 
-        registration = registration with { IsAfterReboot = _isAfterReboot, EnforcesLimits = EnforcesLimits };
+        registration = registration with { IsAfterReboot = _isAfterReboot, EnforcesLimits = EnforcesLimits, TakesSecrets = TakesSecrets };
         try
         {
             var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);

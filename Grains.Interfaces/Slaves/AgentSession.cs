@@ -82,6 +82,8 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     /// <summary>See <see cref="AgentRegistration.EnforcesLimits"/>.</summary>
     internal bool EnforcesLimits { get; init; }
 
+    internal bool TakesSecrets { get; init; }
+
     /// <summary>With these, the agent takes reservations and volumes.</summary>
     internal IAgentOperations Operations
     {

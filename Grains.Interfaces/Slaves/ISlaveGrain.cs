@@ -147,6 +147,10 @@ public sealed record AgentRegistration
     [Id(63)]
     public bool EnforcesLimits { get; init; }
 
+    /// <summary>Any other agent would start a task with empty values in place of its stored secrets.</summary>
+    [Id(74)]
+    internal bool TakesSecrets { get; init; }
+
     /// <summary>The resources of <see cref="Info"/> with the stored reservations and volumes; null if there are none.</summary>
     [Id(31)]
     public Values.Resources? Total { get; init; }

@@ -136,6 +136,16 @@ public sealed partial class AuthenticationService(
         return null;
     }
 
+    /// <summary>
+    /// The principal of a session whose secret has changed in <c>--credentials</c>. Clients renew halfway, so this gives each at least ten
+    /// minutes to get the new secret. An agent that could not report meanwhile would hang its launches.
+    /// </summary>
+    internal string? PrincipalDuringRotation(string? token) =>
+        token is not null && SessionTokens.Read(token, keys.Find) is { Login: var login } claim && credentials.IsInFile(login.Principal)
+        && MarkOf(login.Principal) != login.Mark && claim.Expires + (SessionTokens.Lifetime / 2) > time.GetUtcNow()
+            ? login.Principal
+            : null;
+
     private void Count(string principal)
     {
         instruments.AuthenticationFailures.Add(1);

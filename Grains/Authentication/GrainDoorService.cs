@@ -30,12 +30,14 @@ public sealed partial class GrainDoorService(
             return context.Invoke();
         }
 
-        var principal = authentication.PrincipalOf(RequestContext.Get(SessionHeader.Name) as string);
+        var rule = context.InterfaceMethod is { } method ? _rules.GetOrAdd(method, RuleOf) : null;
+        var token = RequestContext.Get(SessionHeader.Name) as string;
+        var principal = authentication.PrincipalOf(token)
+            ?? (ContinuesWork(rule, context) ? authentication.PrincipalDuringRotation(token) : null);
         // They are not for those whom the grain calls.
         RequestContext.Remove(FirstCall.Header);
         RequestContext.Remove(SessionHeader.Name);
         Caller.Principal = principal;
-        var rule = context.InterfaceMethod is { } method ? _rules.GetOrAdd(method, RuleOf) : null;
         switch (Door.Judge(settings, rule, principal, (context.Grain as IOwned)?.Owner))
         {
             case DoorVerdict.Closed:
@@ -64,6 +66,11 @@ public sealed partial class GrainDoorService(
         ArgumentNullException.ThrowIfNull(method);
         return method.GetCustomAttribute<CallableByAttribute>()?.Callers;
     }
+
+    /// <summary>A replaced secret starts no new agent, framework or subscription.</summary>
+    private static bool ContinuesWork(Callers? callers, IIncomingGrainCallContext call) => (callers, call.MethodName)
+        is (Callers.Slaves, not nameof(IRegistrarGrain.Admit))
+        or (Callers.Frameworks, nameof(IFrameworkGrain.Submit) or nameof(IFrameworkGrain.Confirm));
 
     private static bool ConcernsHostedFramework(IIncomingGrainCallContext call) => call.Grain is IOwned { Owner: HostedFramework.Principal }
         || (call.MethodName == nameof(IFrameworkGrain.Subscribe)

@@ -22,7 +22,7 @@ public static class SecurityHosting
         services.AddSingleton<AuthenticationService>();
         services.AddSingleton(provider => new AuthorizationService(
             acls, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AuthorizationService>>(),
-            settings.Http));
+            settings.Http, provider.GetService<IUserDirectory>()));
         services.AddSingleton<IIncomingGrainCallFilter, GrainDoorService>();
     }
 
@@ -38,10 +38,14 @@ public static class SecurityHosting
 /// <summary>The credentials, if there are any.</summary>
 public sealed class CredentialsSource(string? path, IServiceProvider services)
 {
+    private readonly IUserDirectory? _users = services.GetService<IUserDirectory>();
+
     private readonly CredentialsStore? _store = path is null
         ? null
         : new CredentialsStore(path, services.GetRequiredService<TimeProvider>(), services.GetRequiredService<ILogger<CredentialsStore>>());
 
     /// <summary>That of a principal; null: there is none.</summary>
-    public Credential? Find(string principal) => _store?.Current.GetValueOrDefault(principal);
+    public Credential? Find(string principal) => _users?.Find(principal) ?? _store?.Current.GetValueOrDefault(principal);
+
+    internal bool IsInFile(string principal) => _store?.Current.ContainsKey(principal) == true;
 }

@@ -33,6 +33,16 @@ public sealed partial class AuthorizationService
         }
     }
 
+    internal AuthorizationService(
+        string? acls, TimeProvider time, ILogger<AuthorizationService> log, bool authenticatesHttp, IUserDirectory? users)
+        : this(acls, time, log, authenticatesHttp)
+    {
+        if (users is null) return;
+        var given = _current;
+        _current = () => users.Extend(given());
+        if (acls is not null) LogDifference(log, "a cluster from 'mesos init' denies all that no rule allows, whatever 'permissive' says");
+    }
+
     /// <summary>Whether a principal (null: one that nobody knows) may do something to an object (null: any).</summary>
     public bool Allows(AclAction action, string? principal, string? target)
     {

@@ -58,6 +58,13 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
 
     public string? Forbids(TaskInfo task)
     {
+        // The principal may have lost a role since it subscribed.
+        if (TaskSecrets.AreUsedBy(task)
+            && store.State.Info!.AllRoles().FirstOrDefault(role => !Allows(AclAction.RegisterFrameworks, role)) is { } lost)
+        {
+            return $"Not authorized to use the secrets of role '{lost}'";
+        }
+
         var user = TaskValidation.UserOf(task, store.State.Info!);
         if (!settings.RootSubmissions && user == FrameworkValidation.Root)
         {

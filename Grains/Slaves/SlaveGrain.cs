@@ -203,7 +203,14 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
                 break;
         }
 
+        var needsSecrets = submission.Calls.Items.Any(call => call is FrameworkCall.Accept it && it.Tasks.Any(TaskSecrets.AreUsedBy));
+        if (needsSecrets && Machine is not null && (Machine.Secrets = ServiceProvider.GetRequiredService<ISecretSource>().Catalog) is null)
+        {
+            return Receipt.Busy;
+        }
+
         var result = Lifecycle.Submit(submission, judgement, Now, Effects);
+        Machine?.Secrets = null;
         switch (result)
         {
             case { Receipt: Receipt.UnknownSession }:

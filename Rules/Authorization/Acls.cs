@@ -35,6 +35,9 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     /// <summary>Somebody has a silo change which replicas the log has; ours. Whoever may is trusted with the registry, and with what the silo knows of its databases.</summary>
     public static readonly AclAction ChangeLog = new("change_log", Principals, "replicas") { WantsRule = true };
 
+    /// <summary>Users, tokens, nodes and the CA. Whoever has this right can give itself any other.</summary>
+    internal static readonly AclAction ManageAccess = new("manage_access", Principals, "logins") { WantsRule = true };
+
     public static readonly AclAction HttpGet = new("http_get", Http, "urls");
 
     public static readonly AclAction HttpPut = new("http_put", Http, "urls");
@@ -83,7 +86,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         RunMachineActions, AccessMesosLogs, ViewFlags, ViewFrameworks, ViewTasks, ViewExecutors, ViewRoles, UpdateQuotas, GetQuotas,
         GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
         LaunchSessionsAsUser, LaunchSessionsUnderUser, AttachInput, AttachOutput, WaitNested, KillNested, RemoveNested,
-        ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes,
+        ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes, ManageAccess,
     ];
 
     /// <summary>The actions by which <see cref="ViewFilter"/> filters the cluster's state.</summary>
@@ -109,7 +112,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public bool IsOptIn { get; private init; }
 
     /// <summary>False if the objects have no names, so that a rule can only say ANY or NONE.</summary>
-    public bool HasNamedObjects => Object is not ("agents" or "machines" or "level" or "logs" or "flags");
+    public bool HasNamedObjects => Object is not ("agents" or "machines" or "level" or "logs" or "flags" or "logins");
 
     public bool IsHttp => this == HttpGet || this == HttpPut;
 

@@ -69,8 +69,9 @@ public static class TaskValidation
     private static string? Objection(EnvironmentVariable variable) => variable switch
     {
         { Type: EnvironmentVariableType.Value } or { Type: EnvironmentVariableType.Secret, Secret: { Type: not SecretType.Reference, Value: not null } } => null,
+        { Type: EnvironmentVariableType.Secret, Value: "" } when TaskSecrets.IsReference(variable.Secret) => null,
         { Type: EnvironmentVariableType.Secret } =>
-            $"Environment variable '{variable.Name}' needs a secret of type VALUE: secret.reference is not supported",
+            $"Environment variable '{variable.Name}' needs only secret.value and the type VALUE, or secret.reference and REFERENCE",
         _ => $"Environment variable '{variable.Name}' is of an unknown type",
     };
 

@@ -56,6 +56,23 @@ public static class RecordKinds
     /// <summary>By role.</summary>
     internal static readonly RecordKind<RoleQuota> Quota = new("quota");
 
+    /// <summary>By the ID of the cluster key, so that a silo with another key can overwrite nothing.</summary>
+    internal static readonly RecordKind<Security.AccessState> Access = new("access");
+
+    /// <summary>Changes with each write of the access and node records.</summary>
+    internal static readonly RecordKind<Guid> AccessWriter = new("access-writer");
+
+    /// <summary>By node ID.</summary>
+    internal static readonly RecordKind<Security.StoredNode> Node = new("node");
+
+    /// <summary>By host name or address: the node that was last certified for it.</summary>
+    internal static readonly RecordKind<string> NodeName = new("node-name");
+
+    /// <summary>By role and name, with a space between them.</summary>
+    internal static readonly RecordKind<Security.StoredSecret> Secret = new("secret");
+
+    internal static readonly RecordKind<Security.SecretsHead> SecretsHead = new("secrets-head");
+
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");
 

@@ -6,7 +6,7 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Slaves;
 
 /// <summary>Uses up the offers of one ACCEPT, and launches its tasks (rules 8.3 to 8.9).</summary>
-internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, bool enforcesLimits)
+internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, bool enforcesLimits, Func<Guid> newUuid)
 {
     public void Accept(FrameworkInfo framework, FrameworkCall.Accept accept, double now, SlaveEffects effects)
     {
@@ -73,6 +73,7 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             : !enforcesLimits && LaunchValidation.RefuseLimits(tasks) is { } unsupported ? unsupported
             : first.Group is null ? LaunchValidation.Judge(new LaunchRequest(framework, first, left, slave.Info, running))
             : GroupValidation.Judge(framework, tasks, left, slave.Info, running);
+        refusal ??= Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, slave.TakesSecrets, newUuid);
         if (refusal is not null)
         {
             var reason = error is not null ? TaskStatusReason.InvalidOffers
@@ -101,7 +102,7 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             slave.Work.Executors.Add(first.Executor);
         }
 
-        effects.Commands.Add(new AgentCommand.Launch(framework, first, startsExecutor) { Others = [.. tasks[1..]] });
+        effects.Commands.Add(new AgentCommand.Launch(framework, tasks[0], startsExecutor) { Others = [.. tasks[1..]] });
     }
 
     /// <summary>

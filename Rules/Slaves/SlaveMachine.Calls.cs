@@ -16,7 +16,7 @@ public sealed partial class SlaveMachine
         switch (call)
         {
             case FrameworkCall.Accept accept:
-                new SlaveLaunches(this, _ledger, _enforcesLimits).Accept(framework, accept, now, effects);
+                new SlaveLaunches(this, _ledger, _enforcesLimits, newUuid).Accept(framework, accept, now, effects);
                 break;
             case FrameworkCall.Kill kill:
                 Work.Kill(id, kill, Epoch != Epoch.None, now, effects);

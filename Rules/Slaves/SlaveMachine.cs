@@ -76,6 +76,11 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     public SlaveOperations Operations => field ??= new(_ledger);
 
+    /// <summary>The host sets this while it submits launches.</summary>
+    internal Security.SecretCatalog? Secrets { get; set; }
+
+    internal bool TakesSecrets { get; private set; }
+
     internal ForeignWork? Foreign { get; private set; }
 
     internal SlaveWork Work => field ??= new(Id, _ledger, newUuid);
@@ -101,7 +106,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         (_firstSession, _hostedFrameworks) = (registration.FirstNumber, HostedFramework.Among(registration.Frameworks));
         Foreign = ForeignWork.Of(registration.Frameworks);
 
-        _enforcesLimits = registration.EnforcesLimits;
+        (_enforcesLimits, TakesSecrets) = (registration.EnforcesLimits, registration.TakesSecrets);
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
         Work.Restore(registration, effects);

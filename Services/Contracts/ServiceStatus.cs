@@ -162,6 +162,10 @@ internal sealed record ServiceTask
     [Id(21)]
     public ReadinessResponse? LastResponse { get; init; }
 
+    /// <summary>The versions of the secrets that the copy started with.</summary>
+    [Id(22)]
+    public ImmutableArray<Label> SecretVersions { get => field.IsDefault ? [] : field; init; }
+
     public string Id => $"{InstanceId}._app.{Incarnation}";
 }
 

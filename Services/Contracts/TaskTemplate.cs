@@ -63,6 +63,10 @@ internal sealed record TaskTemplate
 
     [Id(16)]
     public double? KillGracePeriodSeconds { get; init; }
+
+    /// <summary>The name of the secret for each alias. Variables and the container refer to the names.</summary>
+    [Id(17)]
+    public ImmutableArray<Label> Secrets { get => field.IsDefault ? [] : field; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServicePort")]

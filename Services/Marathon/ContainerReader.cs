@@ -12,14 +12,14 @@ internal static class ContainerReader
         var docker = container.Object("docker");
         container.Unsupported("appc", "use a Docker image");
         container.Unsupported("linuxInfo", "use the Docker parameters shm-size and security-opt");
-        docker.Unsupported("credential", "give the agents --docker_config");
-        docker.Unsupported("pullConfig", "give the agents --docker_config");
+        docker.Unsupported("credential", "use pullConfig, or give the agents --docker_config");
+        var login = docker.Object("pullConfig").Names.Any() ? SecretAliases.ReadUse(app, docker.Object("pullConfig")) : null;
 
         var isDocker = container.Choice("type", "DOCKER", "MESOS") is { } type ? type == "DOCKER" : container.Has("docker");
         var image = isDocker || container.Has("docker") ? docker.RequiredText("image") : null;
         var pulls = docker.Bool("forcePullImage") ?? false;
         var (mode, network) = ReadNetwork(app);
-        var volumes = ReadMounts(container, allowsPersistent);
+        var volumes = ReadMounts(app, container, allowsPersistent);
         if (isDocker)
         {
             return new ContainerInfo
@@ -30,6 +30,7 @@ internal static class ContainerReader
                 Docker = new DockerInfo
                 {
                     Image = image!,
+                    Login = login,
                     Network = mode,
                     Privileged = docker.Bool("privileged") ?? false,
                     ForcePullImage = pulls ? true : null,
@@ -49,7 +50,7 @@ internal static class ContainerReader
             Volumes = volumes,
             Mesos = image is null ? null : new MesosInfo
             {
-                Image = new ContainerImage { Type = ImageType.Docker, Docker = new DockerImage(image), Cached = pulls ? false : null },
+                Image = new() { Type = ImageType.Docker, Docker = new(image) { Login = login }, Cached = pulls ? false : null },
             },
         };
     }
@@ -91,7 +92,7 @@ internal static class ContainerReader
         return (mode == "container/bridge" ? DockerNetwork.Bridge : DockerNetwork.Host, null);
     }
 
-    private static ImmutableArray<Volume> ReadMounts(JsonFields container, bool allowsPersistent)
+    private static ImmutableArray<Volume> ReadMounts(JsonFields app, JsonFields container, bool allowsPersistent)
     {
         var (mounts, paths) = (new List<Volume>(), new HashSet<string>());
         foreach (var volume in container.Objects("volumes"))
@@ -99,13 +100,20 @@ internal static class ContainerReader
             var (path, mode) = (volume.RequiredText("containerPath"), ReadMode(volume));
             volume.Check(paths.Add(path), "containerPath", "is used by another volume");
             volume.Check(!volume.Has("external"), "external", "is not supported: use the Docker parameters volume-driver and volume");
-            volume.Check(!volume.Has("secret"), "secret", "is not supported: there is no secret store");
-            if (volume.Has("persistent"))
+            if (volume.Has("secret"))
+            {
+                volume.Check(!volume.Has("persistent") && !volume.Has("hostPath"), "secret", "excludes hostPath and persistent");
+                volume.Check(volume.Text("mode") is null or "RO", "mode", "must be RO for a secret");
+                if (TaskSecrets.ValidatePath(path, container.Has("docker")) is { } error) volume.Error("containerPath", error);
+                var source = new VolumeSource { Type = VolumeSourceType.Secret, File = SecretAliases.ReadUse(app, volume) };
+                mounts.Add(new Volume { ContainerPath = path, Mode = VolumeMode.Ro, Source = source });
+            }
+            else if (volume.Has("persistent"))
             {
                 volume.Check(allowsPersistent, "persistent", "is not supported: only services have persistent volumes");
                 volume.Check(volume.NonEmptyText("hostPath") is null, "hostPath", "must not be given for a persistent volume");
             }
-            else if (!volume.Has("external") && !volume.Has("secret"))
+            else if (!volume.Has("external"))
             {
                 mounts.Add(new Volume { ContainerPath = path, HostPath = volume.RequiredText("hostPath"), Mode = mode });
             }

@@ -84,11 +84,13 @@ internal sealed class JsonFields
         [.. Items(name).Select(item => AsInteger(item.Node, item.Name, min, max) ?? min)];
 
     /// <summary>An object of strings. It is sorted, so that reordering a file changes no definition.</summary>
-    public ImmutableArray<(string Key, string Value)> Map(string name)
+    public ImmutableArray<(string Key, string Value)> Map(string name, bool allowsObjects = false)
     {
         var map = Object(name);
         Check(!map._object.Any(one => one.Key.Length == 0 || one.Key.Contains('\0')), name, "has a name that is empty or contains NUL");
-        return [.. map._object.Select(one => one.Key).Order(StringComparer.Ordinal).Select(k => (k, map.AsText(map.Node(k), k) ?? ""))];
+        return [.. map._object.Select(one => one.Key).Order(StringComparer.Ordinal).Select(k => (k, TextOf(k) ?? ""))];
+
+        string? TextOf(string key) => allowsObjects && map.Node(key) is JsonObject ? null : map.AsText(map.Node(key), key);
     }
 
     /// <summary>Accepts fields that only report state. Tools send them back with the definition.</summary>

@@ -16,7 +16,6 @@ internal static class TaskReader
     /// <summary>Only a service gets a port by default, and may have persistent volumes.</summary>
     public static TaskTemplate Read(JsonFields app, bool isService = false)
     {
-        app.Unsupported("secrets", "there is no secret store; fetch or mount a file");
         app.Unsupported("tty", "tasks have no terminal; 'mesos exec' opens one");
         app.Unsupported("storeUrls", "use fetch");
         app.Unsupported("executorResources", "commands need no executor");
@@ -40,6 +39,7 @@ internal static class TaskReader
             Cmd = cmd,
             Args = args,
             Env = ReadEnvironment(app),
+            Secrets = SecretAliases.Read(app),
             Labels = ReadLabels(app),
             User = app.NonEmptyText("user"),
             Role = role,
@@ -65,10 +65,14 @@ internal static class TaskReader
         foreach (var name in env.Names)
         {
             env.Check(!name.Contains('='), name, "must not have '=' in its name");
-            if (env.Node(name) is JsonObject) env.Unsupported(name, "there is no secret store; give a string");
         }
 
-        return [.. app.Map("env").Select(one => new EnvironmentVariable(one.Key, one.Value))];
+        return
+        [
+            .. app.Map("env", allowsObjects: true).Select(one => env.Node(one.Key) is JsonObject
+                ? new(one.Key, "") { Type = EnvironmentVariableType.Secret, Secret = SecretAliases.ReadUse(app, env.Object(one.Key)) }
+                : new EnvironmentVariable(one.Key, one.Value)),
+        ];
     }
 
     private static TaskLimit[] ReadLimit(JsonFields limits, string name, double request) =>

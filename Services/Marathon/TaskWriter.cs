@@ -17,18 +17,19 @@ internal static class TaskWriter
             ("acceptedResourceRoles", task.AcceptedResourceRoles.IsEmpty ? null : task.AcceptedResourceRoles.ToJson(role => role)),
             ("cpus", task.Cpus), ("mem", task.Mem), ("disk", task.Disk), ("gpus", task.Gpus),
             ("resourceLimits", task.Limits.IsEmpty ? null : Fields([.. task.Limits.Select(limit => (limit.Key, Write(limit.Value)))])),
-            ("env", Write(task.Env.Select(variable => new Label(variable.Name, variable.Value)))),
+            ("env", Fields([.. task.Env.Select(v => (v.Name, SecretAliases.WriteUse(task, TaskSecrets.Of(v)) ?? (JsonNode?)v.Value))])),
+            ("secrets", SecretAliases.Write(task)),
             ("labels", Write(task.Labels)),
             ("fetch", task.Fetch.ToJson(Write)),
             ("constraints", task.Constraints.ToJson(c => new[] { c.Field, Upper(c.Operator), c.Value }.OfType<string>().ToJson(s => s))),
-            ("container", Write(task.Container, volumes)?.With(("portMappings", isHost ? null : task.Ports.ToJson(WriteMapping)))),
+            ("container", Write(task, task.Container, volumes)?.With(("portMappings", isHost ? null : task.Ports.ToJson(WriteMapping)))),
             ("networks", new JsonArray(Fields(("mode", mode), ("name", task.Container?.NetworkInfos.FirstOrDefault()?.Name)))),
             ("portDefinitions", isHost ? task.Ports.ToJson(port => WritePort(port, "port")) : null),
             ("requirePorts", isHost && task.Ports.Any(port => port.HostPort > 0)),
             ("taskKillGracePeriodSeconds", task.KillGracePeriodSeconds));
     }
 
-    private static JsonObject? Write(ContainerInfo? container, IReadOnlyList<PersistentVolume> volumes)
+    private static JsonObject? Write(TaskTemplate task, ContainerInfo? container, IReadOnlyList<PersistentVolume> volumes)
     {
         if (container is null && volumes.Count == 0) return null;
         var docker = container switch
@@ -39,8 +40,10 @@ internal static class TaskWriter
             { Mesos.Image: { } image } => Fields(("image", image.Docker?.Name), ("forcePullImage", image.Cached is false)),
             _ => null,
         };
+        docker = docker?.With(("pullConfig", SecretAliases.WriteUse(task, TaskSecrets.RegistryLogin(container))));
         var mounts = (container?.Volumes ?? [])
-            .Select(one => Fields(("containerPath", one.ContainerPath), ("hostPath", one.HostPath), ("mode", Upper(one.Mode))));
+            .Select(one => SecretAliases.WriteUse(task, one.Source?.File?.Reference)?.With(("containerPath", one.ContainerPath))
+                ?? Fields(("containerPath", one.ContainerPath), ("hostPath", one.HostPath), ("mode", Upper(one.Mode))));
         return Fields(
             ("type", Upper(container?.Type ?? ContainerType.Mesos)), ("docker", docker),
             ("volumes", new JsonArray([.. volumes.Select(Write), .. mounts])));

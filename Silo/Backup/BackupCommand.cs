@@ -24,6 +24,7 @@ internal static class BackupCommand
 
         BackupFile.Write(flags.Positional[0], registry);
         await Console.Out.WriteLineAsync($"Saved {Describe(registry)} to {flags.Positional[0]}.");
+        await BackupKeys.Report(registry, flags);
         return ExitCodes.Ok;
     }
 

@@ -13,6 +13,7 @@ using MesosOrleans.Silo.Http.Operators;
 using MesosOrleans.Silo.Http.Quota;
 using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Silo.Http.Schedulers;
+using MesosOrleans.Silo.Http.Trust;
 using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Silo.Waiting;
@@ -70,6 +71,7 @@ internal static class MesosEndpoints
         app.MapObserve();
         app.MapMachines();
         app.MapMarathon();
+        app.MapTrust();
         app.MapShutdown();
         app.Services.GetRequiredService<KillEndpoints>().Map(app);
         app.MapOperations();

@@ -81,7 +81,7 @@ internal static class LogCommand
     private static bool IsExpected(Exception problem) => problem is StoreException or NoAnswerException or NoQuorumException or LogAbsentException
         or Connection.MasterUnreachableException
         or DemotedException or LogDivergedException or EnsembleChangeException or WorkDirectoryException or ClusterDatabaseException or HttpRequestException or CredentialsException or TlsException
-        or InvalidDataException or IOException or UnauthorizedAccessException;
+        or FlagException or InvalidDataException or IOException or UnauthorizedAccessException;
 
     private static async Task<int> Fail(FlagSet flags, string problem, int exitCode)
     {

@@ -89,3 +89,15 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations: { summary: "Unreachable agents: 4. See 'mesos slaves'." }
       - { alertname: MesosAgentUnreachable, eval_time: 200m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'tls_certificate_remaining_seconds{instance="a"}', values: 5000000+0x99 86400+0x99 5000000 }
+    alert_rule_test:
+      - { alertname: MesosCertificateExpires, eval_time: 114m, exp_alerts: [] }
+      - alertname: MesosCertificateExpires
+        eval_time: 115m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The certificate or the CA of a expires soon. See 'mesos doctor'." }
+      - { alertname: MesosCertificateExpires, eval_time: 200m, exp_alerts: [] }

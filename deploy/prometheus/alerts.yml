@@ -50,3 +50,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Unreachable agents: {{ $value }}. See 'mesos slaves'."
+
+      - alert: MesosCertificateExpires
+        expr: tls_certificate_remaining_seconds < 14 * 86400 or tls_ca_remaining_seconds < 90 * 86400
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate or the CA of {{ $labels.instance }} expires soon. See 'mesos doctor'."

@@ -78,7 +78,7 @@ internal sealed class FieldModel
         T? Said<T>(string name) => wire is null ? default : (T?)wire.NamedArguments.FirstOrDefault(pair => pair.Key == name).Value.Value;
 
         var v1 = Said<int?>("V1") ?? 0;
-        field.V0 = number < FirstOfOurs ? number : Said<int?>("V0") ?? 0;
+        field.V0 = Said<int?>("V0") == Absent ? 0 : number < FirstOfOurs ? number : Said<int?>("V0") ?? 0;
         field.V1 = v1 switch { 0 => field.V0, Absent => 0, _ => v1 };
         field.NameV0 = Said<string>("Name") ?? Names.Snake(property.Name);
         field.NameV1 = Said<string>("V1Name") ?? Names.V1(field.NameV0);

@@ -11,7 +11,12 @@ internal static class TlsListening
         if (tls is not null)
         {
             // Who asks shows who it is by a secret or a session: browsers have no certificates.
-            listen.UseHttps(https => https.ServerCertificate = tls.Own);
+            listen.UseHttps(https =>
+            {
+                https.ServerCertificate = tls.Own;
+                https.OnAuthenticate = (_, handshake) =>
+                    (handshake.ServerCertificate, handshake.ServerCertificateContext) = (null, tls.Files.Current.HttpsContext);
+            });
         }
     }
 }

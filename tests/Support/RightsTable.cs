@@ -17,7 +17,7 @@ public sealed record RightsRow(string Section, string Request, string[] Needs)
     /// <summary>Marathon's routes have a literal star.</summary>
     public bool IsPrefix => Route.EndsWith('*') && !Route.StartsWith("/v2/", StringComparison.Ordinal);
 
-    public bool Changes => Needs.Intersect(["change", "ownership", "shutdown_frameworks", "change_log"]).Any();
+    public bool Changes => Needs.Intersect(["change", "ownership", "role", "shutdown_frameworks", "change_log"]).Any();
 }
 
 /// <summary>Reads the table of rights, and says what it predicts under one ACL file. It shares no code with the product.</summary>
@@ -58,9 +58,17 @@ public sealed class RightsTable(JsonObject acls)
         "change" => Grants(caller, "get_endpoints", row.Route) && Grants(caller, "change_endpoints", row.Route),
         "sight" => Grants(caller, "view_frameworks") && Grants(caller, "view_tasks") && Grants(caller, "view_roles", "shop"),
         "ownership" => Grants(caller, "run_tasks") && Grants(caller, "register_frameworks", "shop"),
+        "launch" => Targets("run_tasks").Any(user => Grants(caller, "run_tasks", user))
+            && Targets("register_frameworks").Any(role => Grants(caller, "register_frameworks", role)),
+        "role" => Grants(caller, "register_frameworks", "shop"),
+        "all work" => Targets("run_tasks").All(user => Grants(caller, "run_tasks", user))
+            && Targets("register_frameworks").All(role => Grants(caller, "register_frameworks", role)),
         "access_sandboxes" => Grants(caller, need),
         _ => Grants(caller, need, "any other"),
     });
+
+    private IEnumerable<string> Targets(string action) => (acls[action]?.AsArray() ?? [])
+        .SelectMany(rule => (rule!["users"] ?? rule["roles"])!["values"]?.AsArray().GetValues<string>() ?? []).Append("any other");
 
     private bool Grants(string caller, string action, string target = TeamCluster.ShopUser)
     {
@@ -70,7 +78,8 @@ public sealed class RightsTable(JsonObject acls)
             if (Covers(who, caller) && Covers(what, target)) return (string?)who["type"] != "NONE" && (string?)what["type"] != "NONE";
         }
 
-        return action != "change_log" && ((bool?)acls["permissive"] != false || (acls[action] is null && !Covered.Any(action.Contains)));
+        return action is not ("change_log" or "manage_access")
+            && ((bool?)acls["permissive"] != false || (acls[action] is null && !Covered.Any(action.Contains)));
 
         static bool Covers(JsonNode entity, string name) => entity["values"]?.AsArray().Any(value => (string?)value == name) ?? true;
     }

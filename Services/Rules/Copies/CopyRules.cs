@@ -55,6 +55,9 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
                 IpAddresses = addresses.IsEmpty || addresses.SequenceEqual(task.IpAddresses) ? task.IpAddresses : addresses,
                 Message = status.IsReconciliation ? task.Message : status.Message,
                 CheckResult = status.CheckStatus ?? task.CheckResult,
+                SecretVersions = TaskSecrets.VersionsIn(status) is [_, ..] versions && !versions.SequenceEqual(task.SecretVersions)
+                    ? [.. versions]
+                    : task.SecretVersions,
             },
             IsStopping = record.IsStopping || status.State == TaskState.Killing,
             HasReachedAgent = record.HasReachedAgent || status.State is TaskState.Starting or TaskState.Running,

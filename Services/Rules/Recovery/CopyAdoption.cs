@@ -48,7 +48,8 @@ internal sealed class CopyAdoption(
             return;
         }
 
-        var service = ServiceOf(rebuilt);
+        var secrets = task.Statuses.SelectMany(TaskSecrets.VersionsIn).Distinct().ToArray();
+        var service = ServiceOf(rebuilt, secrets);
         var known = service.Find(rebuilt.Version) ?? service.Versions.FirstOrDefault(one => one.ConfigVersion == rebuilt.ConfigVersion);
         orphans.Forget(instance);
         table.Add(new CopyRecord
@@ -57,6 +58,7 @@ internal sealed class CopyAdoption(
             {
                 InstanceId = instance,
                 Incarnation = incarnation,
+                SecretVersions = [.. secrets],
                 Index = former?.Task.Index ?? InstanceIds.NumberOf(instance) ?? CopyNumbers.LowestFree(service.Copies),
                 ServiceId = id,
                 AgentId = task.SlaveId.Value,
@@ -123,11 +125,15 @@ internal sealed class CopyAdoption(
     private bool WasDeleted(ServiceDefinition version) => table.Draft.Deployments.Values.Any(one => one.Version > version.Version
         && one.Actions.Any(action => action.ServiceId == version.Id && action.Type == DeploymentActionType.Stop));
 
-    /// <summary>The saved definition gives way to a service that was made anew with other volumes, or by another team.</summary>
-    private ServiceState ServiceOf(ServiceDefinition rebuilt)
+    /// <summary>
+    /// The saved definition gives way to a service that was made anew with other volumes, or by another team. It also gives way to one that
+    /// was rolled for a newer secret, because new copies would get the backup's old value.
+    /// </summary>
+    private ServiceState ServiceOf(ServiceDefinition rebuilt, Label[] secrets)
     {
         if (table.Services.GetValueOrDefault(rebuilt.Id) is { Definition: var saved } service && (rebuilt.Version <= saved.Version
             || (DefinitionComparer.HasSameVolumes(saved, rebuilt) && (saved.Volumes.IsEmpty || saved.Task.Role == rebuilt.Task.Role)
+                && !(rebuilt.ConfigVersion > saved.ConfigVersion && secrets.Any(secret => IsNewer(secret, saved)))
                 && (OwnerOf(saved) == OwnerOf(rebuilt) || access.Owns(saved.Principal, rebuilt.Task)))))
         {
             return service;
@@ -136,6 +142,9 @@ internal sealed class CopyAdoption(
         var recovered = table.Add(rebuilt);
         table.Put(recovered, new() { NumberEnd = 0 });
         return recovered;
+
+        static bool IsNewer(Label secret, ServiceDefinition than) =>
+            long.TryParse(secret.Value, CultureInfo.InvariantCulture, out var ms) && ms > than.ConfigVersion.ToUnixTimeMilliseconds();
 
         (string, string) OwnerOf(ServiceDefinition one) => (one.Task.User ?? access.DefaultUser, one.Task.Role);
     }

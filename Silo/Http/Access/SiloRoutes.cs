@@ -12,6 +12,9 @@ internal static class SiloRoutes
         ["/master/ready"] = HttpAccess.Open,
         ["/master/gateways"] = HttpAccess.Open,
         ["/master/version"] = HttpAccess.Open,
+        ["/master/ca"] = HttpAccess.Open,
+        // The body has a token or a login.
+        ["/master/join"] = HttpAccess.Open,
         ["/ping"] = HttpAccess.Open,
         ["/ui/login"] = HttpAccess.Open,
         ["/ui/logout"] = HttpAccess.Open,

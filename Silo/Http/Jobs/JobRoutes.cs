@@ -78,6 +78,7 @@ internal sealed class JobRoutes(MarathonRequest request)
         var definition = JobJson.Read(await request.Definitions(), routeId, request.Now);
         if (_access.ValidateRole(definition.Task.Role) is { } error) throw MarathonException.Invalid(("/role", error));
 
+        await request.Service<Secrets.SecretUse>().Validate(request.Principal, definition.Id, definition.Task);
         await request.Service<PatternTrial>().Run([(definition.Id, definition.Task)]);
         var old = (await Read(definition.Id)).FirstOrDefault();
         if (old is not null && request.Method == HttpMethods.Post)

@@ -125,6 +125,7 @@ internal sealed class SchedulerClient(MarathonRequest request)
         foreach (var app in change.Edits.Select(edit => edit.Definition).OfType<ServiceDefinition>())
         {
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
+            await request.Service<Secrets.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
         }
 
         await request.Service<PatternTrial>().Run(

@@ -25,7 +25,8 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var last = await _scheduler.Ask(grain => grain.Deployments(id)) is [var newest, ..] && await _scheduler.Shows(newest)
             ? DeploymentWriter.WriteProgress(newest, other => other == id ? app : null)
             : null;
-        return Json(StatusWriter.Service(app, request.Now, last));
+        var secrets = app.Tasks.All(task => task.SecretVersions.IsEmpty) ? null : await request.Service<Secrets.SecretStore>().Refresh();
+        return Json(StatusWriter.Service(app, request.Now, last, secrets));
     }
 
     private async Task<IResult> Apply()

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MesosOrleans.Authentication;
 
 namespace MesosOrleans.Connection;
 
@@ -10,44 +11,27 @@ namespace MesosOrleans.Connection;
 /// </summary>
 public sealed class TlsIdentity : IDisposable
 {
-    private const string OrganizationalUnit = "2.5.4.11", SiloUnit = "silo";
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    private readonly X509Certificate2Collection _authorities;
+    internal TlsIdentity(TlsFiles files) => Files = files;
 
-    private TlsIdentity(X509Certificate2? own, X509Certificate2Collection authorities) => (Own, _authorities) = (own, authorities);
+    internal TlsFiles Files { get; }
 
     /// <summary>The certificate that is shown, with its key; null: none, which is enough to ask over HTTPS.</summary>
-    public X509Certificate2? Own { get; }
+    public X509Certificate2? Own => Files.Current.Own;
 
-    /// <summary>Reads the files.</summary>
+    /// <summary>Reads the files, and again whenever they change.</summary>
     /// <param name="certificate">The own certificate; null: none.</param>
     /// <param name="key">Its key; null: none.</param>
     /// <param name="authority">The certificates of those that sign.</param>
     /// <exception cref="TlsException">A file cannot be used; the message says which.</exception>
-    public static TlsIdentity Load(string? certificate, string? key, string authority)
-    {
-        var authorities = new X509Certificate2Collection();
-        Read(authority, () => authorities.ImportFromPemFile(authority));
-        if (authorities.Count == 0)
-        {
-            throw new TlsException($"the certificate file {authority} cannot be used: there is no certificate in it");
-        }
-
-        X509Certificate2? own = null;
-        if (certificate is not null)
-        {
-            Read($"{certificate} with its key {key}", () => own = X509Certificate2.CreateFromPemFile(certificate, key));
-        }
-
-        return new TlsIdentity(own, authorities);
-    }
+    public static TlsIdentity Load(string? certificate, string? key, string authority) => new(new(certificate, key, authority));
 
     /// <summary>A client of HTTPS that believes the cluster's authority and no other.</summary>
-    public SocketsHttpHandler Handler(bool followsRedirects = true) => new()
-    {
-        AllowAutoRedirect = followsRedirects,
-        SslOptions = new SslClientAuthenticationOptions { CertificateChainPolicy = Policy() },
-    };
+    public SocketsHttpHandler Handler(bool followsRedirects = true) => Handler(followsRedirects, refusesAgents: false);
+
+    /// <summary>An agent on a silo's machine has a certificate for the same address, and must not receive logins.</summary>
+    internal SocketsHttpHandler SiloHandler(bool followsRedirects = true) => Handler(followsRedirects, refusesAgents: true);
 
     /// <summary>Shows this side to a silo at the other end, and wants to see one.</summary>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side is no silo of this cluster, or does not take this one.</exception>
@@ -89,18 +73,55 @@ public sealed class TlsIdentity : IDisposable
     public void Dispose()
     {
         Own?.Dispose();
-        foreach (var authority in _authorities)
+        foreach (var authority in Files.Current.Authorities)
         {
             authority.Dispose();
         }
     }
 
-    private SslStreamCertificateContext? Context() => Own is null ? null : SslStreamCertificateContext.Create(Own, _authorities, offline: true);
+    private SslStreamCertificateContext? Context() =>
+        Files.Current is { Own: { } own } current ? SslStreamCertificateContext.Create(own, current.Authorities, offline: true) : null;
+
+    private SocketsHttpHandler Handler(bool followsRedirects, bool refusesAgents) => new()
+    {
+        AllowAutoRedirect = followsRedirects,
+        SslOptions = new SslClientAuthenticationOptions
+        {
+            // The policy only spares loading the system's CAs. The callback decides, because the cluster's CA can change.
+            CertificateChainPolicy = Policy(),
+            RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
+                ValidateServer(shown, sent, errors, refusesAgents) is not { } problem
+                || Refuse($"the server's certificate {problem}"),
+        },
+    };
+
+    private static bool Refuse(string reason) => throw new System.Security.Authentication.AuthenticationException(reason);
+
+    private string? ValidateServer(X509Certificate? shown, X509Chain? sent, SslPolicyErrors errors, bool refusesAgents)
+    {
+        if (shown is not X509Certificate2 certificate) return "is missing";
+        using var chain = new X509Chain { ChainPolicy = Policy() };
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
+        chain.ChainPolicy.ExtraStore.AddRange(sent?.ChainPolicy.ExtraStore ?? []);
+        if (!chain.Build(certificate))
+        {
+            return chain.ChainStatus.All(one => one.Status == X509ChainStatusFlags.NotTimeValid)
+                ? $"or its CA has expired or is not valid yet; it ends at {certificate.NotAfter.ToUniversalTime():u}"
+                : $"is not a server certificate of the CA {Files.AuthorityPath}; if the cluster has a new CA, replace that file";
+        }
+
+        return errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+            ? $"is not for this name or address, but for {string.Join(", ", Certificates.Names(certificate))}"
+            : refusesAgents && Certificates.HasUnit(certificate, JoinToken.Agent)
+                && certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == Certificates.NodeId(certificate.PublicKey)
+                ? "belongs to an agent, and not to a silo"
+                : null;
+    }
 
     private X509ChainPolicy Policy()
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        policy.CustomTrustStore.AddRange(_authorities);
+        policy.CustomTrustStore.AddRange(Files.Current.Authorities);
         return policy;
     }
 
@@ -115,21 +136,15 @@ public sealed class TlsIdentity : IDisposable
         return chain.Build(certificate);
     }
 
-    private static bool IsSilo(X509Certificate? shown) => shown is X509Certificate2 certificate
-        && certificate.SubjectName.EnumerateRelativeDistinguishedNames().Any(name => name.GetSingleElementType().Value == OrganizationalUnit && name.GetSingleElementValue() == SiloUnit);
-
-    private static void Read(string what, Action read)
-    {
-        try
-        {
-            read();
-        }
-        catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
-        {
-            throw new TlsException($"the certificate file {what} cannot be used: {e.Message}", e);
-        }
-    }
+    private static bool IsSilo(X509Certificate? shown) => Certificates.HasUnit(shown, JoinToken.Silo);
 }
 
 /// <summary>Certificates cannot be used; the message is for the operator.</summary>
-public sealed class TlsException(string message, Exception? inner = null) : Exception(message, inner);
+public sealed class TlsException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>HttpClient hides why a handshake failed behind "see inner exception".</summary>
+    internal static string ReasonOf(Exception problem) =>
+        problem is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError, InnerException: { } cause }
+            ? $"The SSL connection could not be established: {cause.Message}"
+            : problem.Message;
+}

@@ -148,7 +148,12 @@ public sealed class FlagSet
         IReadOnlyList<string> args,
         IReadOnlyDictionary<string, string?>? environment = null,
         IReadOnlyDictionary<string, string>? settings = null,
-        Func<string, string>? readFile = null)
+        Func<string, string>? readFile = null) => Parse(args, environment, settings, readFile, findFolder: null);
+
+    /// <summary><paramref name="findFolder"/> gets the values of the other sources, before any rule has checked them.</summary>
+    internal FlagValues Parse(
+        IReadOnlyList<string> args, IReadOnlyDictionary<string, string?>? environment, IReadOnlyDictionary<string, string>? settings,
+        Func<string, string>? readFile, Func<FlagValues, FolderSettings?>? findFolder)
     {
         ArgumentNullException.ThrowIfNull(args);
         environment ??= ImmutableDictionary<string, string?>.Empty;
@@ -182,6 +187,14 @@ public sealed class FlagSet
 
         var isDefined = given.DistinctBy(one => one.Flag.Key).ToLookup(one => _byKey.ContainsKey(one.Flag.Key));
         var values = FlagReading.Values(this, isDefined[true], line.Positional, readFile, environment);
+        if (findFolder?.Invoke(values) is { } saved)
+        {
+            saved.Apply(this, given, warnings);
+            isDefined = given.DistinctBy(one => one.Flag.Key).ToLookup(one => _byKey.ContainsKey(one.Flag.Key));
+            values = FlagReading.Values(this, isDefined[true], line.Positional, readFile, environment);
+            values.Folder = saved.Folder;
+        }
+
         values = values.WithWarnings([.. warnings, .. MesosFlagRules.Validate(values, isDefined[false])]);
         FlagReading.Demand(this, values);
         return values;

@@ -23,6 +23,9 @@ public sealed class FlagValues
     /// <summary>A sentence for each flag that was given and has no effect.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>The folder of <c>mesos init</c>, a join or a login, if it has supplied values.</summary>
+    internal Authentication.SecurityFolder? Folder { get; set; }
+
     /// <summary>The arguments that are no flags, in their order.</summary>
     public ImmutableArray<string> Positional { get; }
 
@@ -77,7 +80,11 @@ public sealed class FlagValues
     internal T GetOrDefault<T>(Flag<T> flag) => Set.Flags.Contains(flag) ? Get(flag) : (T)flag.DefaultValue!;
 
     internal FlagValues WithWarnings(IEnumerable<string> more) =>
-        new(Set, _values, Positional) { Environment = Environment, Warnings = Warnings.AddRange(more) };
+        new(Set, _values, Positional) { Environment = Environment, Warnings = Warnings.AddRange(more), Folder = Folder };
+
+    /// <summary>The text that somebody gave for the flag of this name, or null.</summary>
+    internal string? GivenText(string name) =>
+        _values.GetValueOrDefault(name) is { Source: not FlagSource.Default } value ? value.Text : null;
 
     private FlagValue Find(Flag flag)
     {

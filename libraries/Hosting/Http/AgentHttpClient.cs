@@ -62,7 +62,7 @@ public sealed class AgentHttpClient(HttpClient http, string scheme, string missi
         }
         catch (HttpRequestException problem)
         {
-            throw new IOException($"the agent at {address} does not answer: {problem.Message}", problem);
+            throw new IOException($"the agent at {address} does not answer: {Connection.TlsException.ReasonOf(problem)}", problem);
         }
         catch (OperationCanceledException problem) when (!cancelled.IsCancellationRequested)
         {

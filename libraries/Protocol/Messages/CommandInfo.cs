@@ -117,6 +117,10 @@ public sealed record Secret
     [Id(1)]
     public SecretType? Type { get; init; }
 
+    /// <summary>The stored secret that is meant; null if the value is given.</summary>
+    [Id(2)]
+    public SecretReference? Reference { get; init; }
+
     /// <summary>The secret itself; null if it is only named.</summary>
     [Id(3)]
     public SecretValue? Value { get; init; }
@@ -129,7 +133,7 @@ public enum SecretType
     /// <summary>A kind that this version does not know.</summary>
     Unknown = 0,
 
-    /// <summary>A store has it under a name; there is none here.</summary>
+    /// <summary>The cluster's store has it under a name.</summary>
     Reference = 1,
 
     /// <summary>It is given.</summary>

@@ -188,7 +188,11 @@ public sealed record DockerImage([property: Id(1)] string Name)
     [Id(2)]
     internal UnsupportedMessage? Credential { get; init; }
 
-    [Id(3)]
+    [Id(103), Wire(V0 = 3, Name = "config")]
+    internal Secret? Login { get; init; }
+
+    /// <summary>All that a silo of format version 2 passes on of <see cref="Login"/>.</summary>
+    [Id(3), Wire(V0 = WireAttribute.Absent)]
     internal UnsupportedMessage? Config { get; init; }
 }
 
@@ -259,6 +263,10 @@ public sealed record DockerInfo
 
     [Id(7)]
     internal string? VolumeDriver { get; init; }
+
+    /// <summary>The registry login of a service or job. Mesos has one only for the image of a MESOS container.</summary>
+    [Id(100)]
+    internal Secret? Login { get; init; }
 }
 
 /// <summary>Networks of Docker (mesos.ContainerInfo.DockerInfo.Network).</summary>

@@ -79,6 +79,9 @@ public sealed record TaskInfo
     /// <summary>The first task of the group that it belongs to, which starts as a whole or not at all; null without one. Ours.</summary>
     [Id(101)]
     public TaskId? Group { get; init; }
+
+    [Id(111)]
+    internal SecretDelivery? Secrets { get; init; }
 }
 
 /// <summary>A limit of a task: an entry of the map that <see cref="TaskInfo.Limits"/> is on the wire.</summary>

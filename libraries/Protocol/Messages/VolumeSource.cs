@@ -19,7 +19,11 @@ internal sealed record VolumeSource
     [Id(3)]
     public SandboxPathSource? SandboxPath { get; init; }
 
-    [Id(4)]
+    [Id(104), Wire(V0 = 4, Name = "secret")]
+    public Secret? File { get; init; }
+
+    /// <summary>All that a silo of format version 2 passes on of <see cref="File"/>.</summary>
+    [Id(4), Wire(V0 = WireAttribute.Absent)]
     public UnsupportedMessage? Secret { get; init; }
 
     [Id(6)]

@@ -8,6 +8,7 @@ internal static class ContainerSupport
 {
     private const string UsePath = "mount a directory with host_path";
     private const string UseCapOptions = "use the Docker parameters cap-add and cap-drop";
+    private const string UseReference = "store it with 'mesos secret set', and give a secret of type REFERENCE";
     private const string UseConfigFile = "fetch .docker/config.json into the sandbox";
 
     /// <summary>The master refuses the fields that can hold secrets, so that they are never stored or displayed.</summary>
@@ -15,7 +16,9 @@ internal static class ContainerSupport
         ? null
         : ValidateLogin(container.Mesos?.Image) ?? container.Volumes.Select(volume => volume.Source switch
         {
-            { Secret: not null } => Refusal("volumes.source.secret", "pass the secret in command.environment"),
+            { Secret: not null } => Refusal("volumes.source.secret", "upgrade all silos"),
+            { File: { } secret } when !TaskSecrets.IsReference(secret) => Refusal("volumes.source.secret with a value", UseReference),
+            { File: not null } when volume.SourcePath is not null => Refusal("volumes.source.secret beside a path", "give one of them"),
             { CsiVolume: not null } => Refusal("volumes.source.csi_volume", UsePath),
             _ => ValidateLogin(volume.Image),
         }).FirstOrDefault(refusal => refusal is not null);
@@ -56,7 +59,8 @@ internal static class ContainerSupport
     private static string? ValidateLogin(ContainerImage? image) => image?.Docker switch
     {
         { Credential: not null } => Refusal("image.docker.credential", UseConfigFile),
-        { Config: not null } => Refusal("image.docker.config", UseConfigFile),
+        { Config: not null } => Refusal("image.docker.config", "upgrade all silos"),
+        { Login: { } secret } when !TaskSecrets.IsReference(secret) => Refusal("image.docker.config with a value", UseReference),
         _ => null,
     };
 

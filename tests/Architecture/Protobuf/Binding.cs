@@ -38,7 +38,7 @@ internal sealed record Binding(PropertyInfo Property, SchemaField Field, SchemaF
         let wire = property.GetCustomAttribute<WireAttribute>() ?? new()
         where dialect == Dialect.V1 && wire.V1 != 0
             ? wire.V1 != WireAttribute.Absent
-            : wire.V0 != 0 || property.GetCustomAttribute<IdAttribute>()?.Id < FirstPrivateId
+            : wire.V0 != WireAttribute.Absent && (wire.V0 != 0 || property.GetCustomAttribute<IdAttribute>()?.Id < FirstPrivateId)
         select property;
 
     /// <summary>The name that a member of a C# enum claims to have in the schema.</summary>

@@ -16,7 +16,8 @@ public sealed partial class MarathonRouteTableTests
             from match in Case().Matches(File.ReadAllText(file))
             from method in match.Groups["method"].Captures
             from path in Paths(match.Groups["parts"].Value)
-            select $"^{method} /v2/{(resource == "deployment" ? "(deployments|queue)" : resource + "s")}(/JOB)?{path}$").ToList();
+            let root = resource switch { "deployment" => "(deployments|queue)", "authority" => "ca", _ => resource + "s" }
+            select $"^{method} /v2/{root}(/JOB)?{path}$").ToList();
 
         Assert.Contains(routes, route => route.EndsWith("/resume$", StringComparison.Ordinal));
         Assert.All(routes, route => Assert.Contains(RightsTable.Rows, row => Regex.IsMatch($"{row.Method} {row.Route}", route)));

@@ -57,6 +57,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
         var stuck = await shop.Begin("PUT apps/orders/big", TeamCluster.Work("shop", "'disk':1e6"), 201);
         await shop.Expect(201, "PUT jobs/orders", TeamCluster.Work("shop", "'disk':1e6,'cron':'0 0 29 2 *'"));
         await shop.Expect(201, "POST jobs/orders/runs");
+        await shop.Expect(200, "PUT secrets/orders?role=shop", "{'value':'AQID'}");
         var reserved = (await _teams.Cluster.Get("/master/reservations"))["reservations"]!.AsArray();
         var volume = reserved.Select(one => one!["resource"]!).Single(one => one["disk"] is not null);
         var space = volume.DeepClone().AsObject();
@@ -130,6 +131,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
         var app = TeamCluster.Work("shop", "'id':'/idle/app','instances':0");
         (string Method, string Path, string? Body)[] requests =
         [
+            ("PUT", "/v2/secrets/idle", "{'value':'AQID'}"),
             ("PUT", "/v2/apps", "[]"), ("POST", "/v2/services", app), ("PUT", "/v2/groups/idle", $"{{'apps':[{app}]}}"),
             ("POST", "/v2/tasks/delete?scale=true", "{'ids':[]}"), ("DELETE", "/v2/queue/idle/app/delay", null),
             ("PUT", "/v2/jobs/idle", TeamCluster.Work("shop", "'cron':'0 0 29 2 *'")), ("POST", "/v2/jobs/idle/pause", null),

@@ -47,11 +47,24 @@ public sealed class ClientAuthenticationTests
         var credential = Known;
         await using var authentication = new ClientAuthentication(() => credential, _time, NullLogger.Instance);
         await authentication.Begin(_masters, CancellationToken.None);
+        _masters.Principal = credential = Known with { Secret = "changed" };
+
+        await PassesUntil(_masters.Success());
+
+        Assert.Equal((2, 2), (_masters.Exchanges, _masters.Authenticated));
+    }
+
+    [Fact]
+    public async Task The_previous_secret_renews_the_session_until_the_masters_know_the_new_one()
+    {
+        var credential = Known;
+        await using var authentication = new ClientAuthentication(() => credential, _time, NullLogger.Instance);
+        await authentication.Begin(_masters, CancellationToken.None);
         credential = Known with { Secret = "changed" };
 
-        await PassesUntil(_masters.Next());
+        await PassesUntil(_masters.Success());
 
-        Assert.Equal((2, 1), (_masters.Exchanges, _masters.Authenticated));
+        Assert.Equal((3, 2), (_masters.Exchanges, _masters.Authenticated));
     }
 
     [Fact]
@@ -60,13 +73,13 @@ public sealed class ClientAuthenticationTests
         var credential = Known;
         await using var authentication = new ClientAuthentication(() => credential, _time, NullLogger.Instance);
         await authentication.Begin(_masters, CancellationToken.None);
-        credential = Known with { Secret = "changed" };
+        _masters.Principal = Known with { Secret = "changed" };
         var refused = _masters.Next();
         await Passes(TimeSpan.FromMinutes(5));
         await refused;
         Assert.Equal((2, 1), (_masters.Exchanges, _masters.Authenticated));
 
-        _masters.Principal = credential;
+        credential = _masters.Principal;
         var taken = _masters.Success();
         await Passes(ClientAuthentication.ChangePause);
         await taken;
@@ -80,7 +93,7 @@ public sealed class ClientAuthenticationTests
         var credential = Known;
         await using var authentication = new ClientAuthentication(() => credential, _time, NullLogger.Instance);
         await authentication.Begin(_masters, CancellationToken.None);
-        credential = Known with { Secret = "changed" };
+        _masters.Principal = Known with { Secret = "changed" };
         var begin = _time.GetUtcNow();
 
         await PassesUntil(() => authentication.Refusal is not null);

@@ -14,7 +14,8 @@ public sealed class CommandsOfDocsTests
 {
     /// <summary>Other programs that the docs call, and a variable that holds one. Another one that is mistyped shall be found.</summary>
     private static readonly string[] Others =
-        ["$KEEPER", "/opt/mesos-orleans/libexec/mesos-external-containerizer", "cat", "cd", "curl", "echo", "kill", "printf", "systemctl", "umask", "wait"];
+        ["$KEEPER", "/opt/mesos-orleans/libexec/mesos-external-containerizer", "cat", "cd", "curl", "echo", "kill",
+            "openssl", "printf", "systemctl", "umask", "wait"];
 
     private static readonly FlagSet[] OfOtherPrograms =
     [
@@ -99,7 +100,8 @@ public sealed class CommandsOfDocsTests
             return $"there is no mesos {string.Join(' ', arguments.Take(2))}";
         try
         {
-            flags.Parse(rest, variables, ImmutableDictionary<string, string>.Empty, Written);
+            // TOKEN is a placeholder.
+            flags.Parse([.. rest.Except(["--join=TOKEN"])], variables, ImmutableDictionary<string, string>.Empty, Written);
             return null;
         }
         catch (FlagException problem)
@@ -110,6 +112,7 @@ public sealed class CommandsOfDocsTests
 
     private static (FlagSet? Flags, string[] Others) FlagsOf(string[] arguments) => arguments is ["log" or "bench", var name, ..]
         ? (Array.Find(OfOtherPrograms, set => set.Name == $"mesos {arguments[0]} {name}"), arguments[2..])
+        : arguments is ["init", .. var others] ? (MesosOrleans.Silo.Trust.InitCommand.Flags, others)
         : Array.Find(CommandTable.All, command => command.Name == arguments[0])?.Subcommands?.Invoke()
             .FirstOrDefault(command => command.Name == arguments.ElementAtOrDefault(1)) is { } below ? (below.Flags!(), arguments[2..])
         : (Array.Find(CommandTable.All, command => command.Name == arguments[0])?.Flags?.Invoke(), arguments[1..]);

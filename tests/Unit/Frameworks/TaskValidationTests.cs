@@ -51,7 +51,7 @@ public sealed class TaskValidationTests
         Assert.Null(JudgeSecret(given));
         Assert.Null(JudgeSecret(given with { Type = null }));
         Assert.Equal(
-            "Environment variable 'KEY' needs a secret of type VALUE: secret.reference is not supported",
+            "Environment variable 'KEY' needs only secret.value and the type VALUE, or secret.reference and REFERENCE",
             JudgeSecret(new Secret { Type = SecretType.Reference }));
         Assert.NotNull(JudgeSecret(null));
         Assert.Equal("Environment variable 'KEY' is of an unknown type", JudgeSecret(given, EnvironmentVariableType.Unknown));

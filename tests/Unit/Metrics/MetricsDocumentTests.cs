@@ -94,6 +94,7 @@ public sealed class MetricsDocumentTests
         _ = new RegistrarInstruments(meters, masters, TimeProvider.System);
         _ = new ProcessInstruments(meters, () => TimeSpan.Zero, () => false);
         _ = new LimitInstruments(meters);
+        TlsInstruments.Publish(meters, null, TimeProvider.System);
         _ = new MesosOrleans.Silo.Services.ServiceInstruments(meters);
         _ = new MaintenanceInstruments(meters, TimeProvider.System);
     });
@@ -102,6 +103,7 @@ public sealed class MetricsDocumentTests
     {
         _ = Meters.Agent();
         _ = new LimitInstruments(Meters.Factory());
+        TlsInstruments.Publish(Meters.Factory(), null, TimeProvider.System);
     });
 
     private static List<Instrument> Published(Action make)

@@ -46,7 +46,8 @@ internal static class StatusWriter
             ("taskStats", embed.HasFlag(Embed.TaskStats) ? Statistics(app, now) : null));
 
     /// <summary>The document of <c>/v2/services</c>, which has every task in its real state.</summary>
-    public static JsonObject Service(ServiceStatus app, DateTimeOffset now, DeploymentAnswer? lastDeployment = null)
+    public static JsonObject Service(
+        ServiceStatus app, DateTimeOffset now, DeploymentAnswer? lastDeployment = null, Security.SecretCatalog? secrets = null)
     {
         return App(app, Embed.None, now, extras: true).WithAnswer(new ServiceAnswer(
             app.Definition.Id, Deployments(app), Failure(app.LastFailure), app.Wanted, Waiting: app.Queue?.Count ?? 0,
@@ -60,6 +61,7 @@ internal static class StatusWriter
             Ready = task.Ready,
             Outdated = task.ConfigVersion != app.Definition.ConfigVersion,
             Stopping = stopping,
+            OldSecrets = secrets?.Outdated(task.SecretVersions) is [_, ..] old ? old : null,
             Message = task.Message,
             Index = task.Index,
         };

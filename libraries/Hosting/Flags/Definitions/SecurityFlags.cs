@@ -105,6 +105,7 @@ public static class SecurityFlags
     {
         ArgumentNullException.ThrowIfNull(values);
         return (values.Get(Authenticate) || values.Get(AuthenticateSlaves) || values.Get(AuthenticateHttp)) && values.Get(Credentials) is null
+            && values.Folder is null
             ? "--authenticate, --authenticate_slaves and --authenticate_http need the principals and their secrets: give --credentials=PATH"
                 + ImpliedBy(values)
             : null;
@@ -141,7 +142,8 @@ public static class SecurityFlags
     private static string? Strangers(FlagValues values, string missing) => IPAddress.IsLoopback(values.Get(ProcessFlags.Ip)) || values.Get(Insecure)
         ? null
         : $"--ip={values.Get(ProcessFlags.Ip)} is open to other machines, which is unsafe without {missing}: give {missing}, "
-            + "or omit --ip to listen on this machine only, or pass --insecure on a trusted network";
+            + "or omit --ip to listen on this machine only, or pass --insecure on a trusted network. "
+            + "'mesos init' and --join set up all of this for you";
 
     /// <summary>The rule that an agent which authenticates whoever asks over HTTP knows somebody: answers null, or a sentence for the user.</summary>
     public static string? ReadersAreKnown(FlagValues values)

@@ -155,12 +155,12 @@ public static class SiloFlags
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
         .. PartitionFlags.All,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All, .. LibprocessFlags.OfSilo,
-        .. ZooKeeperFlags.All,
+        .. ZooKeeperFlags.All, JoinFlags.Join, JoinFlags.CertificateLifetime,
         .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework, PublishPerFrameworkMetrics,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
         .WithRule(MachineFlags.DestructiveActionsAreUsed)
-        .WithRule(LibprocessFlags.Validate)
+        .WithRule(LibprocessFlags.Validate).WithRule(JoinFlags.Validate)
         .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).Replacing(MesosPrograms.Master);
 
     private static string? WeightsHaveRoles(FlagValues values) => WeightsText.UnknownRole(values.Get(Weights), values.Get(Roles));

@@ -1,0 +1,63 @@
+using System.Net;
+using MesosOrleans.AgentHost.Detection;
+using MesosOrleans.Api;
+using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
+using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MesosOrleans.AgentHost.Joining;
+
+/// <summary>Gets and renews the identity of an agent that joins with a token.</summary>
+internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
+{
+    private string[] Names => field ??= NamesOf(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)));
+
+    /// <summary>Only the first start waits for a silo. A later one must recover its tasks even while the silos are down.</summary>
+    public async Task JoinIfNeeded()
+    {
+        if (flags.Get(JoinFlags.Join) is { } token && JoinClient.MustJoin(folder, token))
+        {
+            Save(await JoinClient.Join(token, folder, Names, CancellationToken.None));
+            JoinClient.Remember(folder, token);
+        }
+        else if (!File.Exists(folder.Certificate))
+        {
+            throw new JoinException($"{folder.Root} has no certificate, as after 'mesos node remove'; give --join with a new token");
+        }
+    }
+
+    /// <summary>The silo decides whether a new certificate is due. Returns when to ask again.</summary>
+    public async Task<TimeSpan> CheckIn(TlsIdentity tls, CancellationToken cancel)
+    {
+        var current = tls.Files.Reload();
+        var request = new JoinRequest(
+            JoinToken.Agent, CredentialsStore.ReadOne(folder.Credential, NullLogger.Instance), JoinClient.SigningRequest(folder), Names,
+            current.Own!.ExportCertificatePem(), [.. current.Authorities.Select(Certificates.Fingerprint)]);
+        var masters = $"{folder.ReadSettings().GetValueOrDefault("master")},{flags.GivenText("master")}".Split(',').Distinct();
+        var answer = await JoinClient.Send(string.Join(',', masters), tls, request, cancel);
+        Save(answer);
+        // A change of the CA waits until each agent has reported what it now uses.
+        return TimeSpan.FromSeconds(ReferenceEquals(tls.Files.Reload(), current) ? answer.CheckSeconds : 1);
+    }
+
+    /// <summary>A removed key stays refused, so the next join needs a new one.</summary>
+    public void Forget() => Array.ForEach([folder.Certificate, folder.Key], File.Delete);
+
+    private string[] NamesOf(IPAddress local)
+    {
+        var advertised = flags.Get(ProcessFlags.AdvertiseIp) ?? local;
+        return [ProcessFlags.HostnameOf(flags, advertised), advertised.ToString()];
+    }
+
+    private void Save(JoinAnswer answer)
+    {
+        PrivateFile.Write(folder.Authority, answer.Trust.Authorities);
+        if (answer.Login is { } login) folder.WriteCredential(login);
+        if (answer.Certificate is { } certificate) PrivateFile.Write(folder.Certificate, certificate);
+        var settings = folder.ReadSettings();
+        var next = settings.SetItem("master", answer.Trust.Masters).SetItem("ip", $"{flags.Get(AgentFlags.Ip)}");
+        if (next != settings) folder.WriteSettings(next);
+    }
+}

@@ -1,0 +1,50 @@
+using MesosOrleans.Connection;
+
+namespace MesosOrleans.AgentHost.Joining;
+
+/// <summary>Keeps a joined agent's certificate and CAs current, and ends the agent when its node is removed.</summary>
+internal sealed partial class RenewalService(
+    AgentEnrollment enrollment, AgentMaster master, AgentEnd end, TimeProvider time, ILogger<RenewalService> log) : BackgroundService
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3), MaxRetryPause = TimeSpan.FromSeconds(30);
+
+    private volatile TaskCompletionSource _changed = new();
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // The silos close the connections of a removed node.
+        _ = master.Connection.Value.ContinueWith(
+            connected => connected.Result.Changed += () => _changed.TrySetResult(), stoppingToken,
+            TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+        var (backoff, problem) = (RetryPause, (string?)null);
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            var pause = backoff;
+            try
+            {
+                (pause, backoff, problem) = (await enrollment.CheckIn(master.Tls!, stoppingToken), RetryPause, null);
+            }
+            catch (JoinException e) when (e.IsRemoved)
+            {
+                await Console.Error.WriteLineAsync($"mesos agent: {e.Message}");
+                master.Tls!.Files.Log = Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+                enrollment.Forget();
+                end.Expel();
+                return;
+            }
+            catch (Exception e) when (!stoppingToken.IsCancellationRequested)
+            {
+                if (problem != e.Message) LogFailed(log, master.Tls!.Own!.NotAfter.ToUniversalTime(), problem = e.Message);
+                backoff = backoff < MaxRetryPause ? backoff * 1.5 : backoff;
+            }
+
+            // The random part keeps agents from calling together after a silo has failed.
+            await Task.WhenAny(Task.Delay(pause, time, stoppingToken), _changed.Task);
+            await Task.Delay(TimeSpan.FromSeconds(Random.Shared.NextDouble()), time, stoppingToken);
+        }
+    }
+
+    [LoggerMessage(7311, LogLevel.Warning, "The certificate, which is valid until {Expires:u}, cannot be renewed now: {Reason}")]
+    private static partial void LogFailed(ILogger log, DateTime expires, string reason);
+}

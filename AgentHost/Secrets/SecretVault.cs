@@ -1,0 +1,97 @@
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Hosting;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Secrets;
+
+/// <summary>
+/// Keeps the secrets of live tasks on a file system in memory, where a restarted agent finds them again for checks and exec. Its directory
+/// has a folder for each delivery and each container, and exists only while it has one.
+/// </summary>
+internal sealed class SecretVault(string parent, string pointerFile)
+{
+    public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    public const UnixFileMode Passable = Private | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, string> _failures = [];
+    private volatile string? _root = PrivateFile.ReadOrNull(pointerFile);
+
+    public bool IsEmpty => _root is null && _failures.Count == 0;
+
+    /// <summary>Returns the task without the values. A failure shows when they are read, which fails the launch.</summary>
+    public TaskInfo Take(TaskInfo task)
+    {
+        if (task.Secrets is not { } delivery) return task;
+        try
+        {
+            var folder = CreateFolder($"{delivery.Id}", Private);
+            foreach (var (index, item) in delivery.Items.Index()) File.WriteAllBytes($"{folder}/{index}", item.Value!);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            lock (_gate) _failures[$"{delivery.Id}"] = e.Message;
+        }
+
+        return task with { Secrets = delivery with { Items = [.. delivery.Items.Select(item => item with { Value = null })] } };
+    }
+
+    /// <summary>Why the task's values could not be kept, or null.</summary>
+    public string? FailureOf(TaskInfo task)
+    {
+        lock (_gate) return task.Secrets is { } delivery ? _failures.GetValueOrDefault($"{delivery.Id}") : null;
+    }
+
+    /// <exception cref="IOException">The agent does not have the value.</exception>
+    public byte[] Read(TaskInfo task, SecretReference reference)
+    {
+        var index = (task.Secrets?.Items ?? []).Select(item => item.Reference).ToList().IndexOf(reference);
+        var (path, failure) = ($"{_root}/{task.Secrets?.Id}/{index}", FailureOf(task));
+        return failure is null && IsOwn(_root) && File.Exists(path)
+            ? File.ReadAllBytes(path)
+            : throw new IOException($"the agent lacks secret '{reference.Name}': {failure ?? $"it is not below --secrets_dir={parent}"}");
+    }
+
+    public string CreateFolder(string name, UnixFileMode mode)
+    {
+        lock (_gate)
+        {
+            if (!IsOwn(_root))
+            {
+                if (!Directory.Exists(parent) || new DriveInfo(parent).DriveFormat is not ("tmpfs" or "ramfs" or "udev" or "devtmpfs"))
+                {
+                    throw new IOException($"--secrets_dir={parent} is not a directory in memory; name one on a tmpfs");
+                }
+
+                var root = Path.Combine(Path.GetFullPath(parent), $"mesos-secrets-{Guid.NewGuid():N}");
+                PrivateFile.Write(pointerFile, root);
+                _root = Directory.CreateDirectory(root, Passable).FullName;
+            }
+
+            return Directory.CreateDirectory(Path.Combine(_root!, name), mode).FullName;
+        }
+    }
+
+    /// <summary>Erases every folder but the named ones.</summary>
+    public void Sweep(IReadOnlySet<string> live)
+    {
+        lock (_gate)
+        {
+            foreach (var name in _failures.Keys.Where(name => !live.Contains(name))) _failures.Remove(name);
+            if (IsOwn(_root))
+            {
+                var isLive = Directory.GetDirectories(_root!).ToLookup(folder => live.Contains(Path.GetFileName(folder)));
+                foreach (var folder in isLive[false]) Directory.Delete(folder, recursive: true);
+                if (isLive[true].Any()) return;
+                Directory.Delete(_root!);
+            }
+
+            File.Delete(pointerFile);
+            _root = null;
+        }
+    }
+
+    /// <summary>After a reboot, any user can make a directory of the former name.</summary>
+    private static bool IsOwn(string? root) =>
+        root is not null && FileStatusStore.Of(root) is { Kind: FileKind.Directory } status && status.UserId == Launcher.Native.geteuid();
+}

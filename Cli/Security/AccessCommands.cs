@@ -1,0 +1,112 @@
+using MesosOrleans.Api;
+using MesosOrleans.Authentication;
+using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Connection;
+using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
+using static MesosOrleans.Cli.Security.SessionCalls;
+using static MesosOrleans.Cli.Services.DefinitionText;
+
+namespace MesosOrleans.Cli.Security;
+
+/// <summary><c>mesos token</c>, <c>user</c>, <c>node</c> and <c>ca</c>.</summary>
+internal static class AccessCommands
+{
+    private static readonly Flag<string> TokenKind =
+        Flag.Choice("kind", JoinToken.Agent, "What may join with the token.", JoinToken.Agent, JoinToken.Silo).FromCommandLineOnly();
+
+    private static readonly Flag<TimeSpan?> Ttl = Flag.OptionalValue(
+        "ttl", FlagKinds.Duration(TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(3650), TimeSpan.FromDays(1)),
+        "Time until the token expires. Defaults to a day for agents, and an hour for silos.").FromCommandLineOnly();
+
+    private static readonly Flag<int?> Uses = Flag.OptionalValue("uses", FlagKinds.Integer(1, 1000, 1),
+        "Number of machines that may join. Defaults to any number of agents, or one silo.").FromCommandLineOnly();
+
+    private static readonly Flag<string> UserKind = Flag.Choice("kind", "member",
+        "An operator may do everything, a member its team's work, and a reader may only look.", "operator", "member", "reader")
+        .FromCommandLineOnly();
+
+    private static readonly Flag<string?> Roles =
+        Flag.Text("roles", "Comma-separated roles of a member. It also gets the roles below them.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> UnixUsers =
+        Flag.Text("unix_users", "Comma-separated Unix users that a member's tasks may run as.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> ForceRemoval =
+        Flag.Bool("force", false, "Also removes an agent that has tasks or volumes, or does not answer.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> ForceStep =
+        Flag.Bool("force", false, "Goes on without the machines that have not finished the last step.").FromCommandLineOnly();
+
+    public static readonly Command[] Token =
+    [
+        Verb("token", "list", "Lists the tokens, without their secrets.", session => session.List<TokenAnswer>(
+            "tokens", ["ID", "KIND", "STATE", "EXPIRES", "USES_LEFT"], t => [t.Id, t.Kind, t.State, Time(t.Expires), $"{t.UsesLeft}"])),
+        Verb("token", "create", "Prints a new token for --join.", CreateToken, TokenKind, Ttl, Uses),
+        Verb("token", "revoke ID", "Lets no more machines join with a token. Takes its ID or the token itself.", RevokeToken),
+    ];
+
+    public static readonly Command[] User =
+    [
+        Verb("user", "list", "Lists the users.", session => session.List<UserAnswer>(
+            "users", ["NAME", "KIND", "ROLES", "UNIX_USERS"], one => [one.Name, one.Kind, Join(",", one.Roles), Join(",", one.UnixUsers)])),
+        Verb("user", "add NAME", "Adds a user, and prints its code for 'mesos login'.", AddUser, UserKind, Roles, UnixUsers),
+        Verb("user", "remove NAME", "Ends a user's access.", session => session.Change(HttpMethod.Delete, $"users/{session.Name}")),
+    ];
+
+    public static readonly Command[] Node =
+    [
+        Verb("node", "list", "Lists the silos and agents that have joined.", session => session.List<NodeAnswer>(
+            "nodes", ["ID", "KIND", "NAMES", "CERTIFICATE_EXPIRES"], one => [one.Id, one.Kind, Join(",", one.Names), Time(one.Expires)])),
+        Verb("node", "remove NODE", "Ends the access and the tasks of the machine with this ID, name or address.",
+            session => session.Change(HttpMethod.Delete, $"nodes/{session.Name}?force={session.Values.Get(ForceRemoval)}"), ForceRemoval),
+    ];
+
+    public static readonly Command[] Authority =
+    [
+        Verb("ca", "list", "Lists the trusted CAs.", session => session.List<AuthorityAnswer>(
+            "ca", ["FINGERPRINT", "STATE", "EXPIRES"], one => [one.Fingerprint, one.State, Time(one.Expires)])),
+        Verb("ca", "rotate", "Takes the next of the three steps that replace the CA.", Rotate, ForceStep),
+        Verb("ca", "issue DIR", "Writes or renews a client certificate for a C# scheduler.", Issue),
+    ];
+
+    private static async Task CreateToken(ServiceSession session)
+    {
+        var wanted = new TokenRequest(session.Values.Get(TokenKind), session.Values.Get(Ttl)?.TotalSeconds, session.Values.Get(Uses));
+        var answer = await session.Submit(HttpMethod.Post, "tokens", wanted);
+        var token = answer.Read<TokenAnswer>();
+        ServiceSession.Report($"Token {token.Id} expires at {Time(token.Expires)}. Give it to 'mesos {token.Kind} --join':");
+        session.Print($"{token.Token}\n", answer.Text);
+    }
+
+    private static Task RevokeToken(ServiceSession session) => session.Change(HttpMethod.Delete, "tokens/"
+        + (session.Name.Contains('-', StringComparison.Ordinal) ? LoginCommand.Parse(session.Name).Credential.Principal : session.Name));
+
+    private static async Task AddUser(ServiceSession session)
+    {
+        var wanted = new UserRequest(session.Values.Positional[0], session.Values.Get(UserKind), Split(Roles), Split(UnixUsers));
+        var answer = await session.Submit(HttpMethod.Post, "users", wanted);
+        ServiceSession.Report($"Added the {wanted.Kind} {wanted.Name}. Its code for 'mesos login' is secret, and is shown only now:");
+        session.Print($"{answer.Read<UserAnswer>().Code}\n", answer.Text);
+
+        string[]? Split(Flag<string?> flag) => session.Values.Get(flag)?.Split(',', StringSplitOptions.TrimEntries);
+    }
+
+    private static async Task Rotate(ServiceSession session)
+    {
+        await session.Change(HttpMethod.Post, $"ca/rotate?force={session.Values.Get(ForceStep)}");
+        // This answer brings the saved login up to date.
+        await session.Send(HttpMethod.Get, "ca");
+    }
+
+    private static async Task Issue(ServiceSession session)
+    {
+        var folder = new SecurityFolder(Path.GetFullPath(session.Values.Positional[0]));
+        if (folder.IsComplete) throw new CliException($"{folder.Root} holds the identity of a machine or a login; name another directory");
+        var answer = await session.Submit(HttpMethod.Post, "certificates", new ClientCertificate(JoinClient.SigningRequest(folder)));
+        PrivateFile.Write(folder.Authority, await File.ReadAllTextAsync(session.Values.Get(TlsFlags.Authority)!));
+        PrivateFile.Write(folder.Certificate, answer.Read<ClientCertificate>().Pem);
+        session.Print($"Wrote node.crt, node.key and ca.crt to {folder.Root}.\n", answer.Text);
+    }
+}

@@ -1,0 +1,87 @@
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+using static MesosOrleans.Cli.Security.SessionCalls;
+using static MesosOrleans.Cli.Services.DefinitionText;
+
+namespace MesosOrleans.Cli.Security;
+
+internal static class SecretCommands
+{
+    private const int MaxValueBytes = 64 << 10;
+
+    private static readonly Flag<string?> Role =
+        Flag.Text("role", "The role whose tasks may use the secret. Defaults to your only role, or else to *.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> OnlyRole = Flag.Text("role", "Lists only this role's secrets.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> Restart =
+        Flag.Bool("restart", false, "Rolls the services whose copies have an older version.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> Force =
+        Flag.Bool("force", false, "Also starts a new key if the old one is lost.").FromCommandLineOnly();
+
+    public static readonly Command[] All =
+    [
+        Verb("secret", "list", "Lists secrets and their users, without values.", List, OnlyRole),
+        Verb("secret", "set NAME [FILE]", "Stores a file unchanged, or standard input. A single line of input loses its newline.",
+            Set, Role, Restart, ServiceSession.Wait, ServiceSession.Timeout),
+        Verb("secret", "remove NAME", "Removes a secret that nothing uses.",
+            session => session.Change(HttpMethod.Delete, $"secrets/{session.Name}{Query(session, Role)}"), Role),
+        Verb("secret", "rotate-key", "Encrypts all secrets with a new key.",
+            session => session.Change(HttpMethod.Post, $"secrets/rotate-key?force={session.Values.Get(Force)}"), Force),
+    ];
+
+    private static string Query(ServiceSession session, Flag<string?> flag) =>
+        session.Values.Get(flag) is { } role ? $"?role={Uri.EscapeDataString(role)}" : "";
+
+    private static async Task List(ServiceSession session)
+    {
+        var secrets = await session.List<SecretAnswer>($"secrets{Query(session, OnlyRole)}", ["NAME", "ROLE", "VERSION", "USED_BY"],
+            one => [one.Name, one.Role, Time(one.Version), string.Join(',', one.Services.Concat(one.Jobs))]);
+        foreach (var one in secrets.Where(one => one.Problem is not null))
+            ServiceSession.Report($"{one.Name} of role {one.Role} is unusable: {one.Problem}");
+    }
+
+    private static async Task Set(ServiceSession session)
+    {
+        var route = $"secrets/{session.Name}{Query(session, Role)}";
+        var value = session.Values.Positional is [_, not "-" and var file] ? ReadFile(file) : HiddenInput.Read("Value", MaxValueBytes);
+        var answer = await session.Submit(HttpMethod.Put, route, new SecretRequest(value));
+        var secret = answer.Read<SecretAnswer>();
+        session.Print(TerminalText.Escape($"Secret {secret.Name} of role {secret.Role} is set.") + "\n", answer.Text);
+        foreach (var id in secret.Services)
+        {
+            // A copy that is still starting has not reported its versions.
+            var copies = (await session.Read<ServiceAnswer>($"services/{ServiceSession.RouteOf(id)}")).Tasks;
+            if (!copies.Any(copy => copy.Stopping is not true
+                && (copy.OldSecrets?.Contains(secret.Name) == true || (copy.StartedAt is null && copy.StagedAt < secret.Version))))
+                continue;
+            if (session.Values.Get(Restart)) await Roll(session, id);
+            else ServiceSession.Report($"{id} still has an old version; repeat with --restart, or run 'mesos service restart {id}'");
+        }
+    }
+
+    private static async Task Roll(ServiceSession session, string id)
+    {
+        try
+        {
+            var begun = await session.Send(HttpMethod.Post, $"apps/{ServiceSession.RouteOf(id)}/restart");
+            await DeploymentWatch.Show(session, begun.Read<ChangeAnswer>().DeploymentId!, [id]);
+        }
+        catch (Transport.SiloException e) when (e.Error?.Deployments is [_, ..])
+        {
+            throw new CliException($"{id} is being deployed; repeat this command when that has ended");
+        }
+    }
+
+    private static byte[] ReadFile(string path)
+    {
+        // The message leaves out the argument, which may be the value itself.
+        using var file = File.Exists(path) ? File.OpenRead(path) : throw new CliException(
+            "the second argument is not a file; give the value in a file or on standard input", ExitCodes.BadUsage);
+        return HiddenInput.ReadAll(file, MaxValueBytes);
+    }
+}

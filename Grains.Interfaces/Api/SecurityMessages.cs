@@ -1,0 +1,36 @@
+using System.Text.Json.Serialization;
+using MesosOrleans.Authentication;
+
+namespace MesosOrleans.Api;
+
+/// <summary>The answer of <c>/master/ca</c>: the trusted CAs in PEM, and the silos' addresses with commas.</summary>
+internal sealed record TrustAnswer([property: JsonRequired] string Authorities, [property: JsonRequired] string Masters);
+
+/// <summary>Joins with a token, or renews with the agent's own login. The request only proves that the sender has the key.</summary>
+internal sealed record JoinRequest(
+    string Kind, Credential Login, string SigningRequest, string[] Names, string? Certificate = null, string[]? Trusts = null);
+
+/// <summary>An agent gets a certificate and a login. A silo gets the cluster's key, access records and shared flags.</summary>
+internal sealed record JoinAnswer(
+    [property: JsonRequired] TrustAnswer Trust, string? Certificate = null, Credential? Login = null, double CheckSeconds = 0,
+    string? ClusterKey = null, string? Access = null, Dictionary<string, string>? Settings = null);
+
+internal sealed record TokenRequest(string Kind = JoinToken.Agent, double? TtlSeconds = null, int? Uses = null);
+
+internal sealed record TokenAnswer(string Id, string Kind, DateTimeOffset Expires, int? UsesLeft, string State, string? Token = null);
+
+internal sealed record UserRequest(string Name, string Kind, string[]? Roles = null, string[]? UnixUsers = null);
+
+internal sealed record UserAnswer(string Name, string Kind, string[] Roles, string[] UnixUsers, string? Secret = null, string? Code = null);
+
+internal sealed record NodeAnswer(string Id, string Kind, string[] Names, DateTimeOffset? Expires);
+
+internal sealed record AuthorityAnswer(string Fingerprint, DateTimeOffset Expires, string State);
+
+internal sealed record ClientCertificate(string Pem);
+
+internal sealed record SecretRequest(byte[] Value);
+
+internal sealed record SecretAnswer(string Name, string Role, DateTimeOffset Version, string[] Services, string[] Jobs, string? Problem);
+
+internal sealed record MessageAnswer(string Message);

@@ -1,0 +1,114 @@
+using System.Net;
+using System.Net.Sockets;
+using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
+
+namespace MesosOrleans.Flags;
+
+/// <summary>Finds the flags that <c>mesos init</c>, a join or <c>mesos login</c> has saved for a program.</summary>
+internal static class SavedSettings
+{
+    /// <summary>Apart from the user's settings, which silos and agents read too.</summary>
+    public static SecurityFolder Login { get; } = new(Path.Combine(Path.GetDirectoryName(ProgramFlags.UserSettings)!, "login"));
+
+    /// <summary>The usual default is in /tmp, where a reboot would erase the agent's identity.</summary>
+    private static string AgentWorkDir => Environment.IsPrivilegedProcess
+        ? "/var/lib/mesos/agent"
+        : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".local/state/mesos/agent");
+
+    public static FolderSettings? Find(FlagValues values) => values.Set.Name.Split(' ') switch
+    {
+        ["mesos", "silo"] => OfNode(values, JoinToken.Silo, values.GivenText("work_dir")),
+        ["mesos", "agent"] => OfNode(values, JoinToken.Agent,
+            values.GivenText("work_dir") ?? (values.IsGiven(JoinFlags.Join) || !values.IsGiven(AgentFlags.Master) ? AgentWorkDir : null)),
+        ["mesos", "local" or "init" or "login" or "bench" or "migrate", ..] => null,
+        ["mesos", ..] => OfTool(values) ?? OfLogin(values),
+        _ => null,
+    };
+
+    private static FolderSettings? OfNode(FlagValues values, string kind, string? workDir)
+    {
+        var token = values.Get(JoinFlags.Join);
+        if (workDir is null || (SecurityFolder.OfWorkDir(workDir) is var folder && token is null && !folder.IsComplete)) return null;
+        if (token is not null && token.Kind != kind)
+        {
+            throw new FlagException($"--join has a token of the kind '{token.Kind}'; make one with 'mesos token create --kind={kind}'");
+        }
+
+        if (folder.IsComplete && File.Exists(kind == JoinToken.Silo ? folder.Credential : folder.ClusterKey))
+        {
+            throw new FlagException($"{workDir} belongs to another kind of program; give this {kind} a --work_dir of its own");
+        }
+
+        var saved = Open(values, folder);
+        AddTls(saved.Fixed, folder);
+        (saved.Fixed["authenticate_http"], saved.Defaults["work_dir"]) = ("true", workDir);
+        // An address reaches the machine from everywhere, which its own name often does not.
+        saved.Defaults.TryAdd("hostname_lookup", "false");
+        if (token is not null && !values.IsGiven(ProcessFlags.Ip) && !saved.Defaults.ContainsKey("ip"))
+        {
+            saved.Defaults["ip"] = AddressToward(MasterAddress.Parse(token.Masters)[0]);
+        }
+
+        if (kind == JoinToken.Agent)
+        {
+            var masters = $"{saved.Defaults.GetValueOrDefault("master")},{token?.Masters},{values.GivenText("master")}";
+            saved.Fixed["master"] = string.Join(',', masters.Split(',', StringSplitOptions.RemoveEmptyEntries).Distinct()
+                .TakeWhile(address => !MasterLocator.IsZooKeeper(address)));
+            saved.Fixed["credential"] = folder.Credential;
+            return saved;
+        }
+
+        saved.Fixed["authenticate"] = saved.Fixed["authenticate_slaves"] = "true";
+        return saved;
+    }
+
+    /// <summary><c>mesos backup</c>, <c>log</c> and <c>doctor</c> find a silo's databases and certificate by its work directory.</summary>
+    private static FolderSettings? OfTool(FlagValues values)
+    {
+        if (values.GivenText("work_dir") is not { } path || SecurityFolder.OfWorkDir(path) is not { IsComplete: true } folder) return null;
+        var saved = Open(values, folder);
+        AddTls(saved.Defaults, folder);
+        return saved;
+    }
+
+    private static FolderSettings? OfLogin(FlagValues values)
+    {
+        if (!values.Set.TryGet("master", out _) || !Login.IsComplete) return null;
+        var saved = Open(values, Login);
+        var named = values is { Set.Name: "mesos resolve", Positional: [var given] } ? given : values.GivenText("master");
+        // Another cluster must get neither the credential nor a TLS handshake.
+        if (named is not null && Addresses(named).Except(Addresses(saved.Defaults.GetValueOrDefault("master", ""))).Any()) return null;
+        if (File.Exists(Login.Credential)) saved.Defaults["credential"] = Login.Credential;
+        if (File.Exists(Login.Authority)) saved.Defaults["tls_ca"] = Login.Authority;
+        return saved;
+
+        static IEnumerable<string> Addresses(string list) => list.Split(',').Select(one => one.Split("://")[^1].Trim(' ', '/'));
+    }
+
+    private static FolderSettings Open(FlagValues values, SecurityFolder folder)
+    {
+        // This refuses an unreadable file and unknown names.
+        if (folder.IsComplete) ProgramFlags.ReadSettings(values.Set, folder.Settings);
+        return new(folder);
+    }
+
+    private static void AddTls(Dictionary<string, string> flags, SecurityFolder folder) =>
+        (flags["tls_ca"], flags["tls_cert"], flags["tls_key"]) = (folder.Authority, folder.Certificate, folder.Key);
+
+    private static string AddressToward(Uri master)
+    {
+        try
+        {
+            // Connecting a UDP socket only looks up the route.
+            var target = Dns.GetHostAddresses(master.DnsSafeHost)[0];
+            using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(target, master.Port);
+            return ((IPEndPoint)socket.LocalEndPoint!).Address.ToString();
+        }
+        catch (SocketException e)
+        {
+            throw new FlagException($"this machine has no route to the silo at {master.Authority} ({e.Message}); check its network", e);
+        }
+    }
+}

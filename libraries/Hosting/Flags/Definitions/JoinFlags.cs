@@ -1,0 +1,19 @@
+using MesosOrleans.Authentication;
+
+namespace MesosOrleans.Flags;
+
+internal static class JoinFlags
+{
+    public static readonly Flag<JoinToken?> Join = Flag.Optional(
+        "join", new FlagKind<JoinToken>("TOKEN", "a token from 'mesos init' or 'mesos token create'", JoinToken.Parse),
+        "Joins a secure cluster, and keeps the identity and settings in the work directory. Later starts do not need the token. "
+        + "Use file://PATH or the environment to hide it from other users.").AsSecret();
+
+    public static readonly Flag<TimeSpan> CertificateLifetime = Flag.Duration("certificate_lifetime", "90days",
+        "Lifetime of the certificates that a cluster from 'mesos init' issues. They are renewed after half of it.",
+        min: TimeSpan.FromSeconds(10), max: TimeSpan.FromDays(825));
+
+    public static string? Validate(FlagValues values) => values.IsGiven(CertificateLifetime) && values.Folder is null
+        ? "--certificate_lifetime has no effect, because 'mesos init' has not set up this work directory"
+        : null;
+}
