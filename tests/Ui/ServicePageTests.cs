@@ -10,6 +10,30 @@ namespace MesosOrleans.Tests.Ui;
 public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster services) : IClassFixture<ServiceCluster>
 {
     [Fact]
+    public async Task A_service_names_its_secrets_and_the_copies_that_have_an_old_one()
+    {
+        await Set("first");
+        await services.Put("/locked", """{"secrets": {"s": {"source": "db-key"}}, "env": {"KEY": {"secret": "s"}}}""");
+        await using var window = await Open("/ui/services/locked");
+        await Settles(window);
+        await window.Reads("db-key");
+
+        await Set("second");
+
+        await window.Go("/ui/services/locked");
+        await window.Reads("old secret: db-key");
+        await window.Picture("service-secrets");
+        Assert.Empty(window.Problems);
+
+        async Task Set(string value)
+        {
+            await using var command =
+                await Support.TestProgram.StartWithInput("Cli", value, "secret", "set", "db-key", $"--master={services.Cluster.Master}");
+            Assert.True(await command.Exit() == 0, command.Output);
+        }
+    }
+
+    [Fact]
     public async Task A_service_is_scaled_but_not_from_a_page_under_another_name()
     {
         await services.Put("/small", """{"instances": 0}""");

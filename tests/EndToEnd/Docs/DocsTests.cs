@@ -46,7 +46,10 @@ public sealed partial class DocsTests
 
     /// <summary>Most pages need a cluster of their own, so only those that a newcomer reads first are in the ordinary run.</summary>
     private static readonly string[] FirstPages =
-        ["README.md", "docs/getting-started/tutorial.md", "docs/services/services.md", "docs/services/jobs.md"];
+    [
+        "README.md", "docs/getting-started/tutorial.md", "docs/services/services.md", "docs/services/jobs.md", "docs/services/secrets.md",
+        "docs/operating/security.md",
+    ];
 
     public static TheoryData<string> Pages(bool first) => [.. DocsPages.Blocks(Repository.Root)
         .Where(block => block.NotRun is null && block.Page != DocsPages.Runbook).Select(block => block.Page).Distinct()
@@ -66,6 +69,26 @@ public sealed partial class DocsTests
         else if (commands.Contains(":5050", StringComparison.Ordinal) && !StartOfSilo().IsMatch(commands))
             commands = (commands.Contains("--master=10.0.0.1:5050", StringComparison.Ordinal) ? RemoteSilo : Cluster) + commands;
 
+        await Run(page, commands, isInstalled);
+    }
+
+    [Fact, Trait("Category", "Long")]
+    public async Task The_units_start_a_cluster_that_root_has_set_up()
+    {
+        Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");
+        const string Commands = """
+            (cd mesos-orleans-*/ && ./install.sh silo && ./install.sh agent)
+            export XDG_CONFIG_HOME=$TMPDIR
+            mesos init --ip=10.0.0.1 --work_dir=/var/lib/mesos-silo | sed -n 's/.*--join=/MESOS_JOIN=/p' >> /etc/mesos-orleans/agent
+            systemctl start mesos-silo mesos-agent
+            echo value | mesos secret set name
+            test "$(mesos execute --name=hello --command='echo hello')" = hello
+            """;
+        await Run("docs/operating/deployment.md", Commands, isInstalled: true);
+    }
+
+    private static async Task Run(string page, string commands, bool isInstalled)
+    {
         using var folder = new TemporaryFolder();
         Prepare(folder.Path);
         if (isInstalled)
@@ -149,7 +172,7 @@ public sealed partial class DocsTests
             SKIP_GENERICS=1 PATH="$1/as-built:$PATH" "$2/deploy/release.sh" "$1/mesos-orleans-new"
             """,
             folder, Repository.Root);
-        Assert.True(await release.Exit() == 0, release.Output);
+        Assert.True(await release.Exit(TimeSpan.FromMinutes(15)) == 0, release.Output);
     }
 
     private static string Script(string path, string text)
