@@ -160,6 +160,11 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
             Frameworks.Close(framework);
             grain.Machine?.Isolate(framework, grain.Effects);
         }
+        else if (grain.Machine?.Foreign?.IsIsolated(framework) == true)
+        {
+            // The claimant's framework has ended, and these tasks are not its own.
+            Frameworks.Close(framework);
+        }
         else
         {
             grain.Machine?.EndFramework(framework, grain.Effects);

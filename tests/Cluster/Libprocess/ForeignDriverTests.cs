@@ -107,12 +107,17 @@ public sealed class ForeignDriverTests : IDisposable
         Assert.True(await other.LogIn(GuardedCluster.Ada));
         await other.Register();
         Assert.Equal(offer.SlaveId, (await other.Offer()).SlaveId);
+        await other.Teardown();
         await claimant.Teardown();
         await Eventually.Holds("it has ended", async () => await Refusal(cluster.Master, chosen) == "Framework has been removed");
+        await Eventually.Holds("both have ended", async () => (await cluster.Get("/state"))["frameworks"]!.AsArray().Count == 0);
         await cluster.Silo.Kill9();
         await cluster.StartSilo();
         await cluster.Silo.Says("whose ID another principal has claimed");
-        _folder.File("go", "");
+
+        // The agent takes its commands in order, so it would have ended the first task before it starts this one.
+        await using var last = await TestFramework.Subscribe(cluster.Master, options: new() { Credential = GuardedCluster.Ada });
+        await last.Launch(TestFramework.Command("go", $"touch {_folder.Path}/go"));
         await Eventually.Holds("the task still runs", () => File.Exists($"{_folder.Path}/alive"));
     }
 
