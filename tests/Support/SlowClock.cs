@@ -24,5 +24,9 @@ public sealed class SlowClock
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
     };
 
+    /// <summary>libfaketime leaves its shared memory behind when its process is killed.</summary>
+    public static void CleanUpAfter(int pid) =>
+        Array.ForEach([$"/dev/shm/faketime_shm_{pid}", $"/dev/shm/sem.faketime_sem_{pid}"], File.Delete);
+
     public void SetRight() => File.WriteAllText(_file, "+0");
 }

@@ -94,7 +94,9 @@ public sealed class GuardedCluster : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
+        var silo = Cluster.Silo.Pid;
         await Cluster.DisposeAsync();
+        SlowClock.CleanUpAfter(silo);
         _folder.Delete(recursive: true);
     }
 }
