@@ -13,6 +13,8 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
 {
     public const string Anonymous = "(anonymous)";
 
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>The user is the one that <c>run_tasks</c> was asked about at the launch.</summary>
     public static ExecQuestion About(AgentExecutor executor) => new()
     {
@@ -56,6 +58,21 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
         await ApiCall.Refuse(
             http, StatusCodes.Status403Forbidden, $"Principal {rights.Principal ?? Anonymous} is refused: {rights.Refusal}");
         return null;
+    }
+
+    /// <summary>Ends with the session, or when its principal is removed or loses the right. Silent masters end nothing.</summary>
+    public async Task WatchRights(NestedContainerId id, ExecSession session, Task ended, TimeProvider time)
+    {
+        while (await Task.WhenAny(ended, Task.Delay(RecheckInterval, time)) != ended)
+        {
+            if (session.Rights.Principal is { } principal
+                && await AskMasters(session.Owner with { Principal = principal, Ticket = null }) is { } rights
+                && !rights.Allowed.HasFlag(ExecActions.Launch))
+            {
+                LogRefused(log, principal, ExecActions.Launch, id, rights.Refusal);
+                return;
+            }
+        }
     }
 
     private string? ValidateCaller(HttpContext http, ExecQuestion caller) =>

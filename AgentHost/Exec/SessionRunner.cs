@@ -82,7 +82,10 @@ internal sealed partial class SessionRunner(
         sessions.Add(id, session);
         var serving = output.Serve(session, settings.HeartbeatInterval, time, cancel);
         Task copying = process.CopyOutput((stream, bytes) => session.Broadcast(stream, bytes).WaitAsync(cancel), cancel);
-        await Task.WhenAny(copying, parent.Ended);
+        var ended = Task.WhenAny(copying, parent.Ended);
+        var watching = authorizer.WatchRights(id, session, ended, time);
+        // A question that has failed is no refusal.
+        if (await Task.WhenAny(ended, watching) is { IsFaulted: true }) await ended;
         process.Kill();
         await copying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await process.DisposeAsync();

@@ -45,6 +45,7 @@ internal sealed partial class RenewalService(
         }
     }
 
-    [LoggerMessage(7311, LogLevel.Warning, "The certificate, which is valid until {Expires:u}, cannot be renewed now: {Reason}")]
+    [LoggerMessage(7311, LogLevel.Warning, "The certificate, which is valid until {Expires:u}, cannot be renewed now: {Reason}. "
+        + "An agent that has missed a change of the CA needs a new token in --join")]
     private static partial void LogFailed(ILogger log, DateTime expires, string reason);
 }

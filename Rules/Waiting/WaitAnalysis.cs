@@ -34,7 +34,8 @@ internal sealed class WaitAnalysis
     {
         if (supply.Agents.IsEmpty)
         {
-            return WaitExplanation.WithoutAgents(true, "no agents are registered; 'mesos agent --master=HOST:PORT' adds one");
+            return WaitExplanation.WithoutAgents(true,
+                "no agents are registered; 'mesos agent --master=HOST:PORT' adds one, or --join=TOKEN after 'mesos init'");
         }
 
         var analysis = new WaitAnalysis(demand, supply, viewer);

@@ -18,7 +18,8 @@ internal static partial class UnavailableAnswers
             }
             catch (Exception e) when (!http.Response.HasStarted && e is not BadHttpRequestException)
             {
-                Unanswered(log, e, http.Request.Path.Value ?? "/");
+                // A timeout is expected while the cluster recovers, and its stack says nothing.
+                Unanswered(log, e is TimeoutException ? new TimeoutException(e.Message) : e, http.Request.Path.Value ?? "/");
                 http.Response.Headers.RetryAfter = "1";
                 await TypedResults.Text(
                     $"Master has not finished recovery: {http.Request.Path} could not be answered ({e.Message})\nTry again in a moment.\n",

@@ -9,7 +9,7 @@ namespace MesosOrleans.Silo.Trust;
 internal sealed partial class SiloSyncService(
     SecretStore secrets, IGrainFactory grains, ILocalSiloDetails local, IHostApplicationLifetime lifetime, TimeProvider time,
     ILogger<SiloSyncService> log, Storage.ClusterStore? database = null, SiloIdentity? identity = null, AccessStore? access = null,
-    NodeConnections? connections = null, TlsIdentity? tls = null) : BackgroundService, ISecretSource
+    NodeConnections? connections = null, UserStreams? streams = null, TlsIdentity? tls = null) : BackgroundService, ISecretSource
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1), PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SpreadTimeout = TimeSpan.FromSeconds(10);
@@ -94,6 +94,7 @@ internal sealed partial class SiloSyncService(
     {
         if (identity is null) return;
         connections!.CloseRemoved();
+        streams!.CloseRemoved();
         var revision = identity.Save(time.GetUtcNow());
         if (revision != _savedRevision) tls!.Files.Reload();
         _savedRevision = revision;

@@ -18,6 +18,6 @@ internal static class TrustHosting
         services.AddHostedService(provider => provider.GetRequiredService<SiloSyncService>());
         if (identity is null) return;
         services.AddSingleton(identity).AddSingleton<IUserDirectory>(identity).AddSingleton(tls!);
-        services.AddSingleton<AccessStore>().AddSingleton<NodeConnections>().AddSingleton<JoinEndpoint>();
+        services.AddSingleton<AccessStore>().AddSingleton<NodeConnections>().AddSingleton<JoinEndpoint>().AddSingleton<UserStreams>();
     }
 }

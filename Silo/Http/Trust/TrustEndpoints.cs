@@ -28,6 +28,7 @@ internal static partial class TrustEndpoints
         var identity = app.Services.GetService<SiloIdentity>();
         if (identity is not null)
         {
+            app.Use(app.Services.GetRequiredService<UserStreams>().Track);
             app.Use((http, next) =>
             {
                 http.Response.Headers[ApiHeaders.Trust] = identity.View.TrustTag;

@@ -78,7 +78,7 @@ internal sealed class Operator : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private TestProgram Begin(string line, string user, TestMachine? on)
+    public TestProgram Begin(string line, string user, TestMachine? on = null)
     {
         string[] settings = line.Split(' ')[0] switch
         {

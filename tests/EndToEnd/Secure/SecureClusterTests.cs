@@ -144,7 +144,15 @@ public sealed class SecureClusterTests
             !File.ReadAllText($"{mesos.Folder}/agent/security/ca.crt").Contains(oldAuthority, StringComparison.Ordinal));
         Assert.Equal("alive", await mesos.Run($"exec {task} -- echo alive"));
         Assert.DoesNotContain("kept", await mesos.Run("service list", "ada"), StringComparison.Ordinal);
+        await mesos.Run("service run --name=own --role=shop --user=daemon --command='exec sleep 1000'", "ada");
+        await using var shell = mesos.Begin("exec own -- sh -c 'echo inside; sleep 1000'", "ada");
+        await using var scheduler = mesos.Begin("execute --name=waits --role=shop --user=daemon --resources=cpus:99 --command=true", "ada");
+        await shell.Line("inside");
+        await Eventually.Holds("the scheduler is subscribed", async () => (await mesos.Json("frameworks")).AsArray().Count == 2);
         await mesos.Run("user remove ada");
+        Assert.NotEqual(0, await shell.Exit());
+        await Eventually.Holds("the scheduler is disconnected", async () =>
+            (await mesos.Json("frameworks")).AsArray().Count(framework => (bool)framework!["active"]!) == 1);
         await mesos.Refused("refused authentication", "service list", "ada");
 
         await mesos.Refused("--force", $"node remove {edge.Address}");
