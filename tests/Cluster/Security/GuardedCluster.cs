@@ -21,6 +21,7 @@ public sealed class GuardedCluster : IAsyncLifetime
           "shutdown_frameworks": [{"principals": {"values": ["bob"]}, "framework_principals": {"type": "NONE"}}],
           "access_sandboxes": [{"principals": {"values": ["bob"]}, "users": {"type": "NONE"}}],
           "change_endpoints": [{"principals": {"values": ["bob"]}, "paths": {"type": "NONE"}}],
+          "manage_access": [{"principals": {"values": ["ada", "bob"]}, "logins": {"type": "ANY"}}],
           "get_endpoints": [{"principals": {"values": ["agents"]}, "paths": {"type": "NONE"}}]
         }
         """;
