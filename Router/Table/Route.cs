@@ -1,0 +1,26 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+
+namespace MesosOrleans.Router.Table;
+
+internal sealed class Route(PublishedRoute published, Upstream upstream)
+{
+    public PublishedRoute Published => published;
+
+    public Upstream Upstream => upstream;
+
+    public SslStreamCertificateContext? Certificate => field ??= published.Tls?.Pem is { } pem ? Load(pem) : null;
+
+    /// <summary>A route's path matches whole segments, so /api does not match /apis.</summary>
+    public bool Matches(string path) => published.Path == "/"
+        || (path.StartsWith(published.Path, StringComparison.Ordinal) && path.AsSpan(published.Path.Length) is [] or ['/', ..]);
+
+    private static SslStreamCertificateContext Load(string pem)
+    {
+        X509Certificate2Collection chain = [];
+        chain.ImportFromPem(pem);
+
+        // A certificate must not make the router fetch the addresses that it names.
+        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain, offline: true);
+    }
+}

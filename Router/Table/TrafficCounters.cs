@@ -1,0 +1,38 @@
+namespace MesosOrleans.Router.Table;
+
+/// <summary>Bounds and counts the traffic of one service.</summary>
+internal sealed class TrafficCounters
+{
+    private readonly long[] _buckets = new long[ServiceTraffic.Bounds.Count];
+    private long _errors, _rejected, _retries, _ticks;
+    private int _open;
+
+    public bool IsUsed { get; private set; }
+
+    /// <summary>A caller that gets true must call <see cref="Leave"/>.</summary>
+    public bool TryEnter(int limit)
+    {
+        IsUsed = true;
+        if (Interlocked.Increment(ref _open) <= limit) return true;
+        Leave();
+        Interlocked.Increment(ref _rejected);
+        Record(TimeSpan.Zero, isError: true);
+        return false;
+    }
+
+    public void Leave() => Interlocked.Decrement(ref _open);
+
+    public void RecordRetry() => Interlocked.Increment(ref _retries);
+
+    public void Record(TimeSpan latency, bool isError)
+    {
+        var bucket = 0;
+        while (latency.TotalSeconds > ServiceTraffic.Bounds[bucket]) bucket++;
+        Interlocked.Increment(ref _buckets[bucket]);
+        Interlocked.Add(ref _ticks, latency.Ticks);
+        if (isError) Interlocked.Increment(ref _errors);
+    }
+
+    public ServiceTraffic Read(string service) =>
+        new(service, _errors, _rejected, _retries, _open, TimeSpan.FromTicks(_ticks).TotalSeconds, [.. _buckets]);
+}

@@ -1,0 +1,40 @@
+using System.Text.Json.Serialization;
+
+namespace MesosOrleans.Routing;
+
+/// <summary>One line from an agent to its router, which answers with a <see cref="RouterStatus"/>.</summary>
+/// <param name="Entries">New and changed rows.</param>
+/// <param name="Removed">The keys of removed rows.</param>
+/// <param name="Retained">If given, the router removes every row that is not listed.</param>
+/// <param name="Settings">If given, the router also retries the ports that it could not bind, and reports its traffic.</param>
+public sealed record RouterCommand(RouteEntry[] Entries, string[] Removed, string[]? Retained = null, RouterSettings? Settings = null);
+
+/// <param name="PublishIp">The address of the published ports.</param>
+/// <param name="MaxConnections">The bound on the requests and connections that one service has open.</param>
+/// <param name="Links">The local ports through which tasks reach the services that they use.</param>
+/// <param name="LocalNetworks">The containers' subnets. Only they and this machine may use links and the DNS forwarders.</param>
+/// <param name="ReservedPorts">The ports that no service may publish.</param>
+/// <param name="Dns">The addresses of the DNS server.</param>
+/// <param name="Forwarders">The DNS servers for other domains.</param>
+public sealed record RouterSettings(
+    string PublishIp, int MaxConnections, ServiceLink[] Links, string[] LocalNetworks, PortRange[] ReservedPorts, string[] Dns,
+    string[] Forwarders);
+
+public sealed record PortRange(int First, int Last);
+
+public sealed record ServiceLink(string Service, string PortName, string Ip, int Port);
+
+public sealed record RouterStatus(string Build, PortProblem[] Problems, ServiceTraffic[] Traffic);
+
+public sealed record PortProblem(int Port, string Message);
+
+/// <summary>Totals since the router started. A TCP connection counts as one request.</summary>
+public sealed record ServiceTraffic(string Service, long Errors, long Rejected, long Retries, int Open, double Seconds, long[] Buckets)
+{
+    /// <summary>The upper bounds of the latency buckets, in seconds. The counts are not cumulative.</summary>
+    public static readonly IReadOnlyList<double> Bounds = [0.001, 0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 10, double.PositiveInfinity];
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(RouterCommand)), JsonSerializable(typeof(RouterStatus))]
+public sealed partial class RoutingJson : JsonSerializerContext;
