@@ -27,6 +27,9 @@ internal sealed class AgentEnd : IDisposable
     /// <summary>The masters no longer listen to this agent.</summary>
     public bool IsExpelled { get; private set; }
 
+    /// <summary>The agent has ended all tasks and given up its ID.</summary>
+    public bool HasLeft { get; set; }
+
     public void Expel()
     {
         IsExpelled = true;

@@ -16,6 +16,7 @@ using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.AgentHost.Joining;
 using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Machines;
+using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.AgentHost.Volumes;
@@ -123,6 +124,7 @@ internal static class AgentHosting
             .AddSingleton<SessionRunner>().AddSingleton<ExecEndpoint>()
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
+            .AddRouter(flags, workDirectory)
             .AddSingleton<AgentService>()
             .AddHostedService(services => new MachineReporter(
                 flags, workDirectory, services.GetRequiredService<AgentService>(), TimeProvider.System,

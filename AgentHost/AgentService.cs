@@ -82,7 +82,7 @@ internal sealed partial class AgentService(
         }
         catch (SessionEndedException e)
         {
-            recovery.ForgetSlave(Info.Id);
+            ForgetSlave();
             LogShutDown(_log, e.Message);
             End(1);
         }
@@ -124,7 +124,7 @@ internal sealed partial class AgentService(
                 return;
             case RecoveryPlan.TakeOver { Cleanup: true } over:
                 await executors.EndAll(all: true, TimeSpan.MaxValue);
-                recovery.ForgetSlave(Info.Id);
+                ForgetSlave();
                 LogCleanedUp(_log, over.Slave.Id!.Value.Value);
                 End(0);
                 return;
@@ -195,7 +195,7 @@ internal sealed partial class AgentService(
         await executors.EndAll(all: true, TimeSpan.MaxValue);
         if (end.IsExpelled)
         {
-            recovery.ForgetSlave(Info.Id);
+            ForgetSlave();
             End(1);
             return;
         }
@@ -215,7 +215,7 @@ internal sealed partial class AgentService(
             LogNotUnregistered(_log, timeout.IsCancellationRequested ? "no master answered" : e.Message);
         }
 
-        recovery.ForgetSlave(Info.Id);
+        ForgetSlave();
         End(0);
     }
 
@@ -238,6 +238,12 @@ internal sealed partial class AgentService(
         }
 
         await Console.Out.WriteLineAsync($"agent ready: {(master.Tls is null ? "http" : "https")}://{identity.LocalEndpoint}");
+    }
+
+    private void ForgetSlave()
+    {
+        end.HasLeft = true;
+        recovery.ForgetSlave(Info.Id);
     }
 
     private void End(int code)

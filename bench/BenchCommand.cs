@@ -44,6 +44,7 @@ internal static class BenchCommand
             ["rules"] = (BenchFlags.Rules, RulesCommand.Run),
             ["memory"] = (BenchFlags.Memory, MemoryBench.Run),
             ["start"] = (BenchFlags.Start, StartBench.Run),
+            ["router"] = (Routes.RouterBench.Set, Routes.RouterBench.Run),
             ["peers"] = (PeersBench.Set, PeersBench.Run),
             ["containers"] = (BenchFlags.Containers, ContainersBench.Run),
         };

@@ -64,6 +64,7 @@ mesos_need_for_tests() {
     mesos_need "ls /usr/lib/*/faketime/libfaketimeMT.so.1" "which slows a silo's clock" libfaketime
     mesos_need "command -v zip && command -v unzip && command -v bzip2 && command -v xz && command -v zstd" \
         "with which the fetcher is compared" zip unzip bzip2 xz-utils zstd
+    mesos_need "command -v dig" "which asks the router's DNS server" bind9-dnsutils
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
@@ -97,6 +98,12 @@ mesos_need_for_long_tests() {
     mesos_need "/usr/bin/python3 -c 'import marathon'" "which is a client of Marathon's API" python3-marathon
     mesos_need_traefik "$MESOS_ROOT/artifacts/traefik"
     mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
+}
+
+# mesos_need_proxies FOLDER: installs what `mesos bench router` needs, with traefik in FOLDER.
+mesos_need_proxies() {
+    mesos_need "command -v wrk && test -x /usr/sbin/haproxy" "with which the router is measured" wrk haproxy
+    mesos_need_traefik "$1"
 }
 
 # mesos_need_traefik FOLDER: version 2, because version 3 has no Marathon provider.

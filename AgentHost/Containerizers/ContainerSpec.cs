@@ -59,6 +59,9 @@ internal sealed record ContainerSpec
     /// <summary>The first task, if it came with stored secrets.</summary>
     public TaskInfo? SecretsOf { get; init; }
 
+    /// <summary>The services whose addresses it gets.</summary>
+    public IReadOnlyList<string> Uses { get; init; } = [];
+
     /// <summary>Null if its logs do not rotate.</summary>
     public Sandboxes.LogPolicy? Logs { get; init; }
 

@@ -25,11 +25,11 @@ internal static class ContainerizerHosting
             throw new ContainerizerException("--containerizer_starts_executor describes the program of --containerizer_path; give both");
         services.AddSingleton(plan).AddSingleton(given => new ContainerMonitorService(
             flags.Get(IsolationFlags.ResourceMonitoringInterval), TimeProvider.System, given.GetRequiredService<ILogger<ContainerMonitorService>>()));
+        services.AddSingleton(given => SystemdSlice.Open(flags, given.GetRequiredService<ILogger<SystemdSlice>>()));
         if (plan.HasMesos)
         {
             // Opened now, so that what cannot be is told before anything else; by a factory, so that it is disposed with the host.
             var isolators = IsolatorHosting.Open(flags, TimeProvider.System);
-            services.AddSingleton(given => SystemdSlice.Open(flags, given.GetRequiredService<ILogger<SystemdSlice>>()));
             services.AddSingleton(_ => isolators).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
         }
 

@@ -32,6 +32,7 @@ internal static class AgentCoreHosting
             .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Logs = logs,
+                Leases = given.GetService<Routes.LinkLeases>(),
                 Vault = given.GetRequiredService<SecretVault>(),
                 AgentHosts = [identity.Info.Hostname, identity.Info.Ip!],
                 HeartbeatInterval = flags.Get(ContainerLogFlags.Heartbeat),

@@ -38,7 +38,8 @@ internal interface IContainerEvents
 /// </summary>
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
-    VolumeAttachments volumes, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null) : IDisposable
+    VolumeAttachments volumes, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null,
+    Routes.ContainerRoutes? routes = null) : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
@@ -85,6 +86,23 @@ internal sealed partial class ContainerRunsService(
     {
         var run = new Run(spec.Id) { Sandbox = sandbox, Spec = spec, Claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses) };
         _runs.TryAdd(spec.Id, run);
+        if (routes?.Concerns(spec) == true) _ = Task.Run(() => AwaitRoutes(run));
+        else Enqueue(run);
+    }
+
+    /// <summary>Whether the container runs or is being started.</summary>
+    public bool Has(ContainerId id) => _runs.ContainsKey(id);
+
+    /// <summary>This may wait for the silos, so it must not occupy one of the few workers that start containers.</summary>
+    private async Task AwaitRoutes(Run run)
+    {
+        run.Routed = routes!.Prepare(run.Spec!, run.Cancel.Token);
+        await Task.WhenAny(run.Routed);
+        Enqueue(run);
+    }
+
+    private void Enqueue(Run run)
+    {
         if (!_starts.Writer.TryWrite(run))
         {
             const string Message = "The task could not be started: the agent is shutting down";
@@ -180,7 +198,8 @@ internal sealed partial class ContainerRunsService(
                 Link(run, socket.Link(run.Sandbox!.Directory));
             }
 
-            var spec = run.Spec.SecretsOf is { } task ? secrets!.Prepare(run.Spec, task) : run.Spec;
+            var spec = run.Routed is { } routed ? await routed : run.Spec;
+            spec = spec.SecretsOf is { } task ? secrets!.Prepare(spec, task) : spec;
             spec = run.Claims.IsEmpty ? spec : spec with
             {
                 PersistentVolumes = await volumes.Attach(run.Claims, ContainerUserClient.Account(run.Spec.User), either.Token),
@@ -295,6 +314,8 @@ internal sealed partial class ContainerRunsService(
         public SandboxPath? Sandbox { get; init; }
 
         public ContainerSpec? Spec { get; init; }
+
+        public Task<ContainerSpec>? Routed { get; set; }
 
         public ImmutableArray<VolumeClaim> Claims { get; init; } = [];
 

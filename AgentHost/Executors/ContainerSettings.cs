@@ -36,6 +36,8 @@ internal sealed record ContainerSettings
 
     public SecretVault? Vault { get; init; }
 
+    public Routes.LinkLeases? Leases { get; init; }
+
     /// <summary>Whether tasks run as their own user (<c>--switch_user</c>).</summary>
     public bool SwitchUser { get; init; } = true;
 
@@ -87,6 +89,7 @@ internal sealed record ContainerSettings
             CommandContainer = command.Container,
             External = HasExternal ? ExternalOf(executor, start.Task) : null,
             Logs = Logs,
+            Uses = Routing.RouteLabels.UsesOf(executor.Framework.Info, start.Task),
             SecretsOf = start.Task.Secrets is null ? null : start.Task,
             RunsGroups = executor.Info.Type is ExecutorType.Default,
             Checkpoint = outlives,

@@ -59,6 +59,7 @@ internal static class TaskEnvironment
     public static Dictionary<string, string> OfCheck(ContainerSettings settings, AgentExecutor executor, TaskInfo task)
     {
         var variables = Of(settings, executor, task);
+        foreach (var (name, value) in settings.Leases?.Find(executor.Container.Value)?.Variables ?? []) variables.TryAdd(name, value);
         if (executor.Info.Type is ExecutorType.Default)
         {
             foreach (var variable in settings.Vault.Resolve(task).Command?.Environment ?? [])

@@ -21,7 +21,8 @@ internal static class AgentTelemetryHosting
         services.AddSingleton(_ => new SnapshotReader((instrument, _) => AgentInstruments.KeyOf(instrument), AgentInstruments.MeterName));
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
             .AddMeter(AgentInstruments.MeterName, LimitInstruments.MeterName, TlsInstruments.MeterName, "System.Runtime")
-            .LimitSeries()
+            .AddMeter(Routes.RouterInstruments.MeterName)
+            .LimitSeries(unlimited: Routes.RouterInstruments.MeterName)
             .AddPrometheusExporter());
         return services;
     }

@@ -36,6 +36,8 @@ internal sealed class DefinitionFlags
             new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of texts", TaskEnvironment.Parse), "{}",
             "Labels, for example for a load balancer.").FromCommandLineOnly(), Pairs),
         Of("constraints", Word("constraints", "Where tasks may run, for example 'hostname:UNIQUE;rack:LIKE:r[12]'."), Constraints),
+        Of("uses", Word("uses", "Services whose addresses the tasks get as variables, for example shop/db,shop/cache."),
+            text => new JsonArray([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(name => (JsonNode)name)])),
         Of("role", Word("role", "Role of the tasks."), text => text),
         Of("user", Word("user", "Unix user of the tasks."), text => text),
     ];
@@ -53,6 +55,8 @@ internal sealed class DefinitionFlags
         new("portDefinitions", Port,
             values => values.IsGiven(ContainerPort) ? null : new JsonArray(new JsonObject { ["port"] = values.Get(Port) })),
         new("requirePorts", Port, values => values.IsGiven(ContainerPort) ? null : true),
+        Of("publish", Word("publish", "Addresses on every agent: a TCP port such as 5432, or http://[HOST][:PORT][/PATH], with commas."),
+            text => new JsonArray([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(Publication)])),
         Of("healthChecks", Word("health_path", "HTTP path to check every 2 s. Five failures in a row replace a copy."), HealthCheck),
         Number("rollout/canaries", "canaries", 0, "New copies that run beside the old ones until 'mesos service promote'."),
         Switch("rollout/autoPromote", "auto_promote", false, "Promotes canaries as soon as they are healthy."),
@@ -137,6 +141,18 @@ internal sealed class DefinitionFlags
         pairs.CountBy(pair => pair.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice
             ? throw Bad($"'{twice}' is given twice in --env or --labels: remove one")
             : new(pairs.Select(pair => KeyValuePair.Create(pair.Name, (JsonNode?)pair.Value)));
+
+    private static JsonNode Publication(string text) => text.Split("://") switch
+    {
+        [var port] when int.TryParse(port, out var number) => new JsonObject { ["port"] = number },
+        ["http", var rest] when rest.Split('/')[0] is var authority && authority.Split(':', 2) is var parts => new JsonObject
+        {
+            ["host"] = parts[0] is "" or "*" ? null : parts[0],
+            ["port"] = parts.ElementAtOrDefault(1) ?? "80",
+            ["path"] = "/" + rest[authority.Length..].TrimStart('/'),
+        },
+        _ => throw Bad($"--publish cannot have '{text}': give a port or a URL such as http://:8080, and use a file for TLS"),
+    };
 
     private static JsonArray Constraints(string? text) => new(
     [

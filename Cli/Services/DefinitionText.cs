@@ -7,7 +7,10 @@ namespace MesosOrleans.Cli.Services;
 /// <summary>Formats what services and jobs have in common.</summary>
 internal static class DefinitionText
 {
-    public static string? Command(TemplateAnswer definition) => definition.Cmd ?? Join(" ", definition.Args ?? []);
+    public static string? Command(TemplateAnswer definition) =>
+        (definition.Cmd ?? Join(" ", definition.Args ?? []))?.Trim().Split('\n') is { } lines
+            ? lines[0] + (lines.Length > 1 ? $" … ({lines.Length} lines)" : "")
+            : null;
 
     public static string? Image(TemplateAnswer definition) => definition.Container?.Docker?.Image;
 
@@ -18,6 +21,9 @@ internal static class DefinitionText
         ("resources", Join(";", Amount("cpus", definition.Cpus), Amount("mem", definition.Mem), Amount("disk", definition.Disk),
             Amount("gpus", definition.Gpus))),
         ("constraints", Join(";", (definition.Constraints ?? []).Select(one => Join(":", one)))),
+        .. from id in definition.Uses ?? []
+           let prefix = Routing.RouteLabels.PrefixOf(id)
+           select ("uses", $"{id} at ${prefix}_HOST:${prefix}_PORT"),
         ("role", definition.Role),
         ("user", definition.User),
     ];

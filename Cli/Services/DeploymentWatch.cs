@@ -33,7 +33,7 @@ internal static class DeploymentWatch
 
             if (found is { } service)
             {
-                services.Add(service);
+                services.Add(await ReportAddresses(session, service));
             }
         }
 
@@ -44,6 +44,21 @@ internal static class DeploymentWatch
         {
             throw new CliException(failure);
         }
+    }
+
+    /// <summary>Waits some seconds for the routers, so that a script can use the address at once.</summary>
+    private static async Task<SiloAnswer> ReportAddresses(ServiceSession session, SiloAnswer answer)
+    {
+        const int MaxPolls = 50;
+        var service = answer.Read<ServiceAnswer>();
+        for (var poll = 0; poll < MaxPolls && service.Addresses?.Any(address => address.Pending) == true; poll++)
+        {
+            await session.Pause();
+            service = (answer = await session.Get($"services{service.Id}")).Read<ServiceAnswer>();
+        }
+
+        foreach (var address in service.Addresses ?? []) ServiceSession.Report($"{service.Id} is at {address}");
+        return answer;
     }
 
     private static async Task<(SiloAnswer Deployment, string? Failure)> FollowWithRollback(ServiceSession session, string id)

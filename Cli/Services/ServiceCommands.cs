@@ -85,7 +85,8 @@ internal static class ServiceCommands
         var result = await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
         var changes = result.Read<ChangeAnswer>().Changes ?? [];
         Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));
-        await DeploymentWatch.Show(session, DeploymentOf(result), changes.Select(change => change.Id));
+        await DeploymentWatch.Show(
+            session, DeploymentOf(result), changes.Where(change => change.IsJob is null).Select(change => change.Id));
     }
 
     private static Task Scale(ServiceSession session) =>

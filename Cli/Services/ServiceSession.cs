@@ -160,7 +160,7 @@ internal sealed class ServiceSession : IDisposable
         return new SiloException(refusal.Answer, message + refusal.Status switch
         {
             HttpStatusCode.NotFound => $"\n'mesos {_group} list' shows the full names.",
-            HttpStatusCode.Forbidden when locate is not null =>
+            HttpStatusCode.Forbidden when locate is not null && message.StartsWith("Not authorized", StringComparison.Ordinal) =>
                 "\nA team must name its own role and user, as with --role and --user, and choose a name that no other team uses.",
             _ => "",
         });

@@ -29,6 +29,7 @@ internal static class ServiceText
         ("state", $"{State(service)}, {Serving(service).Count()} of {service.Wanted} healthy"),
         ("problem", service.Failure),
         ("waiting", service.Failure is null ? waitReason ?? service.HoldReason : null),
+        .. (service.Addresses ?? []).Select(address => ("address", (string?)address.ToString())),
         .. Task(service),
         ("version", service.Version),
         ("old secrets", service.Tasks.SelectMany(task => task.OldSecrets ?? []).Distinct().ToList() is [_, ..] old
@@ -72,7 +73,7 @@ internal static class ServiceText
         return table.Render();
     }
 
-    public static string Change(ServiceDifference change) => $"{change.Id}: " + change.Action switch
+    public static string Change(ServiceDifference change) => $"{(change.IsJob is true ? "job " : "")}{change.Id}: " + change.Action switch
     {
         "none" => "no change",
         "replace" => "replace all copies",

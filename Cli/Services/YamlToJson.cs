@@ -16,11 +16,15 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     [
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
         "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone", "secret", "source",
+        "uses", "host", "agents",
     ];
 
     /// <summary>Collections that mean the same empty as absent. A template leaves them so when it has no items.</summary>
     private static readonly HashSet<string> MayBeBlank =
-        ["env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters"];
+    [
+        "env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters", "uses",
+        "publish", "jobs",
+    ];
 
     private readonly List<ParsingEvent> _events = [];
 

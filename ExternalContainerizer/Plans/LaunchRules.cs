@@ -54,7 +54,9 @@ internal static class LaunchRules
         plan = WithCommand(plan, command);
         plan = settings.LegacyCommands ? plan with { WorkingDirectory = ContainerPlan.Sandbox } : WithImageRules(plan, launch, container);
         plan = RunOptions.Apply(plan, command.Container is { } old ? [.. old.Options] : []);
-        return container is null ? plan : WithContainer(plan, container, resources);
+        plan = container is null ? plan : WithContainer(plan, container, resources);
+        var takesResolver = plan.Docker.Dns.IsEmpty && plan.Network?.Split(':')[0] is not ("none" or "container");
+        return takesResolver && variable(ContainerSupport.ResolverVariable) is { } server ? RunOptions.Apply(plan, "dns", server) : plan;
     }
 
     /// <summary>A container's ID is part of names and paths.</summary>

@@ -8,10 +8,11 @@ namespace MesosOrleans.Api;
 /// </summary>
 internal abstract record TemplateAnswer(
     string? Cmd = null, string[]? Args = null, string? User = null, string? Role = null, double? Cpus = null, double? Mem = null,
-    double? Disk = null, double? Gpus = null, string[][]? Constraints = null, ContainerAnswer? Container = null);
+    double? Disk = null, double? Gpus = null, string[][]? Constraints = null, ContainerAnswer? Container = null, string[]? Uses = null);
 
 /// <summary>Adds the settings that only a service has.</summary>
-internal record DefinitionAnswer(string? Version = null, int? Instances = null, JsonElement[]? HealthChecks = null) : TemplateAnswer;
+internal record DefinitionAnswer(
+    string? Version = null, int? Instances = null, JsonElement[]? HealthChecks = null, JsonElement[]? Publish = null) : TemplateAnswer;
 
 internal sealed record ContainerAnswer(ImageAnswer? Docker, MountAnswer[] Volumes);
 

@@ -8,7 +8,7 @@ namespace MesosOrleans.Api;
 internal sealed record ServiceAnswer(
     string Id, IdAnswer[] Deployments, FailureAnswer? LastTaskFailure, int Wanted, int Waiting, DateTimeOffset? DelayedUntil,
     DateTimeOffset? StableVersion, string? Failure, string? HoldReason, [property: JsonRequired] TaskAnswer[] Tasks, TaskAnswer[]? Reserved,
-    DeploymentAnswer? LastDeployment) : DefinitionAnswer;
+    DeploymentAnswer? LastDeployment, Routing.ServiceAddress[]? Addresses = null) : DefinitionAnswer;
 
 internal sealed record ServiceList([property: JsonRequired] ServiceAnswer[] Services);
 

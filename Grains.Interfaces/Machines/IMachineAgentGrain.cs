@@ -5,13 +5,17 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Machines;
 
-/// <summary>The part of a slave grain that serves drains and repair.</summary>
+/// <summary>The part of a slave grain that serves drains, repair and the router.</summary>
 [Alias("mesos.IMachineAgentGrain")]
 internal interface IMachineAgentGrain : IGrainWithStringKey
 {
     /// <summary>The agent reports on its machine and fetches its orders. An unknown session gets none.</summary>
     [Alias("ReportMachine"), CallableBy(Callers.Slaves)]
     Task<MachineWatch?> ReportMachine(Sessions.Epoch epoch, MachineReport report);
+
+    /// <summary>Passes the agent's pull to the endpoints grain, with what the agent has registered.</summary>
+    [Alias("PullRoutes"), CallableBy(Callers.Slaves), Orleans.Concurrency.AlwaysInterleave]
+    Task<Routing.RouteUpdate?> PullRoutes(Sessions.Epoch epoch, Routing.RoutePull pull, Routing.IRouteObserver observer);
 
     /// <summary>Returns null until the agent has registered with this activation.</summary>
     /// <param name="watch">Passed on to the agent. With it, the answer lists all tasks and not only those with a budget.</param>

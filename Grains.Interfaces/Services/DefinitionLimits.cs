@@ -50,7 +50,7 @@ internal sealed class DefinitionLimits
     private static int MaxItemsOf(string field) => field switch
     {
         "args" or "env" or "labels" => 4 * MaxItems,
-        "constraints" or "volumes" => 128,
+        "constraints" or "volumes" or "uses" or "publish" => 128,
         "healthChecks" => 16,
         _ => MaxItems,
     };
@@ -69,7 +69,7 @@ internal sealed class DefinitionLimits
             && Holds(fields.Count, MaxItems, "fields") && HasShortKeys(fields))
         {
             var parts = fields.Where(field => !IsReport(field.Key)).Select(field => (Step: "/" + field.Key, field.Value))
-                .ToLookup(field => field.Step is "/apps" or "/groups");
+                .ToLookup(field => field.Step is "/apps" or "/groups" or "/jobs");
             Each(parts[false], (step, value) => CheckValue(value, step[1..]));
             Holds(parts[false].Sum(field => field.Step.Length + BytesOf(field.Value)), MaxBytes, "bytes");
             Each(parts[true], (_, value) => CheckDefinitions(value));

@@ -16,6 +16,8 @@ public sealed partial class AgentSession
     internal (IMachineAgentGrain Grain, Epoch Epoch)? MachineLine =>
         _session?.Standing is { } epoch && _takesMachineReports ? (Slave.AsReference<IMachineAgentGrain>(), epoch) : null;
 
+    internal bool HasRouteTable { get; private set; }
+
     private ISlaveGrain Slave => _connection.Client.Slave(_info.Id!.Value);
 
     private async Task<TimeSpan> Open(CancellationToken cancel)
@@ -74,7 +76,7 @@ public sealed partial class AgentSession
             }
 
             _isAfterReboot = false;
-            _takesMachineReports = answer.TakesMachineReports;
+            (_takesMachineReports, HasRouteTable) = (answer.TakesMachineReports, answer.HasRouteTable);
             session.Opened(answer.Epoch);
             lock (_gate)
             {

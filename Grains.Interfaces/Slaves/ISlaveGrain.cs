@@ -191,6 +191,10 @@ public sealed record RegisterAnswer
     /// <summary>False if the grain runs in a silo of version 0.1.0.</summary>
     [Id(10)]
     internal bool TakesMachineReports { get; init; }
+
+    /// <summary>False if the silo is too old to have the endpoints grain.</summary>
+    [Id(11)]
+    internal bool HasRouteTable { get; init; }
 }
 
 /// <summary>What people see of a slave.</summary>

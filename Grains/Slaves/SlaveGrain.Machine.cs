@@ -1,4 +1,5 @@
 using MesosOrleans.Machines;
+using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
 
 namespace MesosOrleans.Slaves;
@@ -22,6 +23,12 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
 
         return Task.FromResult(watch);
     }
+
+    // Rows carry keys, and frameworks learn the epoch from offers. So the principal counts even where agents need no login.
+    Task<RouteUpdate?> IMachineAgentGrain.PullRoutes(Epoch epoch, RoutePull pull, IRouteObserver observer) =>
+        _channels.Agent?.Epoch == epoch && Authentication.Caller.Principal == _owner
+            ? GrainFactory.Endpoints().Pull(Machine!.Info, pull, observer)
+            : Task.FromResult<RouteUpdate?>(null);
 
     Task<InspectedAgent?> IMachineAgentGrain.Inspect(MachineWatch? watch) => Task.FromResult(
         Machine?.Inspect(allTasks: watch is not null) is { } agent ? Mailbox.Inspect(agent, watch, _time.GetUtcNow()) : null);

@@ -147,6 +147,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             PingInterval = _settings.SlavePingTimeout,
             IsHeard = Machine!.Connected,
             TakesMachineReports = true,
+            HasRouteTable = true,
         };
     }
 

@@ -73,6 +73,9 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             : !enforcesLimits && LaunchValidation.RefuseLimits(tasks) is { } unsupported ? unsupported
             : first.Group is null ? LaunchValidation.Judge(new LaunchRequest(framework, first, left, slave.Info, running))
             : GroupValidation.Judge(framework, tasks, left, slave.Info, running);
+        refusal ??= !slave.TakesSecrets && Routing.RouteLabels.UsesOf(framework, first) is [_, ..]
+            ? "The task uses another service, and this agent has no router; upgrade it"
+            : null;
         refusal ??= Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, slave.TakesSecrets, newUuid);
         if (refusal is not null)
         {

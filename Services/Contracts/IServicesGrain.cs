@@ -54,6 +54,8 @@ internal static class ServicesGrainKey
     /// <summary>A change cannot simply be repeated, so it waits out a failover of the registrar.</summary>
     public const string ChangeTimeout = "00:00:30";
 
+    public static IServiceRoutesGrain ServiceRoutes(this IGrainFactory grains) => grains.GetGrain<IServiceRoutesGrain>(0);
+
     public static IServicesGrain Services(this IGrainFactory grains) => grains.GetGrain<IServicesGrain>(0);
 }
 

@@ -79,6 +79,9 @@ internal sealed record ServiceDefinition
 
     [Id(20)]
     public ServiceCheck? Check { get; init; }
+
+    [Id(21)]
+    public ImmutableArray<Publication> Publish { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>A check whose result is reported and never judged. With an index, each copy's own port replaces the check's.</summary>

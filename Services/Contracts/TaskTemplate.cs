@@ -67,6 +67,10 @@ internal sealed record TaskTemplate
     /// <summary>The name of the secret for each alias. Variables and the container refer to the names.</summary>
     [Id(17)]
     public ImmutableArray<Label> Secrets { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The IDs of the services whose addresses the task gets.</summary>
+    [Id(18)]
+    public ImmutableArray<string> Uses { get => field.IsDefault ? [] : field; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServicePort")]

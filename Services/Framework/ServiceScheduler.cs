@@ -17,7 +17,7 @@ internal sealed partial class ServiceScheduler(
     /// <summary>Shorter than the timeouts of the calls between silos.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(25), ReadTimeout = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan EventsWait = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan EventsWait = TimeSpan.FromSeconds(3), RoutesWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromSeconds(3), SleepMax = TimeSpan.FromMinutes(1);
 
     private readonly Channel<Action<Turn>> _inputs = Channel.CreateUnbounded<Action<Turn>>();
@@ -25,7 +25,7 @@ internal sealed partial class ServiceScheduler(
     private readonly FairQueue<Action<Turn>> _requests = new();
     private readonly Prober _prober = new(time);
     private readonly TaskCompletionSource _started = NewSignal(), _ended = NewSignal();
-    private volatile TaskCompletionSource _published = NewSignal();
+    private volatile TaskCompletionSource _published = NewSignal(), _routesChanged = NewSignal();
     private volatile ServiceSnapshot? _snapshot;
     private SchedulerMachine _machine = null!;
     private SchedulerDriver? _driver;
@@ -36,6 +36,8 @@ internal sealed partial class ServiceScheduler(
     public SchedulerLoad Load { get; private set; } = new();
 
     public int WaitingInputs => _inputs.Reader.Count;
+
+    public bool NeedsRouters { get; private set; }
 
     public int OpenChecks => _prober.Open;
 
@@ -116,6 +118,17 @@ internal sealed partial class ServiceScheduler(
 
         var snapshot = _snapshot ?? await Read();
         return snapshot.EventsAfter(after ?? snapshot.Cursor);
+    }
+
+    public async Task<Routing.RouteUpdate?> ReadRoutes(Routing.RouteCursor cursor, string[] lagging)
+    {
+        var changed = _routesChanged.Task;
+        var update = await Ask((machine, _) => machine.Services.Routes?.Next(cursor, lagging), cluster.Settings.Principal);
+        if (update is null) await changed.WaitAsync(RoutesWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A scheduler that has been replaced must not hand out its old table.
+        if (update?.Retained is not null) await Read();
+        return update;
     }
 
     public void ExcuseOutage() => Post(_ => _machine.Services.ExcuseOutage());
@@ -251,6 +264,8 @@ internal sealed partial class ServiceScheduler(
             Interlocked.Exchange(ref _published, NewSignal()).SetResult();
         }
 
+        NeedsRouters = _machine.Services.NeedsRouters;
+        if (_machine.Services.Routes is { HasNews: true }) Interlocked.Exchange(ref _routesChanged, NewSignal()).SetResult();
         _answers.ForEach(answer => answer());
         _answers.Clear();
         Array.ForEach(probes, probe => _ = Check(probe));

@@ -13,7 +13,7 @@ internal static class AppReader
     [
         "version", "versionInfo", "tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy", "taskStats", "deployments",
         "lastTaskFailure", "readinessCheckResults", "wanted", "waiting", "delayedUntil", "stableVersion", "lastDeployment", "reserved",
-        "failure", "holdReason",
+        "failure", "holdReason", "addresses",
     ];
 
     /// <summary>Ten minutes, plus the time that a copy may take to pass its checks.</summary>
@@ -41,6 +41,7 @@ internal static class AppReader
             ReadinessCheck = CheckReader.ReadReadiness(app, task),
             Check = CheckReader.ReadGeneral(app, task),
             Volumes = volumes,
+            Publish = RoutingFields.ReadPublish(app, task),
             Dependencies = ServiceIds.ReadDependencies(app, id),
             Update = ReadUpdatePolicy(app, isResident: !volumes.IsEmpty),
             BackoffSeconds = app.Number("backoffSeconds") ?? defaults.BackoffSeconds,

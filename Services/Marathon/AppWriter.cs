@@ -34,7 +34,7 @@ internal static class AppWriter
                 : "disabled"),
             ("killSelection", app.KillOldestFirst ? "OLDEST_FIRST" : "YOUNGEST_FIRST"));
         return !extras ? json : json.With(
-            ("everyAgent", app.EveryAgent),
+            ("everyAgent", app.EveryAgent), ("uses", RoutingFields.WriteUses(app.Task)), ("publish", RoutingFields.WritePublish(app)),
             ("rollout", Fields(
                 ("canaries", update.Canaries), ("autoPromote", update.AutoPromote), ("deadlineSeconds", update.DeadlineSeconds ?? 0),
                 ("autoRevert", update.AutoRevert), ("minHealthySeconds", update.MinHealthySeconds))));

@@ -12,10 +12,10 @@ internal static class JobJson
 
     /// <summary>The definition may leave its ID to <paramref name="routeId"/>.</summary>
     /// <exception cref="MarathonException">It lists every invalid field.</exception>
-    public static JobDefinition Read(JsonNode? body, string? routeId, DateTimeOffset now)
+    public static JobDefinition Read(JsonNode? body, string? routeId, DateTimeOffset now, string path = "")
     {
         var errors = new FieldErrors();
-        var fields = new JsonFields(body, "", errors);
+        var fields = new JsonFields(body, path, errors);
         var id = (fields.Text("id") ?? routeId ?? fields.RequiredText("id")).TrimStart('/');
         fields.Check(routeId is null || routeId == id, "id", $"is '{id}', but the route names '{routeId}'");
         fields.Check(!id.Contains('/'), "id", "must not have slashes: use dots, as in db.backup");
@@ -51,7 +51,7 @@ internal static class JobJson
     public static JsonObject Write(Job job, int history = MaxHistory, SchedulePreview? preview = null)
     {
         var definition = job.Definition;
-        var json = TaskWriter.Write(definition.Task);
+        var json = TaskWriter.Write(definition.Task).With(("uses", RoutingFields.WriteUses(definition.Task)));
         json.Insert(0, "id", definition.Id);
         return json.WithAnswer(new JobAnswer(
             definition.Id, definition.Cron, definition.TimeZone, definition.Enabled, Lower(definition.Overlap), Lower(definition.Missed),

@@ -40,6 +40,7 @@ internal static class TaskReader
             Args = args,
             Env = ReadEnvironment(app),
             Secrets = SecretAliases.Read(app),
+            Uses = RoutingFields.ReadUses(app),
             Labels = ReadLabels(app),
             User = app.NonEmptyText("user"),
             Role = role,

@@ -27,7 +27,8 @@ internal sealed class SchedulerMachine
     {
         (_settings, _recovery) = (settings, new(stored, turn));
         Services = new(stored, access, settings.Principal, _recovery, turn);
-        _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity)];
+        _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses }];
+        Services.Uses.Jobs = () => Jobs.Definitions;
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
         if (_recovery.IsNew)
         {

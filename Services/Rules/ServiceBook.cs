@@ -37,7 +37,8 @@ internal sealed class ServiceBook : IWorkload
         _orphans = new(_table, stored, _copies, _releases, access, principal);
         _deployments = new(_table);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
-        Requests = new(_table, _deployments, _copies, _orphans, access);
+        (Publishing, Uses) = (new(_table, stored, access), new(_table, access));
+        Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses);
         Adoption = new(_table, _deployments, _orphans, _releases, access);
         _copies.HoldKills();
     }
@@ -45,6 +46,15 @@ internal sealed class ServiceBook : IWorkload
     public ServiceRequests Requests { get; }
 
     public CopyAdoption Adoption { get; }
+
+    public PublishRules Publishing { get; }
+
+    public UseRules Uses { get; }
+
+    public bool NeedsRouters => _table.Routed.Count > 0;
+
+    /// <summary>Null while the copies are those of a backup. The routers' last tables are newer.</summary>
+    public RouteExport? Routes => _recovery.Hold is null ? _table.Routes : null;
 
     public SharedCapacity Capacity => _table.Capacity;
 

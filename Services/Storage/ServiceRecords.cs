@@ -27,13 +27,16 @@ internal static class ServiceRecords
     /// <summary>By agent ID: whether the scheduler has inspected the agent since the restore.</summary>
     public static readonly RecordKind<string> RecoveryAgent = new("service-recovery-agent");
 
+    /// <summary>By role.</summary>
+    public static readonly RecordKind<Routing.PublishGrant> Grant = new("service-grant");
+
     /// <summary>The guard of all these records: a random name of the scheduler that wrote last.</summary>
     public static readonly RecordKind<string> Writer = new("service-writer");
 
     public static readonly ImmutableArray<string> Names =
     [
         Framework.Name, Service.Name, Version.Name, Copy.Name, Group.Name, Deployment.Name, Release.Name, Scale.Name, Orphan.Name,
-        Restored.Name, Recovery.Name, RecoveryAgent.Name,
+        Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name,
     ];
 
     public static string KeyOf(ServiceDefinition version) => $"{version.Id}@{version.Version.ToUnixTimeMilliseconds()}";

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Registrar;
+using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Silo.Http;
@@ -12,7 +13,8 @@ namespace MesosOrleans.Silo.Services;
 [GrainType("services"), Reentrant, KeepAlive]
 internal sealed class ServicesGrain(
     RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
-    ServiceInstruments instruments, ILogger<ServicesGrain> log) : Grain, IServicesGrain, IJobsGrain, IDisposable
+    ServiceInstruments instruments, IGrainFactory grains, ILogger<ServicesGrain> log)
+    : Grain, IServicesGrain, IJobsGrain, IServiceRoutesGrain, IDisposable
 {
     private const int MaxChangeBytes = RecordSizes.MaxWrite - RecordSizes.MaxBatch;
 
@@ -29,7 +31,7 @@ internal sealed class ServicesGrain(
         // The SDK is a client of Orleans, so it must run outside any grain.
         using (ExecutionContext.SuppressFlow())
         {
-            Task.Run(() => Task.WhenAll(Run(stop), WatchSilos(stop)), stop).Ignore();
+            Task.Run(() => Task.WhenAll(Run(stop), WatchSilos(stop), WakeEndpoints(stop)), stop).Ignore();
         }
 
         return Task.CompletedTask;
@@ -85,6 +87,13 @@ internal sealed class ServicesGrain(
     public Task<JobResult> ChangeJob(JobChange change) =>
         _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn), change.Principal);
 
+    public Task<RouteUpdate?> ReadRoutes(RouteCursor cursor, string[] lagging) => _scheduler.ReadRoutes(cursor, lagging);
+
+    public Task<PublishGrant[]> ReadGrants() => _scheduler.Ask((machine, _) => machine.Services.Publishing.Grants);
+
+    public Task<ServiceResult> SetGrant(string role, PublishGrant? grant) =>
+        _scheduler.Ask((machine, _) => machine.Services.Publishing.SetGrant(role, grant));
+
     private async Task<ImmutableArray<Job>> FindJobs(string? id)
     {
         await _scheduler.Read(); // This fails if another scheduler has taken over.
@@ -123,6 +132,15 @@ internal sealed class ServicesGrain(
             await silos.Changed.WaitAsync(stop);
             cluster.Connection.RaiseChanged();
             _scheduler.ExcuseOutage();
+        }
+    }
+
+    private async Task WakeEndpoints(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (await timer.WaitForNextTickAsync(stop))
+        {
+            if (_scheduler.NeedsRouters) grains.Endpoints().Wake().Ignore();
         }
     }
 }

@@ -70,7 +70,7 @@ internal static class PeersBench
         return Path.Combine(folder, "bin", "mesos");
     }
 
-    private static async Task Script(string command, string argument, CancellationToken cancel)
+    public static async Task Script(string command, string argument, CancellationToken cancel)
     {
         using var script = Process.Start(
             new ProcessStartInfo("bash", ["-c", $"{command} \"$1\" >&2", "bash", argument]) { WorkingDirectory = Repository.Root })!;

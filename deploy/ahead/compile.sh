@@ -20,7 +20,7 @@ property() { sed -n "s/.*\"$1\": \"\(.*\)\".*/\1/p" <<< "$said"; }
 
 assemblies=()
 for program in "${programs[@]}"; do
-    assemblies+=("$program"/{Cronos,NodaTime,YamlDotNet}*.dll)
+    assemblies+=("$program"/{Cronos,DNS,NodaTime,YamlDotNet,Yarp}*.dll)
     assemblies+=("$program"/{MesosOrleans.,Orleans.,MudBlazor,Npgsql,Spectre.,OpenTelemetry,Polly,SQLitePCLRaw.,Microsoft.Data.,Microsoft.Extensions.,System.IO.}*.dll)
 done
 

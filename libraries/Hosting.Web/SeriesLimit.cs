@@ -14,6 +14,7 @@ internal static class SeriesLimit
     /// <param name="dropped">Instruments whose names begin with one of these have no series at all, and cost nothing.</param>
     public static MeterProviderBuilder LimitSeries(this MeterProviderBuilder metrics, string? unlimited = null, params string[] dropped) => metrics.AddView(instrument =>
         dropped.Any(beginning => instrument.Name.StartsWith(beginning, StringComparison.Ordinal)) ? MetricStreamConfiguration.Drop
+        : instrument.Name.EndsWith("_bucket", StringComparison.Ordinal) ? new MetricStreamConfiguration { CardinalityLimit = 20_000 }
         : instrument.Meter.Name == unlimited ? null
         : new MetricStreamConfiguration { CardinalityLimit = SeriesMax });
 }

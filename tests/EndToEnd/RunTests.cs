@@ -30,7 +30,7 @@ public sealed class RunTests
 
         Assert.True(await run.Exit(BuildLimit) == 0, run.Output);
         Assert.Matches("(?m)^ +[0-9]{4,}  the$", run.Printed);
-        Assert.Matches(@"The service answers at:(\n  http://127.0.0.1:\d+/  Hello again from hello\S+){3}", run.Printed);
+        Assert.Matches(@"The service answers at http://127.0.0.1:\d+/(\n  Hello again from hello\S+){3}", run.Printed);
         await Eventually.Holds("nothing that it has started is left", () => TaskProcesses.With(folder.Path).Count == 0);
     }
 }

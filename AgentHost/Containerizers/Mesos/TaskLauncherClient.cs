@@ -81,7 +81,7 @@ internal sealed partial class TaskLauncherClient
     /// <summary>
     /// The program that runs this one if it is the host itself; else the one of the runtime that we use (ROOT/shared/NAME/VERSION).
     /// </summary>
-    private static string DotnetHost()
+    public static string DotnetHost()
     {
         if (Path.GetFileName(Environment.ProcessPath) == "dotnet") return Environment.ProcessPath!;
         var runtime = Path.TrimEndingDirectorySeparator(Path.GetDirectoryName(typeof(object).Assembly.Location)!);

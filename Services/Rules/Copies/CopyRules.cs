@@ -12,6 +12,9 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     /// <summary>The time that load balancers get to find another silo.</summary>
     private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(7);
 
+    /// <summary>A router hears of a withdrawal through its agent, which may be restarting.</summary>
+    private static readonly TimeSpan MaxRouterWait = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan KillRetry = TimeSpan.FromSeconds(30), LaunchTimeout = TimeSpan.FromMinutes(15);
 
     /// <summary>What <see cref="WithdrawalTime"/> leaves to a load balancer for reading the tasks.</summary>
@@ -174,6 +177,10 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
             {
                 table.Raise(ServiceEventType.StatusUpdate, copy);
             }
+        }
+        else if (copy.KillAt <= table.Now && table.Now < copy.KillAt + MaxRouterWait && table.Routes.RoutersLag(copy.Service.Id))
+        {
+            table.Wake(copy.Service, table.Now + ReadTime);
         }
         else if (table.IsDue(copy.Service, copy.KillAt ?? table.Now))
         {

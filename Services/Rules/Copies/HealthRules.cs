@@ -191,7 +191,7 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
             ? number
         : service.Task.Ports.Select((_, index) => PortAt(service, task, index)).FirstOrDefault(port => port?.Inside == number)?.Host;
 
-    private static BoundPort? PortAt(ServiceDefinition service, ServiceTask task, int index) =>
+    public static BoundPort? PortAt(ServiceDefinition service, ServiceTask task, int index) =>
         service.Task.Ports.ElementAtOrDefault(index) is { } port
             ? new(port, port.HostPort is null ? null : task.Ports[service.Task.Ports.Take(index).Count(one => one.HostPort is not null)])
             : null;

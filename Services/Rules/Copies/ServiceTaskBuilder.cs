@@ -19,7 +19,7 @@ internal static class ServiceTaskBuilder
         Label version = new(VersionLabel, $"{service.Version.ToUnixTimeMilliseconds()}/{service.ConfigVersion.ToUnixTimeMilliseconds()}");
         return task with
         {
-            Labels = DrainPolicy.TaskLabels(service).Add(version),
+            Labels = RoutedTasks.Labels(DrainPolicy.TaskLabels(service), service.Task, service.Publish).Add(version),
             HealthCheck = HealthRules.AgentCheck(service, copy),
             Check = HealthRules.GeneralCheck(service, copy),
         };

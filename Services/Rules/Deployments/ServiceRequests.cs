@@ -2,7 +2,8 @@ namespace MesosOrleans.Services;
 
 /// <summary>Checks the rights of users' requests, and carries them out.</summary>
 internal sealed class ServiceRequests(
-    ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access)
+    ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access,
+    PublishRules publishing, UseRules uses)
 {
     public ServiceResult Change(ServiceChange change, Func<IEnumerable<ServiceDefinition>, string?>? sizeError = null)
     {
@@ -103,7 +104,7 @@ internal sealed class ServiceRequests(
         var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
         return Forbidden(plan.Change.Principal, plan.Edits.Select(edit => edit.After).Concat(touched.SelectMany(InUse)))
-            ?? Unlaunchable(plan) ?? (plan.Reverts is null ? OverLimit(plan) : null)
+            ?? Unlaunchable(plan) ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) : null) ?? publishing.Refusal(plan)
             ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)
             ?? deployments.Start(plan);
     }

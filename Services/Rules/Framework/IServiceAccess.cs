@@ -14,4 +14,7 @@ internal interface IServiceAccess
 
     /// <summary>Whether the principal may run such tasks. Null stands for an unknown owner, so it asks about all work.</summary>
     bool Owns(string? principal, TaskTemplate? task) => Refusal(principal, task ?? new(), hasVolumes: false) is null;
+
+    /// <summary>Whether the principal may see such work.</summary>
+    bool Shows(string? principal, TaskTemplate task) => true;
 }

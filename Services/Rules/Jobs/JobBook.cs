@@ -45,6 +45,10 @@ internal sealed class JobBook : IWorkload
         _unconfirmed = [.. _jobOfTask.Keys];
     }
 
+    public UseRules? Uses { get; init; }
+
+    public IEnumerable<JobDefinition> Definitions => _jobs.Values.Where(job => !job.Deleting).Select(job => job.Definition);
+
     public IEnumerable<string> Roles => _jobs.Values.Select(job => job.Definition.Task.Role);
 
     public IEnumerable<string> WantedRoles => _launchable.Select(id => _jobs[id].Definition.Task.Role);
@@ -245,6 +249,8 @@ internal sealed class JobBook : IWorkload
             _ when job is { Deleting: true } =>
                 JobResult.Refused(ServiceRefusal.Locked, $"Job '{change.Id}' is being removed: wait until its runs have ended"),
             JobAction.StartRun when job!.Definition.IsRecovered => JobResult.Refused(ServiceRefusal.Locked, RecoveredDefinitions.Advice),
+            JobAction.Put when Uses?.Validate(change.Principal, change.Id, change.Definition!.Task, job?.Definition.Task) is { } unknown =>
+                JobResult.Refused(ServiceRefusal.Invalid, unknown),
             JobAction.Put => Put(job, change.Definition! with { Principal = change.Principal }, now),
             JobAction.StartRun => JobRules.BlockingRun(job!) is { } active
                 ? JobResult.Refused(ServiceRefusal.Locked, $"Run {active.Id} of job '{change.Id}' is still active: wait for it or stop it")

@@ -31,7 +31,7 @@ internal static partial class TaskBuilder
                 Environment = [.. variables.DistinctBy(variable => variable.Name)],
             },
             Container = WithMappings(task.Container, ports),
-            Labels = task.Labels,
+            Labels = RoutedTasks.Labels(task.Labels, task, []),
             Limits = task.Limits,
             KillPolicy = task.KillGracePeriodSeconds is { } grace ? new() { GracePeriod = Seconds.Of(grace) } : null,
             Discovery = new(DiscoveryVisibility.Framework) { Name = name, Ports = [.. ports.SelectMany(Discovery)] },

@@ -115,6 +115,7 @@ internal sealed class CopyAdoption(
             Version = Time(0),
             LastScalingAt = Time(0),
             ConfigVersion = Time(1),
+            Publish = RoutedTasks.PublicationsOf(task),
             HealthChecks = task.HealthCheck is null ? [] : [new() { Protocol = ProbeProtocol.Command, Command = "(unknown)" }],
         };
 

@@ -19,9 +19,21 @@ internal static class RecoveredDefinitions
         Disk = (task.Resources - task.Resources.Volumes).Disk,
         Gpus = (int)(task.Resources.Milli("gpus") / 1000),
         KillGracePeriodSeconds = task.KillPolicy?.GracePeriod?.TotalSeconds,
-        Labels = task.Labels.RemoveAll(label =>
-            label.Key is DisruptionLabels.GroupKey or DisruptionLabels.MaxUnavailableKey or ServiceTaskBuilder.VersionLabel),
-        Ports = [.. HostPorts(task).Select(port => new ServicePort { Name = port.Name, Labels = port.Labels })],
+        Uses = [.. Routing.RouteLabels.UsesIn(task.Labels)],
+        Secrets = [.. RoutedTasks.PublicationsOf(task).Select(one => one.TlsSecret).OfType<string>().Distinct()
+            .Select(one => new Label(one, one))],
+        Labels = task.Labels.RemoveAll(label => Routing.RouteLabels.IsOne(label)
+            || label.Key is DisruptionLabels.GroupKey or DisruptionLabels.MaxUnavailableKey or ServiceTaskBuilder.VersionLabel),
+        Ports =
+        [
+            .. HostPorts(task).Select(port => new ServicePort
+            {
+                Name = port.Name,
+                Labels = port.Labels,
+                Protocol = string.Join(
+                    ',', task.Discovery!.Ports.Where(one => one.Number == port.Number).Select(one => one.Protocol ?? "tcp")),
+            }),
+        ],
     };
 
     /// <summary>In the order of their declaration.</summary>

@@ -20,6 +20,7 @@ internal sealed class ServiceTable
         {
             Touch(Services[id] = new(id) { Record = record, Versions = [.. versions[id]] });
             Ids.Add(id);
+            if (versions[id].Any(IsRouted)) Routed.Add(Services[id]);
             CountPorts(Services[id].Definition, 1);
             Capacity.Set(id, Holding.Of(versions[id]));
         }
@@ -65,6 +66,11 @@ internal sealed class ServiceTable
     public HashSet<CopyState> InDoubt { get; } = [];
 
     public SharedCapacity Capacity { get; } = new();
+
+    /// <summary>The services of which any version uses or publishes something.</summary>
+    public HashSet<ServiceState> Routed { get; } = [];
+
+    public RouteExport Routes => field ??= new(this);
 
     /// <summary>How many services have each service port.</summary>
     public Dictionary<int, int> Ports { get; } = [];
@@ -135,6 +141,7 @@ internal sealed class ServiceTable
         service ??= Services[version.Id] = new(version.Id);
         _versions.Add(service, version, Turn);
         Ids.Add(version.Id);
+        if (IsRouted(version)) Routed.Add(service);
         Capacity.Set(version.Id, Holding.Of(service.Versions));
         Turn.Bytes += DefinitionSizes.Of(version);
         CountPorts(version, 1);
@@ -154,6 +161,7 @@ internal sealed class ServiceTable
         Turn.Delete(ServiceRecords.Service, service.Id);
         Services.Remove(service.Id);
         Ids.Remove(service.Id);
+        Routed.Remove(service);
         Capacity.Set(service.Id, []);
         Unplanned.Remove(service);
         Waiting.Remove(service);
@@ -202,15 +210,19 @@ internal sealed class ServiceTable
         var services = _unpublished.Aggregate(Draft.Services, (all, changed) =>
             Find(changed.Id) is { } service ? all.SetItem(service.Id, (service.Status(), service.Versions)) : all.Remove(changed.Id));
         Draft = Draft.With(_events) with { Services = services };
+        foreach (var service in _unpublished) Routes.Touch(service.Id);
         _unpublished.Clear();
         _events.Clear();
         return Draft;
     }
 
+    private static bool IsRouted(ServiceDefinition version) => version.Publish.Length + version.Task.Uses.Length > 0;
+
     private CopyState Index(CopyRecord record)
     {
         var copy = Copies[record.Task.InstanceId] = new(Services[record.Task.ServiceId], record);
         copy.Service.Copies.Add(copy);
+        if (record.OwnDefinition is { } own && IsRouted(own)) Routed.Add(copy.Service);
         return copy;
     }
 

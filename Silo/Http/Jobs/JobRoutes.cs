@@ -73,14 +73,30 @@ internal sealed class JobRoutes(MarathonRequest request)
         }
     }
 
+    /// <summary>Returns the job that the definition would replace. It may use the services of the change beside it.</summary>
+    public async Task<Job?> Validate(JobDefinition definition, string path = "", ServiceChange? beside = null)
+    {
+        var (id, task) = (definition.Id, definition.Task);
+        if (_access.ValidateRole(task.Role) is { } error) throw MarathonException.Invalid(($"{path}/role", error));
+        await request.Service<Secrets.SecretUse>().Validate(request.Principal, id, task);
+        await request.Service<PatternTrial>().Run([(id, task)]);
+        await Routes.RouteChecks.Validate(request, id, task, []);
+        var old = (await Read(id)).FirstOrDefault();
+        if ((Denial(old?.Definition.Task ?? task) ?? Denial(task)) is { } denial) throw new MarathonException(403, denial);
+
+        var stored = task.Uses.IsEmpty ? [] : (await new SchedulerClient(request).Read()).Services;
+        var services = (beside?.Edits ?? []).Select(edit => edit.Definition!).Concat(stored.Select(one => one.Definition));
+        return UseRules.Validate(id, task, old?.Definition.Task, name => services.FirstOrDefault(one => one.Id == name)) is { } unknown
+            ? throw MarathonException.Invalid(($"{path}/uses", unknown))
+            : old;
+
+        string? Denial(TaskTemplate work) => _access.Refusal(request.Principal, work, hasVolumes: false);
+    }
+
     private async Task<IResult> Put(string? routeId)
     {
-        var definition = JobJson.Read(await request.Definitions(), routeId, request.Now);
-        if (_access.ValidateRole(definition.Task.Role) is { } error) throw MarathonException.Invalid(("/role", error));
-
-        await request.Service<Secrets.SecretUse>().Validate(request.Principal, definition.Id, definition.Task);
-        await request.Service<PatternTrial>().Run([(definition.Id, definition.Task)]);
-        var old = (await Read(definition.Id)).FirstOrDefault();
+        var definition = JobJson.Read(TeamDefaults.Apply(request, await request.Definitions()), routeId, request.Now);
+        var old = await Validate(definition);
         if (old is not null && request.Method == HttpMethods.Post)
         {
             throw new MarathonException(409, $"Job '{definition.Id}' already exists");
@@ -101,7 +117,7 @@ internal sealed class JobRoutes(MarathonRequest request)
 
     private bool IsVisible(Job job) => _access.Shows(request.Principal, job.Definition.Task);
 
-    private async Task<Job> Change(Job? read, JobChange change)
+    public async Task<Job> Change(Job? read, JobChange change)
     {
         var result = await _jobs.ChangeJob(change with { Principal = request.Principal, ExpectedVersion = read?.Definition.Version });
         return result.Job ?? throw new MarathonException(

@@ -32,6 +32,7 @@ internal static class MarathonEndpoints
         app.MapV2(
             "jobs", "Scheduled jobs: GET, POST and PUT; below /ID also DELETE, /pause, /resume and /runs.",
             request => new Jobs.JobRoutes(request).Answer());
+        app.MapV2("grants", "What roles may publish: GET, PUT, and DELETE of /ROLE.", request => new Routes.GrantRoutes(request).Answer());
         app.MapV2("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapV2("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapV2("leader", "The address of the leading silo.", InfoRoutes.Leader);

@@ -126,6 +126,7 @@ internal sealed class SchedulerClient(MarathonRequest request)
         {
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
             await request.Service<Secrets.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
+            await Routes.RouteChecks.Validate(request, app.Id, app.Task, app.Instances == 0 ? [] : app.Publish);
         }
 
         await request.Service<PatternTrial>().Run(

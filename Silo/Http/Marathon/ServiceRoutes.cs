@@ -1,5 +1,7 @@
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Jobs;
+using MesosOrleans.Silo.Routes;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
@@ -26,12 +28,14 @@ internal sealed class ServiceRoutes(MarathonRequest request)
             ? DeploymentWriter.WriteProgress(newest, other => other == id ? app : null)
             : null;
         var secrets = app.Tasks.All(task => task.SecretVersions.IsEmpty) ? null : await request.Service<Secrets.SecretStore>().Refresh();
-        return Json(StatusWriter.Service(app, request.Now, last, secrets));
+        var addresses = await request.Service<IGrainFactory>().AddressesOf(app.Definition);
+        return Json(StatusWriter.Service(app, request.Now, last, secrets, addresses is [] ? null : addresses));
     }
 
     private async Task<IResult> Apply()
     {
-        var (body, dryRun) = (await request.Definitions(), request.Flag("dryRun"));
+        var (body, dryRun) = (TeamDefaults.Apply(request, await request.Definitions()), request.Flag("dryRun"));
+        var jobs = new GroupJobs(request, body);
         var before = new Dictionary<string, ServiceStatus>();
         var result = await _scheduler.Change(async () =>
         {
@@ -39,12 +43,14 @@ internal sealed class ServiceRoutes(MarathonRequest request)
                 ? GroupUpdate.Put(new GroupTree(await _scheduler.Read()), ServiceIds.Root, body, prunes: false)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false);
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
+            await jobs.Validate(change);
             return change with { DryRun = dryRun };
         });
         var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
         var changes = result.Definitions.Select(app =>
             DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
-        return Json((dryRun ? new() : DeploymentWriter.Receipt(result.Deployment)) with { Changes = [.. changes] });
+        return Json(
+            (dryRun ? new() : DeploymentWriter.Receipt(result.Deployment)) with { Changes = [.. changes, .. await jobs.Apply(dryRun)] });
     }
 
     private async Task<ServiceResult> RollBack(string id)

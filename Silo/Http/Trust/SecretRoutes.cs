@@ -57,6 +57,7 @@ internal sealed class SecretRoutes(MarathonRequest request)
 
         if (!_store.IsConfidential) throw new MarathonException(409, SecretStore.NotConfidential);
         _store.Keys.Reload();
+        await ProtectCertificate(secret, value);
         var first = (await _store.Refresh()).Head.ActiveKeyId is null ? await Distribute(_store.Keys.Last ?? SealingKey.Create()) : null;
         var stored = await _store.Change((catalog, records) =>
         {
@@ -71,6 +72,17 @@ internal sealed class SecretRoutes(MarathonRequest request)
         });
         await request.Publish($"Set the secret {secret.Name} of role {secret.Role}.");
         return (await Describe(stored, one => one.Key == secret.Key))[0];
+    }
+
+    /// <summary>Routers take a new value at once, without a deployment that could fail.</summary>
+    private async Task ProtectCertificate(StoredSecret secret, byte[] value)
+    {
+        var catalog = await _store.Refresh();
+        var services = (await new SchedulerClient(request).Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
+        if (services.Any(service => service.Publish.Any(
+            one => one.TlsSecret is { } name && catalog.Find(service.Task.Role, name, isService: true)?.Key == secret.Key))
+            && Routes.RouteCertificates.Validate(value) is { } problem)
+            throw new MarathonException(422, $"A service uses secret '{secret.Name}' for TLS, so {problem}");
     }
 
     private async Task<MessageAnswer> Remove(StoredSecret secret)

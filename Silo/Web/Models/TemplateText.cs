@@ -29,6 +29,8 @@ public sealed class TemplateText
 
     public IEnumerable<string> Variables => _task.Env.Select(variable => variable.Name);
 
+    public IEnumerable<string> Uses => _task.Uses;
+
     public IEnumerable<string> Secrets => _task.Secrets.Select(one => one.Value!).Distinct();
 
     public IEnumerable<string> Constraints => _task.Constraints.Select(one =>

@@ -6,6 +6,9 @@ namespace MesosOrleans.Protocol;
 /// </summary>
 internal static class ContainerSupport
 {
+    /// <summary>Tells a containerizer program the DNS server of a container that names none.</summary>
+    public const string ResolverVariable = "MESOS_CONTAINER_RESOLVER";
+
     private const string UsePath = "mount a directory with host_path";
     private const string UseCapOptions = "use the Docker parameters cap-add and cap-drop";
     private const string UseReference = "store it with 'mesos secret set', and give a secret of type REFERENCE";

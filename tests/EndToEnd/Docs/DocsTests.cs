@@ -90,6 +90,7 @@ public sealed partial class DocsTests
     private static async Task Run(string page, string commands, bool isInstalled)
     {
         using var folder = new TemporaryFolder();
+        File.SetUnixFileMode(folder.Path, File.GetUnixFileMode(folder.Path) | UnixFileMode.OtherExecute);
         Prepare(folder.Path);
         if (isInstalled)
             await Unpack(folder.Path);
@@ -140,6 +141,7 @@ public sealed partial class DocsTests
         var bin = Directory.CreateDirectory(Path.Combine(folder, "bin")).FullName;
         var mesos = Script(Path.Combine(folder, "mesos"), $"exec dotnet {TestProgram.PathOf("Cli")} \"$@\"");
         File.CreateSymbolicLink(Path.Combine(bin, "mesos"), mesos);
+        File.CreateSymbolicLink(Path.Combine(folder, "examples"), Path.Combine(Repository.Root, "examples"));
         File.CreateSymbolicLink(Path.Combine(folder, "deploy"), Path.Combine(Repository.Root, "deploy"));
         var opt = Directory.CreateDirectory(Path.Combine(folder, "opt")).FullName;
         File.CreateSymbolicLink(Path.Combine(opt, "libexec"), Path.Combine(Repository.Root, "artifacts/bin/ExternalContainerizer/release/native"));

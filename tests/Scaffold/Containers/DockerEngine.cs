@@ -20,6 +20,9 @@ public sealed class DockerEngine : IAsyncLifetime
     /// <summary>Keeps the bridges of named networks off this machine.</summary>
     public bool HasOwnNetwork { get; init; }
 
+    /// <summary>The engine runs on this machine, and has its default bridge there.</summary>
+    public Support.Networks.TestMachine? On { get; init; }
+
     public string Socket => _folder + "/docker.sock";
 
     private string Log => _folder + "/dockerd.log";
@@ -90,8 +93,9 @@ public sealed class DockerEngine : IAsyncLifetime
     {
         var start = new ProcessStartInfo("/bin/sh",
         [
-            "-c", $"exec {(HasOwnNetwork ? "unshare --net" : "")} dockerd \"$@\" >> \"$0\" 2>&1", Log,
-            "--iptables=false", "--bridge=none", "-H", "unix://" + Socket, "--data-root", _folder + "/data",
+            "-c", $"exec {(HasOwnNetwork ? "unshare --net" : string.Join(' ', On?.Enter ?? []))} dockerd \"$@\" >> \"$0\" 2>&1", Log,
+            "--iptables=false", On is null ? "--bridge=none" : "--bip=192.0.2.1/24",
+            "-H", "unix://" + Socket, "--data-root", _folder + "/data",
             "--exec-root", _folder + "/exec", "--pidfile", _folder + "/pid", "--cgroup-parent", "/" + CgroupParent,
         ]);
         _process = Process.Start(start)!;

@@ -21,6 +21,7 @@ internal static class FuzzTargets
         .. SchedulerTargets.All,
         .. LibprocessTargets.All,
         .. MigrationTargets.All,
+        DnsTargets.Query(),
         .. AuthenticationTargets.All,
         .. DefinitionTargets.All,
         FuzzTarget.Format("resources", text => Resources.Parse(text), resources => resources.ToString(),

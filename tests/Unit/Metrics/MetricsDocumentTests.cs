@@ -102,6 +102,7 @@ public sealed class MetricsDocumentTests
     private static List<Instrument> Agent() => Published(() =>
     {
         _ = Meters.Agent();
+        new MesosOrleans.AgentHost.Routes.RouterInstruments(Meters.Factory()).Show([new("/web", 0, 0, 0, 0, 0, [])]);
         _ = new LimitInstruments(Meters.Factory());
         TlsInstruments.Publish(Meters.Factory(), null, TimeProvider.System);
     });

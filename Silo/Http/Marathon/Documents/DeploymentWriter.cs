@@ -46,7 +46,7 @@ internal static class DeploymentWriter
         return new(after.Id, action, fields);
     }
 
-    private static IEnumerable<FieldDifference> Differences(string path, JsonNode? from, JsonNode? to) => (from, to) switch
+    public static IEnumerable<FieldDifference> Differences(string path, JsonNode? from, JsonNode? to) => (from, to) switch
     {
         (JsonObject old, JsonObject next) =>
             old.Concat(next).Select(one => one.Key).Distinct().SelectMany(name => Differences($"{path}/{name}", old[name], next[name])),

@@ -47,13 +47,14 @@ internal static class StatusWriter
 
     /// <summary>The document of <c>/v2/services</c>, which has every task in its real state.</summary>
     public static JsonObject Service(
-        ServiceStatus app, DateTimeOffset now, DeploymentAnswer? lastDeployment = null, Security.SecretCatalog? secrets = null)
+        ServiceStatus app, DateTimeOffset now, DeploymentAnswer? lastDeployment = null, Security.SecretCatalog? secrets = null,
+        Routing.ServiceAddress[]? addresses = null)
     {
         return App(app, Embed.None, now, extras: true).WithAnswer(new ServiceAnswer(
             app.Definition.Id, Deployments(app), Failure(app.LastFailure), app.Wanted, Waiting: app.Queue?.Count ?? 0,
             app.Queue?.DelayedUntil, app.StableVersion, app.Failure, app.HoldReason,
             Tasks: [.. app.Tasks.Select(task => Copy(task, false)), .. app.Stopping.Select(task => Copy(task, true))],
-            Reserved: [.. app.Reserved.Select(task => Task(app.Definition, task) with { Index = task.Index })], lastDeployment));
+            Reserved: [.. app.Reserved.Select(task => Task(app.Definition, task) with { Index = task.Index })], lastDeployment, addresses));
 
         TaskAnswer Copy(ServiceTask task, bool stopping) => Task(app.Definition, task) with
         {

@@ -116,7 +116,7 @@ internal static class MesosFlagTable
         .. Refused(Agent, "cgroups_net_cls_primary_handle cgroups_net_cls_secondary_handles",
             "the agent does not tag the packets of tasks"),
         .. Refused(Agent, "csi_plugin_config_dir resource_provider_config_dir", "CSI plugins and resource providers are not supported"),
-        .. Refused(Agent, "default_container_dns", "the agent does not configure DNS; set it in the Docker engine"),
+        .. Refused(Agent, "default_container_dns", "use --container_dns, or set the resolver in the Docker engine"),
         .. Refused(Agent, "default_container_info", "only an image can be a default; use --default_container_image"),
         .. Refused(Agent, "docker_ignore_runtime?", "an image's entry point and variables always apply", "false"),
         .. Refused(Agent, "docker_kill_orphans?", "the agent always removes its own orphaned containers, and no others", "true"),

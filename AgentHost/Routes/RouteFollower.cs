@@ -1,0 +1,88 @@
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Flags;
+using MesosOrleans.Routing;
+using MesosOrleans.Sessions;
+
+namespace MesosOrleans.AgentHost.Routes;
+
+/// <summary>Pulls the route table from the silos for the router, which therefore needs no login of its own.</summary>
+internal sealed partial class RouteFollower(
+    FlagValues flags, AgentService agent, AgentMaster master, AgentEnd end, ContainerRunsService containers, RouterSupervisor router,
+    LinkLeases leases, RouterInstruments instruments, TimeProvider time, ILogger<RouteFollower> log) : BackgroundService, IRouteObserver
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1), BusyInterval = TimeSpan.FromSeconds(5), IdleInterval =
+        TimeSpan.FromSeconds(30);
+
+    private volatile TaskCompletionSource _due = new();
+    private IRouteObserver? _self;
+    private RouteCursor _cursor;
+
+    public Task Notify()
+    {
+        _due.TrySetResult();
+        return Task.CompletedTask;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        router.PullSoon = () => Notify();
+        await Task.WhenAll(Supervise(stoppingToken), Follow(stoppingToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (end.KillsTasks || end.HasLeft) await router.Stop();
+    }
+
+    private async Task Supervise(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(Tick, time);
+        (Epoch?, int, int) reported = default;
+        do
+        {
+            // Until the recovery has ended, the agent does not know all of its containers.
+            if (agent.Session is not null) leases.Sweep(container => containers.Has(new(container)));
+            await router.Tend();
+            instruments.Show(router.Traffic);
+            var state = (agent.Session?.MachineLine?.Epoch, router.Problems.Count, leases.Uses.Length);
+            if (state != reported) await Notify();
+            reported = state;
+        }
+        while (await timer.WaitForNextTickAsync(stop));
+    }
+
+    private async Task Follow(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            var pause = router.IsNeeded ? BusyInterval : IdleInterval;
+            _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            try
+            {
+                if (await Pull().WaitAsync(BusyInterval, time, stop) is { } update)
+                {
+                    await router.Apply(update);
+                    (_cursor, pause) = (update.Cursor, TimeSpan.Zero);
+                }
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                LogNotPulled(log, e.Message);
+                pause /= 5;
+            }
+
+            await _due.Task.WaitAsync(pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<RouteUpdate?> Pull()
+    {
+        if (agent.Session is not { HasRouteTable: true, MachineLine: var (grain, epoch) }) return null;
+        var connection = await master.Connection.Value;
+        if (_self is null) connection.Changed += router.PullSoon;
+        _self ??= connection.Client.CreateObjectReference<IRouteObserver>(this);
+        var pull = new RoutePull(
+            _cursor, leases.Uses, flags.Get(RouterFlags.Dns) is not null, router.Problems,
+            flags.Get(RouterFlags.PublishIp)?.ToString() is not ("0.0.0.0" or "::") and var ip ? ip : null, router.IsNeeded);
+        return await grain.PullRoutes(epoch, pull, _self);
+    }
+
+    [LoggerMessage(7411, LogLevel.Debug, "The router keeps its last table: {Reason}")]
+    private static partial void LogNotPulled(ILogger log, string reason);
+}

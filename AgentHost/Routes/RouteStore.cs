@@ -1,0 +1,110 @@
+using System.Text.Json;
+using MesosOrleans.AgentHost.Secrets;
+using MesosOrleans.Routing;
+
+namespace MesosOrleans.AgentHost.Routes;
+
+/// <summary>
+/// The agent's rows of the route table, with a file for each, so that a router can start without the silos. The files on disk lack the TLS
+/// keys, which stay on a file system in memory. A full disk does not keep a change from the router.
+/// </summary>
+internal sealed class RouteStore
+{
+    private const string KeysFolder = "routes";
+
+    private readonly string _folder;
+    private readonly SecretVault _vault;
+    private readonly Dictionary<string, RouteEntry> _rows = [];
+
+    public RouteStore(string directory, string secretsDirectory)
+    {
+        (_folder, _vault) = ($"{directory}/table", new(secretsDirectory, $"{directory}/secrets_path"));
+        Try(() => Load(_folder));
+        if (!_vault.IsEmpty) Try(() => Load(_vault.CreateFolder(KeysFolder, SecretVault.Private)));
+    }
+
+    public IReadOnlyDictionary<string, RouteEntry> Rows => _rows;
+
+    /// <summary>Ignores what a full disk or a torn file causes. The silos send all rows again after a restart.</summary>
+    public static void Try(Action access)
+    {
+        try
+        {
+            access();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            // The agent reports a full disk elsewhere.
+        }
+    }
+
+    public static void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path + "~", text);
+        File.Move(path + "~", path, overwrite: true);
+    }
+
+    /// <summary>Returns the command that makes the same change in the router.</summary>
+    public RouterCommand Apply(RouteUpdate update)
+    {
+        string[] removed =
+        [
+            .. update.Retained is { } kept ? _rows.Keys.Except(kept) : [],
+            .. update.Rows.Where(row => row.Value is null).Select(row => row.Key),
+        ];
+        RouteEntry[] entries =
+            [.. update.Rows.Values.OfType<string>()
+                .Select(json => KeepCertificates(JsonSerializer.Deserialize(json, RoutingJson.Default.RouteEntry)!))];
+        foreach (var key in removed) Set(key, null);
+        foreach (var entry in entries) Set(entry.Key, entry);
+        return new(entries, removed, update.Retained);
+    }
+
+    public void Clear()
+    {
+        foreach (var key in _rows.Keys.ToList()) Set(key, null);
+        if (!_vault.IsEmpty) Try(() => _vault.Sweep(new HashSet<string>()));
+    }
+
+    private static bool HasKeys(RouteEntry? entry) => entry?.Routes.Any(route => route.Tls?.Pem is not null) == true;
+
+    private static void Save(string folder, string key, RouteEntry? entry)
+    {
+        var path = $"{folder}/{key.Replace('/', '_')}.json";
+        if (entry is null) File.Delete(path);
+        else Write(path, JsonSerializer.Serialize(entry, RoutingJson.Default.RouteEntry));
+    }
+
+    private void Load(string folder)
+    {
+        foreach (var file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [])
+        {
+            Try(() =>
+            {
+                if (JsonSerializer.Deserialize(File.ReadAllBytes(file), RoutingJson.Default.RouteEntry) is { } entry)
+                    _rows[entry.Key] = entry;
+            });
+        }
+    }
+
+    /// <summary>After a restore, the silos may have an older version of a secret or none.</summary>
+    private RouteEntry KeepCertificates(RouteEntry entry)
+    {
+        var known = _rows.GetValueOrDefault(entry.Key)?.Routes.Select(route => route.Tls) ?? [];
+        return entry with { Routes = [.. entry.Routes.Select(route => route with { Tls = Newest(route.Tls) })] };
+
+        RouteCertificate? Newest(RouteCertificate? sent) =>
+            known.FirstOrDefault(one => one?.Secret == sent?.Secret && one?.Version > sent?.Version, sent);
+    }
+
+    private void Set(string key, RouteEntry? entry)
+    {
+        _rows.Remove(key, out var former);
+        if (entry is not null) _rows[key] = entry;
+        var plain = entry?.Routes.Select(route => route with { Tls = route.Tls is { } tls ? new(tls.Secret) : null });
+        Try(() => Save(_folder, key, entry is null ? null : entry with { Routes = [.. plain!] }));
+        if (HasKeys(entry) || HasKeys(former))
+            Try(() => Save(_vault.CreateFolder(KeysFolder, SecretVault.Private), key, HasKeys(entry) ? entry : null));
+    }
+}

@@ -1,0 +1,155 @@
+using System.Net;
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.Flags;
+using MesosOrleans.Routing;
+
+namespace MesosOrleans.AgentHost.Routes;
+
+/// <summary>Keeps a router running while this agent needs one, and gives it the table. One change runs at a time.</summary>
+internal sealed partial class RouterSupervisor(
+    FlagValues flags, AgentIdentity identity, RouteStore store, LinkLeases leases, RouterProcess process, TimeProvider time,
+    ILogger<RouterSupervisor> log) : IDisposable
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>The last requests of a removed service can finish, and a restarting task finds the router still there.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
+
+    private readonly SemaphoreSlim _turn = new(1);
+    private ContainerBridges? _bridges;
+    private bool _hasAttached;
+    private long _neededAt;
+
+    /// <summary>Why a port is not served. Port 0 stands for the whole router.</summary>
+    public Dictionary<int, string> Problems { get; private set; } = [];
+
+    public ServiceTraffic[] Traffic { get; private set; } = [];
+
+    public bool IsNeeded => flags.Get(RouterFlags.Dns) is not null || store.Rows.Count > 0 || leases.Uses is [_, ..];
+
+    /// <summary>Asks the silos at once, because a task waits for a service's row.</summary>
+    public Action? PullSoon { get; set; }
+
+    public Task Apply(RouteUpdate update) => Change(() => store.Apply(update));
+
+    /// <summary>Restarts a router that has ended, closes the links that nobody holds, and reads the traffic.</summary>
+    public Task Tend() => Change(() => process.IsConnected || IsNeeded ? new([], [], null, Settings()) : null);
+
+    /// <summary>Returns this machine's address on the container bridges, which may be newer than the router.</summary>
+    public async Task<string> OpenGateway()
+    {
+        var bridges = _bridges = ContainerBridges.Find(flags.Get(RouterFlags.Bridges));
+        await Tend();
+        return bridges.Gateway
+            ?? throw new ContainerizerException("no interface matches --router_bridges; name the container's bridge there");
+    }
+
+    /// <summary>Returns when the router listens for all of the services.</summary>
+    public async Task<LinkLease> Lease(string container, string[] uses, string ip, CancellationToken cancel)
+    {
+        leases.Request(container, uses);
+        PullSoon?.Invoke();
+        var (began, lease, missing) = (time.GetTimestamp(), (LinkLease?)null, (string?)null);
+        await Change(Grant);
+        for (; lease is null; await Change(Grant))
+        {
+            if (time.GetElapsedTime(began) > AnswerTimeout)
+                throw new ContainerizerException($"it uses {missing}, but the silos have named no such service; see 'mesos service list'");
+            await Task.Delay(TimeSpan.FromMilliseconds(50), time, cancel);
+        }
+
+        return Problems.FirstOrDefault(one => one.Key == 0 || lease.Links.Any(link => link.Port == one.Key)).Value is { } problem
+            ? throw new ContainerizerException(problem)
+            : lease;
+
+        RouterCommand? Grant()
+        {
+            if ((missing = Array.Find(uses, id => !store.Rows.ContainsKey(id))) is not null) return null;
+            lease = leases.Grant(container, [.. uses.Select(id => store.Rows[id])], ip);
+            return new([], [], null, Settings());
+        }
+    }
+
+    /// <summary>Ends the router together with the agent's tasks.</summary>
+    public async Task Stop()
+    {
+        await _turn.WaitAsync();
+        await process.Stop();
+        store.Clear();
+        leases.Sweep(_ => false);
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task Change(Func<RouterCommand?> decide)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            var command = decide();
+            if (command is null && _hasAttached) return;
+            var problems = await Send(command ?? new([], []));
+            foreach (var problem in problems.Values.Except(Problems.Values)) LogProblem(log, problem);
+            Problems = problems;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<Dictionary<int, string>> Send(RouterCommand command)
+    {
+        using var timeout = new CancellationTokenSource(AnswerTimeout, time);
+        try
+        {
+            (var isFirst, _hasAttached) = (!_hasAttached, true);
+            if (isFirst) await process.Attach(timeout.Token);
+            if (IsNeeded)
+            {
+                _neededAt = time.GetTimestamp();
+            }
+            else if (!process.IsConnected || time.GetElapsedTime(_neededAt) > Linger)
+            {
+                await process.Stop();
+                store.Clear();
+                Traffic = [];
+                return [];
+            }
+
+            if (!process.IsConnected)
+            {
+                await process.Start(timeout.Token);
+                command = new([.. store.Rows.Values], [], null, Settings());
+            }
+
+            var status = await process.Send(command, timeout.Token);
+            if (command.Settings is not null) Traffic = status.Traffic;
+            return status.Problems.DistinctBy(one => one.Port).ToDictionary(one => one.Port, one => one.Message);
+        }
+        catch (Exception e)
+        {
+            await process.Stop();
+            return new() { [0] = $"the router on {identity.Info.Hostname} has failed and is restarted: {e.Message}; see {process.Log}" };
+        }
+    }
+
+    private RouterSettings Settings()
+    {
+        var (bridges, local) = (_bridges ??= ContainerBridges.Find(flags.Get(RouterFlags.Bridges)), flags.Get(RouterFlags.Ports));
+        var (own, offered) =
+            (IPEndPoint.Parse(identity.LocalEndpoint).Port, identity.Info.Resources.RangesOf("ports")?.Span.ToArray() ?? []);
+        string[] onBridge = flags.Get(RouterFlags.ContainerDns) && bridges.Gateway is { } gateway
+            ? [$"{gateway}:{RouterFlags.DnsPort}"] : [];
+        return new(
+            (flags.Get(RouterFlags.PublishIp) ?? flags.Get(AgentFlags.Ip)).ToString(), flags.Get(RouterFlags.MaxConnections), leases.Links,
+            bridges.Networks,
+            [new(own, own), new(local.First, local.Last), .. offered.Select(one => new PortRange((int)one.Begin, (int)one.End))],
+            [.. Texts(RouterFlags.Dns), .. onBridge], Texts(RouterFlags.Forwarders));
+
+        string[] Texts(Flag<IPEndPoint[]?> flag) => Array.ConvertAll(flags.Get(flag) ?? [], server => server.ToString());
+    }
+
+    [LoggerMessage(7410, LogLevel.Warning, "Routing: {Problem}")]
+    private static partial void LogProblem(ILogger log, string problem);
+}

@@ -1,0 +1,69 @@
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Routing;
+
+/// <summary>Gives each agent a versioned stream of the rows of the route table that its router needs.</summary>
+[Alias("mesos.IEndpointsGrain")]
+internal interface IEndpointsGrain : IGrainWithIntegerKey
+{
+    /// <summary>Acknowledges the last update, and returns the next one or null.</summary>
+    [Alias("Pull")]
+    Task<RouteUpdate?> Pull(SlaveInfo info, RoutePull pull, IRouteObserver observer);
+
+    /// <summary>Makes the grain follow the service scheduler.</summary>
+    [Alias("Wake")]
+    Task Wake();
+
+    [Alias("Addresses")]
+    Task<ServiceAddress[]> Addresses(string service);
+}
+
+[Alias("mesos.IRouteObserver")]
+internal interface IRouteObserver : IGrainObserver
+{
+    /// <summary>Asks the agent to pull. The call may be lost, so agents also pull by the clock.</summary>
+    [Alias("Notify"), Orleans.Concurrency.OneWay]
+    Task Notify();
+}
+
+/// <summary>A position in a stream. A reader that names an unknown stream gets a new one, which begins with the whole table.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.RouteCursor")]
+internal readonly record struct RouteCursor([property: Id(0)] Guid Stream, [property: Id(1)] long Version);
+
+/// <summary>What an agent has applied and needs, and why its router does not serve some ports. Port 0 stands for all.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.RoutePull")]
+internal sealed record RoutePull(
+    [property: Id(1)] RouteCursor Cursor,
+    [property: Id(2)] string[] Uses,
+    [property: Id(3)] bool ServesDns,
+    [property: Id(4)] Dictionary<int, string> Problems,
+    [property: Id(5)] string? PublishIp = null,
+    [property: Id(6)] bool NeedsTable = false);
+
+/// <summary>Rows as JSON by key, with null for a removed row. A stream begins by listing the keys that the reader may keep.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.RouteUpdate")]
+internal sealed record RouteUpdate(
+    [property: Id(0)] RouteCursor Cursor,
+    [property: Id(1)] Dictionary<string, string?> Rows,
+    [property: Id(2)] string[]? Retained);
+
+/// <summary>A URL or a DNS name of a service, with the addresses of the first agents that serve it.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.ServiceAddress")]
+internal sealed record ServiceAddress(
+    [property: Id(0)] string Address,
+    [property: Id(1)] string[] Agents,
+    [property: Id(2)] int AgentCount,
+    [property: Id(3)] string? Problem = null,
+    [property: Id(4)] bool Pending = false)
+{
+    public override string ToString() => Address
+        + (Agents is [] || (Agents is [var only] && Address.Contains(only, StringComparison.Ordinal)) ? ""
+            : $" on {string.Join(", ", Agents)}")
+        + (AgentCount > Agents.Length ? $" and {AgentCount - Agents.Length} more" : "")
+        + (Problem is not null ? $" ({Problem})" : Pending && AgentCount == 0 ? " (waiting for the routers)" : "");
+}
+
+internal static class EndpointsGrainKey
+{
+    public static IEndpointsGrain Endpoints(this IGrainFactory grains) => grains.GetGrain<IEndpointsGrain>(0);
+}

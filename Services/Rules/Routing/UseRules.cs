@@ -1,0 +1,60 @@
+using MesosOrleans.Services.Marathon;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Keeps each name in <c>uses</c> pointing at the service that its author meant.</summary>
+internal sealed class UseRules(ServiceTable table, IServiceAccess access)
+{
+    public Func<IEnumerable<Jobs.JobDefinition>> Jobs { get; set; } = () => [];
+
+    /// <summary>Why the task cannot use the services that it adds, or null. A hidden service counts as unknown.</summary>
+    public string? Validate(string? principal, string id, TaskTemplate task, TaskTemplate? before) =>
+        Validate(id, task, before, name => Visible(principal, table.Find(name)?.Definition));
+
+    public static string? Validate(string id, TaskTemplate task, TaskTemplate? before, Func<string, ServiceDefinition?> find)
+    {
+        foreach (var name in task.Uses.Except(before?.Uses ?? []))
+        {
+            if (find(name) is not { } used)
+            {
+                return $"{id} uses {name}, but there is no such service. " + (find(ServiceIds.Parent(id) + name) is { } near
+                    ? $"Give the whole name, as in {near.Id[1..]}."
+                    : "Create it first, or in the same file.");
+            }
+
+            if (!RoutingFields.TcpPorts(used.Task).Any()) return $"{id} uses {name}, which has no TCP port. Give it one.";
+        }
+
+        return null;
+    }
+
+    public ServiceResult? Refusal(ChangePlan plan)
+    {
+        var (principal, edits) = (plan.Change.Principal, plan.Edits.DistinctBy(edit => edit.Id).ToDictionary(edit => edit.Id));
+        ILookup<string, (string Name, TaskTemplate Task)>? users = null;
+        return plan.Edits.Select(Check).FirstOrDefault(error => error is not null) is { } first ? Refusals.Invalid("/uses", first) : null;
+
+        ServiceDefinition? After(string id) => edits.TryGetValue(id, out var edit) ? edit.After : table.Find(id)?.Definition;
+
+        // Another team cannot block a removal. Its traffic must not go to whoever takes the name next, though.
+        string? Check(PlannedEdit edit) => edit switch
+        {
+            { After: null, Before: null } => null,
+            { After: null } => UsersOf(edit.Id).FirstOrDefault(user => access.Owns(principal, user.Task)).Name is { } name
+                ? $"{edit.Id} is used by {name}. Change or remove that first."
+                : null,
+            { Before: null } when UsersOf(edit.Id).Any(user => !access.Owns(principal, user.Task)) =>
+                $"Another team still uses the name {edit.Id}. Choose another name, or ask an operator to create the service.",
+            _ => Validate(edit.Id, edit.After.Task, edit.Before?.Task, name => Visible(principal, After(name))),
+        };
+
+        IEnumerable<(string Name, TaskTemplate Task)> UsersOf(string id) => (users ??=
+            table.Routed.Select(service => After(service.Id)).OfType<ServiceDefinition>()
+                .Select(one => (Name: $"service {one.Id}", one.Task))
+                .Concat(Jobs().Select(job => (Name: $"job {job.Id}", job.Task)))
+                .SelectMany(user => user.Task.Uses, (user, used) => (user, used)).ToLookup(use => use.used, use => use.user))[id];
+    }
+
+    private ServiceDefinition? Visible(string? principal, ServiceDefinition? service) =>
+        service is not null && access.Shows(principal, service.Task) ? service : null;
+}

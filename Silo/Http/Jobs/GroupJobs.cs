@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Api;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+
+namespace MesosOrleans.Silo.Http.Jobs;
+
+/// <summary>The <c>jobs</c> of a group's file. They are checked before the services change, and stored after them.</summary>
+internal sealed class GroupJobs
+{
+    private readonly JobRoutes _routes;
+    private readonly List<(string Path, JobDefinition Next)> _jobs = [];
+    private readonly Dictionary<string, Job?> _stored = [];
+
+    /// <summary>Takes the jobs out of the document.</summary>
+    public GroupJobs(MarathonRequest request, JsonNode? body)
+    {
+        _routes = new(request);
+        if (body is not JsonObject group || !group.Remove("jobs", out var jobs) || jobs is null) return;
+        group.TryAdd("apps", new JsonArray());
+        foreach (var (index, job) in (jobs as JsonArray ?? throw MarathonException.Invalid(("/jobs", "must be an array"))).Index())
+        {
+            var path = $"/jobs({index})";
+            var next = JobJson.Read(job, routeId: null, request.Now, path);
+            if (!_stored.TryAdd(next.Id, null)) throw MarathonException.Invalid(($"{path}/id", "is given twice"));
+            _jobs.Add((path, next));
+        }
+    }
+
+    public async Task Validate(ServiceChange beside)
+    {
+        foreach (var (path, next) in _jobs) _stored[next.Id] = await _routes.Validate(next, path, beside);
+    }
+
+    public async Task<List<ServiceDifference>> Apply(bool dryRun)
+    {
+        List<ServiceDifference> changes = [];
+        foreach (var (path, next) in _jobs)
+        {
+            var old = _stored[next.Id];
+            try
+            {
+                if (!dryRun) await _routes.Change(old, new(JobAction.Put, next.Id) { Definition = next });
+            }
+            catch (MarathonException e)
+            {
+                throw new MarathonException(e.Status, $"The services are stored, but not the jobs from {path} on: {e.Message}");
+            }
+
+            FieldDifference[] fields = old is null ? [] : [.. DeploymentWriter.Differences("", Settings(old.Definition), Settings(next))];
+            changes.Add(new(next.Id, old is null ? "create" : fields is [] ? "none" : "change", fields, IsJob: true));
+        }
+
+        return changes;
+
+        static JsonObject Settings(JobDefinition job) => JobJson.Write(new Job { Definition = job with { Version = default } });
+    }
+}

@@ -1,0 +1,78 @@
+using System.Net;
+using MesosOrleans.Authentication;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Routing;
+using MesosOrleans.Silo.Http;
+using MesosOrleans.Slaves;
+
+namespace MesosOrleans.Silo.Routes;
+
+/// <summary>Reads the DNS rows that are not services: one for the silos and frameworks, and one for each agent with its tasks.</summary>
+internal static class ClusterNames
+{
+    /// <summary>A task can take thousands of ports, and each makes several records on every DNS server.</summary>
+    private const int MaxPorts = 64, MaxName = 253;
+
+    public static async Task<Dictionary<string,
+    RouteEntry?>> Read(ClusterReader cluster, IEnumerable<string> silos, CancellationToken cancel)
+    {
+        var registry = await cluster.ReadRegistry(cancel) ?? throw new TimeoutException("the registrar does not answer");
+        var frameworks =
+            (await cluster.FirstPages(registry, cancel)).Select(page => page.Framework!).ToDictionary(one => one.Info.Id!.Value);
+        var silent = registry.Frameworks.Except(frameworks.Keys).ToHashSet();
+        var rows = (await cluster.ReadSlaves(registry, cancel)).Where(agent => agent.UnreachableSince is null).ToDictionary(
+            KeyOf, agent =>
+                agent.RegisteredAt is null || agent.Tasks.Any(task => silent.Contains(task.FrameworkId)) ? null : RowOf(agent, frameworks));
+        rows[RouteEntry.ClusterKey] = new(RouteEntry.ClusterKey, [], [], [],
+        [
+            new("leader", registry.Master.Ip, "_leader._tcp", registry.Master.Port),
+            .. silos.Select(silo => new HostName("master", silo[..silo.LastIndexOf(':')].Split("//")[^1])),
+            .. frameworks.Values.SelectMany(framework => NamesOf(framework, registry.Master)),
+        ]);
+        return rows;
+    }
+
+    private static string KeyOf(SlaveView agent) => RouteEntry.ClusterKey + agent.Info.Id;
+
+    private static HostName[] NamesOf(FrameworkView framework, MasterInfo leader)
+    {
+        const string Service = "_framework._tcp";
+        if (WorkOwner.IsShared(framework.Info))
+            return [new("services", leader.Ip, $"{Service}.services", leader.Port),
+                new("marathon", leader.Ip, $"{Service}.marathon", leader.Port)];
+        return IPEndPoint.TryParse(framework.DriverPid?.Split('@')[^1] ?? framework.Info.Hostname, out var address)
+            ? [new(Short(framework.Info.Name), address.Address.ToString(), Service, address.Port, IsFramework: true)]
+            : [];
+    }
+
+    private static RouteEntry RowOf(SlaveView agent, Dictionary<FrameworkId, FrameworkView> frameworks)
+    {
+        var ip = agent.Info.Ip ?? agent.Info.Hostname;
+        var tasks =
+            from task in agent.Tasks
+            let framework = frameworks.GetValueOrDefault(task.FrameworkId)?.Info
+            let isHealthy = task.Statuses.LastOrDefault(status => status.Healthy is not null)?.Healthy ?? task.HealthCheck is null
+            where framework is not null && task.State == TaskState.Running && isHealthy
+                && !(WorkOwner.IsShared(framework) && task.TaskId.Value.Contains("._app.", StringComparison.Ordinal))
+            let addresses =
+                task.Statuses.SelectMany(status => status.ContainerStatus?.NetworkInfos ?? []).SelectMany(one => one.IpAddresses)
+            select new TaskEndpoint(
+                Short(framework.Name), Short(task.Discovery?.Name ?? task.Name), task.TaskId.Value, task.SlaveId.Value, ip,
+                addresses.FirstOrDefault()?.IpAddress, null, [.. PortsOf(task).Take(MaxPorts)]);
+        return new(KeyOf(agent), [.. tasks], [], [], [new("slave", ip, "_slave._tcp", agent.Info.Port)]);
+    }
+
+    private static IEnumerable<TaskPort> PortsOf(TaskSummary task)
+    {
+        var onHost = task.Resources.RangesOf("ports") ?? Values.Ranges.Empty;
+        var ports = task.Discovery?.Ports is [_, ..] named ? named : onHost.Span.ToArray().SelectMany(range =>
+            Enumerable.Range(0, (int)Math.Min(range.End - range.Begin, MaxPorts) + 1)
+                .Select(i => new DiscoveryPort((uint)range.Begin + (uint)i)));
+        return ports.SelectMany(
+            port => port.Protocol is [_, ..] given ? [Short(given)] : new[] { "tcp", "udp" },
+            (port, protocol) => new TaskPort(Short(port.Name ?? ""), protocol, (int)port.Number, onHost.Contains(port.Number)));
+    }
+
+    private static string Short(string name) => string.Concat(name.Take(MaxName).Where(char.IsAscii));
+}

@@ -1,0 +1,48 @@
+using MesosOrleans.Api;
+using MesosOrleans.Authorization;
+using MesosOrleans.Routing;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Trust;
+using MesosOrleans.Silo.Services;
+
+namespace MesosOrleans.Silo.Routes;
+
+/// <summary>Serves <c>/v2/grants</c>: the ports and host names that each role may publish.</summary>
+internal sealed class GrantRoutes(MarathonRequest request)
+{
+    private readonly IServiceRoutesGrain _grain = request.Service<IGrainFactory>().ServiceRoutes();
+    private readonly AuthorizationService _acls = request.Service<AuthorizationService>();
+
+    public async Task<IResult> Answer()
+    {
+        request.RefuseUnreadParameters();
+        RouteChecks.DemandSupport(request);
+        var rights = _acls.WorkOf(request.Principal);
+        if (request.Method != "GET"
+            && _acls.Refuse(rights.ToChangeAll() ?? rights.Check(AclAction.ChangeEndpoints, "/v2/grants")) is { } denial)
+            throw new MarathonException(403, $"Only an operator may change what a role can publish: {denial}");
+
+        switch (request.Method, request.Parts)
+        {
+            case ("GET", []):
+                var all = await new SchedulerClient(request).Ask(_ => _grain.ReadGrants());
+                return MarathonRequest.Json(Array.FindAll(all, one => _acls.WouldAllow(AclAction.ViewRoles, request.Principal, one.Role)));
+            case ("PUT", []):
+                var grant = await request.Http.ReadBody<PublishGrant>();
+                return (request.Service<ServiceAccess>().ValidateRole(grant.Role) ?? grant.Validate()) is { } problem
+                    ? throw new MarathonException(422, problem)
+                    : await Set(grant.Role, grant);
+            case ("DELETE", [_, ..]):
+                return await Set(string.Join('/', request.Parts), null);
+            default:
+                throw request.NoRoute();
+        }
+    }
+
+    private async Task<IResult> Set(string role, PublishGrant? grant) => await _grain.SetGrant(role, grant) is { Refusal: not null } refused
+        ? throw MarathonException.Of(refused)
+        : MarathonRequest.Json(
+            new MessageAnswer(grant is null ? $"Removed the grant of role {role}." : $"Role {role} may publish {grant}."));
+}

@@ -1,0 +1,47 @@
+using MesosOrleans.Partitions;
+using MesosOrleans.Routing;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Secrets;
+
+namespace MesosOrleans.Silo.Routes;
+
+/// <summary>The checks and reads for routing that need the silo, and not only the scheduler.</summary>
+internal static class RouteChecks
+{
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
+
+    public static async Task Validate(MarathonRequest request, string id, TaskTemplate task, IReadOnlyList<Publication> publish)
+    {
+        if (task.Uses.Length + publish.Count > 0) DemandSupport(request);
+        foreach (var name in publish.Select(one => one.TlsSecret).OfType<string>().Distinct())
+        {
+            if (RouteCertificates.Read(await request.Service<SecretStore>().Refresh(), task.Role, name).Problem is { } problem)
+                throw MarathonException.Invalid(("/publish", $"{id}: {problem}"));
+        }
+    }
+
+    /// <summary>A scheduler of an earlier release would drop the fields without a word.</summary>
+    public static void DemandSupport(MarathonRequest request)
+    {
+        if (!request.Service<PartitionSupport>().TakesChosenIds)
+            throw new MarathonException(409, "Upgrade all silos for 'uses' and 'publish'");
+    }
+
+    /// <summary>A service's status must not depend on the endpoints grain, so its definition stands in while that is away.</summary>
+    public static async Task<ServiceAddress[]> AddressesOf(this IGrainFactory grains, ServiceDefinition service)
+    {
+        ServiceAddress[] known = [];
+        try
+        {
+            known = await grains.Endpoints().Addresses(service.Id).WaitAsync(ReadTimeout);
+        }
+        catch (Exception e) when (MarathonEndpoints.IsOutage(e))
+        {
+            // The addresses then show as pending.
+        }
+
+        return known is [] ? [.. service.Publish.Select(one => new ServiceAddress(one.ToString(), [], 0, Pending: true))] : known;
+    }
+}

@@ -1,0 +1,34 @@
+using MesosOrleans.Routing;
+using MesosOrleans.Tests.Support;
+
+namespace MesosOrleans.Bench.Routes;
+
+/// <summary>A router process, started and fed as an agent does it.</summary>
+internal sealed class BenchRouter(TemporaryFolder folder, TestProgram program, RouterClient client) : IAsyncDisposable
+{
+    public static RouterSettings Settings { get; } = new("127.0.0.1", 4096, [], [], [], [], []);
+
+    public RouterClient Client => client;
+
+    public int Pid => program.Pid;
+
+    public static async Task<BenchRouter> Start()
+    {
+        var (folder, agent) = (new TemporaryFolder(), Path.GetDirectoryName(TestProgram.PathOf("AgentHost")));
+        var program = TestProgram.StartCommand(
+            ["env", $"--chdir={folder.Path}", .. RouterClient.Variables.Select(one => $"{one.Key}={one.Value}"), "dotnet",
+                $"{agent}/MesosOrleans.Router.dll"]);
+        return new(folder, program, await RouterClient.Connect(program.Pid, CancellationToken.None));
+    }
+
+    public static RouteEntry Service(string id, IEnumerable<int> ports, params PublishedRoute[] routes) => new(
+        id, [.. ports.Select((port, i) =>
+            new TaskEndpoint("", "", $"{id}.{i}", "a-1", "127.0.0.1", null, i, [new("", "tcp", port, true)]))], [""], routes, []);
+
+    public async ValueTask DisposeAsync()
+    {
+        client.Dispose();
+        await program.DisposeAsync();
+        folder.Dispose();
+    }
+}
