@@ -12,7 +12,7 @@ internal sealed partial class AgentService
     [LoggerMessage(104, LogLevel.Information, "--recover=cleanup ended all tasks of agent {SlaveId}; the next start registers a new agent")]
     private static partial void LogCleanedUp(ILogger log, string slaveId);
 
-    [LoggerMessage(108, LogLevel.Information, "Received SIGUSR1: ending all tasks and unregistering")]
+    [LoggerMessage(108, LogLevel.Information, "Leaving the cluster after SIGUSR1 or a removal: ending all tasks")]
     private static partial void LogLeaving(ILogger log);
 
     [LoggerMessage(109, LogLevel.Warning, "Could not unregister: {Reason}. The masters remove this agent when its pings time out")]

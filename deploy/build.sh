@@ -25,8 +25,8 @@ mesos_need_dotnet() {
 # mesos_is_current STAMP: nothing that goes into the product is newer than its last build. A directory is newer when a file in it came or went.
 mesos_is_current() {
     [ -e "$1" ] || return 1
-    [ -z "$(cd "$MESOS_ROOT" && find libraries native Router Rules Services Silo Grains Grains.Interfaces AgentHost ExternalContainerizer Cli bench deploy \
-        examples tests/Scaffold tests/Support tests/Simulator \
+    [ -z "$(cd "$MESOS_ROOT" && find libraries native Router Rules Services Silo Grains Grains.Interfaces AgentHost \
+        ExternalContainerizer Cli bench deploy examples tests/Scaffold tests/Support tests/Simulator \
         Directory.Build.props Directory.Packages.props global.json MesosOrleans.sln .editorconfig BannedSymbols.txt \
         \( -name obj -o -name bin -o -name secrets \) -prune -o -newer "$1" -print -quit)" ]
 }

@@ -20,6 +20,9 @@ internal sealed record ContainerBridges(string? Gateway, string[] Networks)
         return new(addresses.FirstOrDefault()?.Address.ToString(), [.. addresses.Select(SubnetOf)]);
     }
 
-    private static string SubnetOf(UnicastIPAddressInformation one) =>
-        $"{new IPAddress([.. one.Address.GetAddressBytes().Zip(one.IPv4Mask.GetAddressBytes(), (part, mask) => (byte)(part & mask))])}/{one.PrefixLength}";
+    private static string SubnetOf(UnicastIPAddressInformation one)
+    {
+        var masked = one.Address.GetAddressBytes().Zip(one.IPv4Mask.GetAddressBytes(), (part, mask) => (byte)(part & mask));
+        return $"{new IPAddress([.. masked])}/{one.PrefixLength}";
+    }
 }

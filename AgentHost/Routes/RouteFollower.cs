@@ -8,7 +8,8 @@ namespace MesosOrleans.AgentHost.Routes;
 /// <summary>Pulls the route table from the silos for the router, which therefore needs no login of its own.</summary>
 internal sealed partial class RouteFollower(
     FlagValues flags, AgentService agent, AgentMaster master, AgentEnd end, ContainerRunsService containers, RouterSupervisor router,
-    LinkLeases leases, RouterInstruments instruments, TimeProvider time, ILogger<RouteFollower> log) : BackgroundService, IRouteObserver
+    LinkLeases leases, RouteStore store, RouterInstruments instruments, TimeProvider time, ILogger<RouteFollower> log)
+    : BackgroundService, IRouteObserver
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1), BusyInterval = TimeSpan.FromSeconds(5), IdleInterval =
         TimeSpan.FromSeconds(30);
@@ -79,7 +80,8 @@ internal sealed partial class RouteFollower(
         _self ??= connection.Client.CreateObjectReference<IRouteObserver>(this);
         var pull = new RoutePull(
             _cursor, leases.Uses, flags.Get(RouterFlags.Dns) is not null, router.Problems,
-            flags.Get(RouterFlags.PublishIp)?.ToString() is not ("0.0.0.0" or "::") and var ip ? ip : null, router.IsNeeded);
+            flags.Get(RouterFlags.PublishIp)?.ToString() is not ("0.0.0.0" or "::") and var ip ? ip : null, router.IsNeeded,
+            [.. store.NewerCertificates]);
         return await grain.PullRoutes(epoch, pull, _self);
     }
 

@@ -25,6 +25,9 @@ internal sealed class RouteStore
 
     public IReadOnlyDictionary<string, RouteEntry> Rows => _rows;
 
+    /// <summary>The services for which the silos have an older certificate than this agent.</summary>
+    public HashSet<string> NewerCertificates { get; } = [];
+
     /// <summary>Ignores what a full disk or a torn file causes. The silos send all rows again after a restart.</summary>
     public static void Try(Action access)
     {
@@ -92,6 +95,7 @@ internal sealed class RouteStore
     private RouteEntry KeepCertificates(RouteEntry entry)
     {
         var known = _rows.GetValueOrDefault(entry.Key)?.Routes.Select(route => route.Tls) ?? [];
+        _ = entry.Routes.Any(one => Newest(one.Tls) != one.Tls) ? NewerCertificates.Add(entry.Key) : NewerCertificates.Remove(entry.Key);
         return entry with { Routes = [.. entry.Routes.Select(route => route with { Tls = Newest(route.Tls) })] };
 
         RouteCertificate? Newest(RouteCertificate? sent) =>

@@ -60,7 +60,7 @@ internal sealed class SecretVault(string parent, string pointerFile)
             {
                 if (!Directory.Exists(parent) || new DriveInfo(parent).DriveFormat is not ("tmpfs" or "ramfs" or "udev" or "devtmpfs"))
                 {
-                    throw new IOException($"--secrets_dir={parent} is not a directory in memory; name one on a tmpfs");
+                    throw new IOException($"--secrets_dir={parent} is not a directory in memory; name an existing one on a tmpfs");
                 }
 
                 var root = Path.Combine(Path.GetFullPath(parent), $"mesos-secrets-{Guid.NewGuid():N}");

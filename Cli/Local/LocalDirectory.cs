@@ -15,7 +15,15 @@ internal sealed class LocalDirectory : IDisposable
     {
         if (wanted is null)
         {
-            return new LocalDirectory(Directory.CreateTempSubdirectory("mesos-local-").FullName, isOwn: true);
+            var own = Directory.CreateTempSubdirectory("mesos-local-");
+            if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess)
+            {
+                // Root's agents run tasks as other users, who must reach their sandboxes and volumes.
+                own.CreateSubdirectory("silo").UnixFileMode = own.UnixFileMode;
+                own.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+            }
+
+            return new LocalDirectory(own.FullName, isOwn: true);
         }
 
         try

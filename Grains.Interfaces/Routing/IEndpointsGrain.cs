@@ -38,7 +38,8 @@ internal sealed record RoutePull(
     [property: Id(3)] bool ServesDns,
     [property: Id(4)] Dictionary<int, string> Problems,
     [property: Id(5)] string? PublishIp = null,
-    [property: Id(6)] bool NeedsTable = false);
+    [property: Id(6)] bool NeedsTable = false,
+    [property: Id(7)] string[]? NewerCertificates = null);
 
 /// <summary>Rows as JSON by key, with null for a removed row. A stream begins by listing the keys that the reader may keep.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RouteUpdate")]

@@ -62,7 +62,7 @@ internal static class RoutingFields
         fields.Check(path is null || IsPath(path), "path", "must be a prefix such as /api, made of letters, digits and -._~");
         return new()
         {
-            Port = fields.Integer("port", 1, PortReader.MaxPort) ?? (secret is null ? 80 : 443),
+            Port = fields.Integer("port", 1, PortReader.MaxPort) ?? (fields.Has("port") ? 0 : secret is null ? 80 : 443),
             Protocol = protocol,
             Host = host ?? "",
             Path = "/" + path?.Trim('/'),

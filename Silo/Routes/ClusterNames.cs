@@ -70,7 +70,7 @@ internal static class ClusterNames
             Enumerable.Range(0, (int)Math.Min(range.End - range.Begin, MaxPorts) + 1)
                 .Select(i => new DiscoveryPort((uint)range.Begin + (uint)i)));
         return ports.SelectMany(
-            port => port.Protocol is [_, ..] given ? [Short(given)] : new[] { "tcp", "udp" },
+            port => port.Protocol is [_, ..] given ? [Short(given)] : (string[])["tcp", "udp"],
             (port, protocol) => new TaskPort(Short(port.Name ?? ""), protocol, (int)port.Number, onHost.Contains(port.Number)));
     }
 

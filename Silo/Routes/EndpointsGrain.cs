@@ -54,7 +54,7 @@ internal sealed partial class EndpointsGrain(
         return Task.CompletedTask;
     }
 
-    public Task<ServiceAddress[]> Addresses(string service) => Task.FromResult(Directory.Addresses(service));
+    public Task<ServiceAddress[]> Addresses(string service) => Task.FromResult(Directory.Addresses(service, Now));
 
     private async Task Repeat(Func<CancellationToken, Task<TimeSpan>> step, CancellationToken stop)
     {

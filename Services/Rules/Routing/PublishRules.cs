@@ -68,7 +68,8 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
     {
         var (role, grants) = (version.Task.Role, _grants.Values.Where(grant => grant.AppliesTo(version.Task.Role)).ToList());
         return (grants is [] ? access.Owns(principal, null) : Allow(grants, version, one)) ? null
-            : $"{version.Id} may not publish {one}, because role '{role}' has {(grants is [] ? "no grant" : $"only {string.Join("; ", grants)}")}. "
+            : $"{version.Id} may not publish {one}, because role '{role}' has "
+                + (grants is [] ? "no grant. " : $"only {string.Join("; ", grants)}. ")
                 + $"An operator can change that with 'mesos publish allow {role}'.";
     }
 }

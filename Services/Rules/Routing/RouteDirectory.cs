@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
@@ -26,7 +27,21 @@ internal sealed class RouteSubscriber(SlaveInfo info, Guid stream)
 }
 
 /// <summary>A secret's certificate as the routers get it, or why it cannot be used.</summary>
-internal sealed record CertificateLookup(RouteCertificate Certificate, string? Problem = null);
+internal sealed record CertificateLookup(RouteCertificate Certificate, string? Problem = null)
+{
+    private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(14);
+
+    /// <summary>Why clients refuse the certificate for this host, or soon will.</summary>
+    public string? Check(string host, DateTimeOffset now)
+    {
+        if (Certificate.Pem is null) return Problem;
+        using var leaf = X509Certificate2.CreateFromPem(Certificate.Pem);
+        var name = host.Replace("*", "any", StringComparison.Ordinal);
+        return Uri.CheckHostName(name) != UriHostNameType.Unknown && !leaf.MatchesHostname(name) ? $"the certificate is not for {host}"
+            : leaf.NotAfter - now < ExpiryWarning ? $"the certificate is valid only until {leaf.NotAfter.ToUniversalTime():u}"
+            : null;
+    }
+}
 
 /// <summary>
 /// The route table and who follows it. An agent gets the services that it publishes or its tasks use, and every row if it serves DNS. It
@@ -102,12 +117,14 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     public string[] Lagging(DateTimeOffset now) =>
         [.. Subscribers.Values.SelectMany(one => one.Stream.WaitingSince(now - UsualDelay)).Where(RouteEntry.IsService).Distinct()];
 
-    public ServiceAddress[] Addresses(string service)
+    public ServiceAddress[] Addresses(string service, DateTimeOffset now)
     {
         if (!_rows.TryGetValue(service, out var found)) return [];
         var name = string.Join('.', Enumerable.Reverse(service[1..].Split('/')));
-        ServiceAddress[] inDns = NeedsNames ? [new($"{name}.services.mesos", [], 0)] : [];
-        return [.. found.Row.Claims.Select(claim => AddressOf(service, claim)), .. inDns];
+        var holder = "/" + string.Join('/', Enumerable.Reverse(name.Split('.')));
+        ServiceAddress[] inDns = NeedsNames && (holder == service || !_rows.ContainsKey(holder))
+            ? [new($"{name}.services.mesos", [], 0)] : [];
+        return [.. found.Row.Claims.Select(claim => AddressOf(service, claim, now)), .. inDns];
     }
 
     private bool MayBegin(RouteSubscriber agent) =>
@@ -147,7 +164,7 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         return JsonSerializer.Serialize(row.Entry with { Routes = [.. routes] }, RoutingJson.Default.RouteEntry);
     }
 
-    private ServiceAddress AddressOf(string service, RouteClaim claim)
+    private ServiceAddress AddressOf(string service, RouteClaim claim, DateTimeOffset now)
     {
         var route = claim.Publication;
         var chosen =
@@ -160,7 +177,9 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
             : _rows.Any(one =>
                 one.Key != service && one.Value.Row.Claims.Any(its => its.Since > claim.Since && its.Publication.ConflictsWith(route)))
                 ? "a service from after the restored backup has this address"
-            : CertificateOf(claim)?.Problem ?? others.Select(ProblemOf).FirstOrDefault(one => one is not null);
+            : route.TlsSecret is { } secret && chosen.Exists(one => one.Last!.NewerCertificates?.Contains(service) == true)
+                ? $"the routers' certificate is newer than the secret '{secret}', and a reboot loses it; set the secret again"
+            : CertificateOf(claim)?.Check(route.Host, now) ?? others.Select(ProblemOf).FirstOrDefault(one => one is not null);
         return new(
             route.UrlOn(serving.FirstOrDefault("*")), [.. serving.Take(AgentsShown)], serving.Count, problem,
             others.Exists(one => one.Stream.Awaits(service)));

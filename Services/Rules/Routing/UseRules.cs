@@ -41,7 +41,7 @@ internal sealed class UseRules(ServiceTable table, IServiceAccess access)
         {
             { After: null, Before: null } => null,
             { After: null } => UsersOf(edit.Id).FirstOrDefault(user => access.Owns(principal, user.Task)).Name is { } name
-                ? $"{edit.Id} is used by {name}. Change or remove that first."
+                ? $"{edit.Id} is used by {name}. Change that first, or run 'mesos {name.Split(' ')[0]} stop' for it."
                 : null,
             { Before: null } when UsersOf(edit.Id).Any(user => !access.Owns(principal, user.Task)) =>
                 $"Another team still uses the name {edit.Id}. Choose another name, or ask an operator to create the service.",

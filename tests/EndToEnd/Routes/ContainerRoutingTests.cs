@@ -40,7 +40,8 @@ public sealed class ContainerRoutingTests
         var backend = engine is null ? "--image_providers=docker --docker_store_dir=store"
             : $"--containerizers=docker,mesos --docker_socket={engine.Socket}";
         await mesos.Start(
-            $"agent --join={token} --work_dir=agent {backend} --dns=127.0.0.153,{machine.Address} --dns_forwarders=127.0.0.1:9 --container_dns", machine);
+            $"agent --join={token} --work_dir=agent {backend} --dns=127.0.0.153,{machine.Address} "
+            + "--dns_forwarders=127.0.0.1:9 --container_dns", machine);
 
         var client = $"{Client}container: {{{container.Replace("ROOT", $"file://{mesos.Folder}/root", StringComparison.Ordinal)}}}";
         await mesos.Refused("uses /shop/db, but there is no such service", "job run -", input: client);

@@ -15,7 +15,7 @@ public sealed class CommandsOfDocsTests
     /// <summary>Other programs that the docs call, and a variable that holds one. Another one that is mistyped shall be found.</summary>
     private static readonly string[] Others =
         ["$KEEPER", "/opt/mesos-orleans/libexec/mesos-external-containerizer", "cat", "cd", "curl", "echo", "kill",
-            "openssl", "printf", "systemctl", "umask", "wait"];
+            "openssl", "printf", "sed", "systemctl", "umask", "wait"];
 
     private static readonly FlagSet[] OfOtherPrograms =
     [

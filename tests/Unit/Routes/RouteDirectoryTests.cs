@@ -1,7 +1,9 @@
 using System.Text.Json;
+using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.Bench.Routes;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
+using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Routes;
@@ -44,6 +46,26 @@ public sealed class RouteDirectoryTests
 
         Assert.Matches("the-key", Pull("edge")!.Rows["/web"]);
         Assert.DoesNotMatch("the-key", Pull("inner", "/web")!.Rows["/web"]);
+    }
+
+    [Fact]
+    public void An_agent_keeps_a_newer_certificate_off_its_disk_and_reports_it()
+    {
+        using var folder = new TemporaryFolder();
+        new RouteStore(folder.Path, "/dev/shm").Apply(Update(2));
+        var restarted = new RouteStore(folder.Path, "/dev/shm");
+        var (sent, onDisk) = (restarted.Apply(Update(1)), File.ReadAllText($"{folder.Path}/table/_web.json"));
+        restarted.Clear();
+
+        Assert.Equal("key-2", sent.Entries[0].Routes[0].Tls!.Pem);
+        Assert.Equal(["/web"], restarted.NewerCertificates);
+        Assert.DoesNotMatch("key-", onDisk);
+
+        static RouteUpdate Update(int version)
+        {
+            var route = new PublishedRoute(443, RouteProtocol.Http, "", "/", "") { Tls = new("s", version, $"key-{version}") };
+            return new(default, new() { ["/web"] = JsonSerializer.Serialize(BenchRouter.Service("/web", [], route)) }, null);
+        }
     }
 
     private static string Row(string id, int port, params RouteClaim[] claims) =>

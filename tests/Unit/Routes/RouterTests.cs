@@ -185,6 +185,7 @@ public sealed class RouterTests : IAsyncLifetime
 
         if (request.Path == "/hold" && _arrived.TrySetResult()) await _release.Task;
         await http.Response.WriteAsync($"{http.Connection.LocalPort} {request.Protocol} {request.Host} {request.Path}{request.QueryString} "
-            + $"{request.Headers["X-Forwarded-For"]} {request.Headers["X-Forwarded-Proto"]} {await new StreamReader(request.Body).ReadToEndAsync()}");
+            + $"{request.Headers["X-Forwarded-For"]} {request.Headers["X-Forwarded-Proto"]} "
+            + await new StreamReader(request.Body).ReadToEndAsync());
     }
 }

@@ -12,7 +12,7 @@ public sealed class ServiceAnswerTests
     public void The_silo_writes_every_setting_that_the_command_line_reads()
     {
         var app = App("'user':'ada','container':{'docker':{'image':'i'},'volumes':[{'containerPath':'data','persistent':{'size':8}}]}");
-        app = app with { Task = app.Task with { Args = ["a"], Role = "r" } };
+        app = app with { Task = app.Task with { Args = ["a"], Role = "r", Uses = ["/db"] } };
 
         var read = StatusWriter.Service(new() { Definition = app }, DateTimeOffset.UnixEpoch).Deserialize(ApiJson.Default.ServiceAnswer)!;
 
