@@ -71,6 +71,9 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IHostLifetime, 
         var closed = Task.Delay(Timeout.Infinite, connection.ConnectionClosed);
         (first[0] == TlsHandshake ? _tls : first.SequenceEqual("PRI"u8) ? _http2 : _http1).Add(connection);
         await closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Kestrel may still be closing the socket. Disposing of it in that moment would send a reset, and cut off the end of the answer.
+        client.Shutdown(SocketShutdown.Send);
     }
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken) =>
