@@ -167,7 +167,8 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
         return _pending.Durable.Task;
     });
 
-    void IHealthEvents.Checked(AgentTask task, string? problem) => Step((machine, now, effects) => machine.Checked(task, problem, now, effects));
+    void IHealthEvents.Checked(AgentTask task, string? problem, string? output) =>
+        Step((machine, now, effects) => machine.Checked(task, problem, now, effects, output));
 
     void IHealthEvents.Found(AgentTask task, CheckFinding finding) => Step((machine, now, effects) => machine.Found(task, finding, now, effects));
 

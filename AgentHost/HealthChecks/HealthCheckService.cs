@@ -161,8 +161,17 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
             User = target.User,
         });
         process.CloseInput();
-        var exit = await process.CopyOutput((stream, bytes) => CheckOutput.Append(target, stream, bytes), cancel);
-        return new CheckFinding(exit.ExitCode == 0 ? null : exit.Message, exit.ExitCode);
+        const int TailBytes = 512;
+        byte[] tail = [];
+        var exit = await process.CopyOutput(Keep, cancel);
+        return exit.ExitCode == 0 ? new(null, 0)
+            : new(exit.Message, exit.ExitCode, Output: tail is [] ? null : System.Text.Encoding.UTF8.GetString(tail).Trim());
+
+        Task Keep(Operators.ProcessDataType stream, ReadOnlyMemory<byte> bytes)
+        {
+            tail = [.. tail.Concat(bytes[Math.Max(0, bytes.Length - TailBytes)..].ToArray()).TakeLast(TailBytes)];
+            return CheckOutput.Append(target, stream, bytes);
+        }
     }
 
     private sealed class Checking : IAsyncDisposable

@@ -15,7 +15,8 @@ internal interface IHealthChecker
 /// <param name="Problem">What is wrong; null if all is well.</param>
 /// <param name="Code">The exit status of a command, or that of an HTTP answer; null if there was none.</param>
 /// <param name="IsTimeout">It took too long, so that it has found nothing out.</param>
-internal readonly record struct CheckFinding(string? Problem, int? Code = null, bool IsTimeout = false);
+/// <param name="Output">The end of what a failed command has printed.</param>
+internal readonly record struct CheckFinding(string? Problem, int? Code = null, bool IsTimeout = false, string? Output = null);
 
 /// <summary>A running task with its check.</summary>
 internal sealed record HealthTarget

@@ -8,7 +8,8 @@ internal interface IHealthEvents
     /// <summary>A check has ended. Perhaps the task has, too.</summary>
     /// <param name="task">Whose.</param>
     /// <param name="problem">What is wrong; null if all is well.</param>
-    void Checked(AgentTask task, string? problem);
+    /// <param name="output">The end of what a failed command has printed.</param>
+    void Checked(AgentTask task, string? problem, string? output = null);
 
     /// <summary>The same of a check that is told and not judged.</summary>
     void Found(AgentTask task, CheckFinding finding);
@@ -28,7 +29,8 @@ internal sealed class TaskChecksService(IHealthChecker checker) : IAsyncDisposab
     /// <param name="isJudged">It is a health check.</param>
     /// <param name="target">What is asked.</param>
     public void Start(AgentTask task, bool isJudged, HealthTarget target) => _checks.Add(
-        (task, isJudged), checker.Start(target, isJudged ? finding => _events.Checked(task, finding.Problem) : finding => _events.Found(task, finding)));
+        (task, isJudged), checker.Start(target, isJudged ? finding => _events.Checked(task, finding.Problem, finding.Output) : finding =>
+            _events.Found(task, finding)));
 
     /// <summary>Nothing happens if they have ended. A command that is under way is killed, and not waited for.</summary>
     public void End(AgentTask task)

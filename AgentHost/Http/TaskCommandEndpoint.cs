@@ -24,13 +24,15 @@ internal static class TaskCommandEndpoint
         }).WithHelp(Route, "The command of a task, or else of its executor.", "framework_id=ID and task_id=ID are required.");
 
     // An ID may be reused, so the live task comes first, and then the one that ended last.
-    private static CommandInfo? Find(AgentView view, FrameworkId framework, TaskId id)
+    public static AgentTask? FindTask(AgentView view, FrameworkId framework, TaskId id)
     {
         var owners = view.CompletedFrameworks.Concat(view.Frameworks).Where(one => one.Info.Id == framework).ToList();
-        var task = owners.LastOrDefault()?.Executors.Select(executor => executor.Find(id)).LastOrDefault(one => one is not null) ?? owners
+        return owners.LastOrDefault()?.Executors.Select(executor => executor.Find(id)).LastOrDefault(one => one is not null) ?? owners
             .SelectMany(one => one.Completed.Concat(one.Executors))
             .SelectMany(executor => executor.Completed)
             .LastOrDefault(one => one.Id == id);
-        return task?.Info.Command ?? task?.Info.Executor?.Command;
     }
+
+    private static CommandInfo? Find(AgentView view, FrameworkId framework, TaskId id) =>
+        FindTask(view, framework, id)?.Info is { } task ? task.Command ?? task.Executor?.Command : null;
 }

@@ -32,11 +32,11 @@ internal sealed class RouterInstruments(IMeterFactory meters)
     }
 
     private IEnumerable<Measurement<double>> Each(Func<ServiceTraffic, double> read) =>
-        _traffic!.Select(one => new Measurement<double>(read(one), KeyValuePair.Create("service", (object?)one.Service)));
+        _traffic!.Select(one => new Measurement<double>(read(one), KeyValuePair.Create("service", (object?)one.Service[1..])));
 
     private IEnumerable<Measurement<long>> Buckets() =>
         from one in _traffic!
         from bound in ServiceTraffic.Bounds.Index()
         let text = double.IsFinite(bound.Item) ? bound.Item.ToString(CultureInfo.InvariantCulture) : "+Inf"
-        select new Measurement<long>(one.Buckets.Take(bound.Index + 1).Sum(), new("service", one.Service), new("le", text));
+        select new Measurement<long>(one.Buckets.Take(bound.Index + 1).Sum(), new("service", one.Service[1..]), new("le", text));
 }

@@ -147,6 +147,7 @@ internal sealed class AgentMachine
 
             executor = Table.Add(framework, task, effects);
             Table.Enqueue(executor, task, effects);
+            executor.Find(task.TaskId)?.Timeline.Add(new(now, "placed", ""));
             volumes = volumes.AddRange(Layout.UsesOf(executor.Info));
             effects.Actions.Add(
                 new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes, Limits = _rules.LimitsOf(executor) });
@@ -163,6 +164,7 @@ internal sealed class AgentMachine
         else
         {
             Table.Enqueue(executor, task, effects);
+            executor.Find(task.TaskId)?.Timeline.Add(new(now, "placed", ""));
             _updates.Resize(executor, effects);
         }
     }
@@ -193,6 +195,9 @@ internal sealed class AgentMachine
             return;
         }
 
+        if (executor.Find(task) is { HasEnded: false } victim)
+            victim.Timeline.Killed(policy?.Reason ?? $"by its framework {framework.Info.Name}", now);
+        policy = policy is { Reason: not null, GracePeriod: null } ? null : policy;
         if (executor.Queued.TryGetValue(task, out var queued))
         {
             _updates.Change(executor, queued, TaskState.Killed,
@@ -219,14 +224,17 @@ internal sealed class AgentMachine
         }
 
         found.IsDrained = true;
+        found.Timeline.Killed($"by the masters, {MesosOrleans.Tasks.TaskEvent.ForDrain}", now);
         var longestDefault = _rules.ExternalGrace > MesosContainer.Grace ? _rules.ExternalGrace : MesosContainer.Grace;
         var own = found.GracePeriod ?? longestDefault;
         Kill(id, task, atMost < own ? new KillPolicy { GracePeriod = atMost } : null, now, effects);
     }
 
     /// <summary>A health check has ended. <paramref name="problem"/> is null if it passed.</summary>
-    public void Checked(AgentTask task, string? problem, DateTimeOffset now, AgentEffects effects)
+    public void Checked(AgentTask task, string? problem, DateTimeOffset now, AgentEffects effects, string? output = null)
     {
+        if (task.Health is not null && Runs(task) is not null)
+            task.Timeline.Checked(HealthCheckKind.Of(task.Info)!, isJudged: true, new(problem) { Output = output }, now);
         if (Runs(task) is not { } executor || task.Health?.Checked(problem, now) is not { } verdict)
         {
             return;
@@ -237,6 +245,7 @@ internal sealed class AgentMachine
         _updates.Enter(executor, task, update with { Status = update.Status with { Healthy = verdict.IsHealthy } }, now, effects);
         if (verdict.IsKill)
         {
+            task.Timeline.Killed("by the agent, because its health check keeps failing", now);
             _updates.Kill(executor, task, now, effects);
         }
     }
@@ -246,6 +255,8 @@ internal sealed class AgentMachine
     {
         if (Runs(task) is { } executor && task.Found(finding))
         {
+            task.Timeline.Checked(task.Info.Check!.AsHealthCheck(), isJudged: false, finding, now);
+
             // The newest status counts, for what it says of health as well.
             var update = _updates.Made(executor.Framework.Id, task.Info, executor, TaskState.Running, null,
                 TaskStatusReason.TaskCheckStatusUpdated, now);
@@ -301,6 +312,7 @@ internal sealed class AgentMachine
     {
         foreach (var task in executor.Launched.Values.Where(task => !task.KillWanted && task.CompleteBy <= now).ToArray())
         {
+            task.Timeline.Killed("by the agent, because it has exceeded its max_completion_time", now);
             (task.IsLate, task.KillPolicy) = (true, new KillPolicy { GracePeriod = TimeSpan.Zero });
             _updates.Kill(executor, task, now, effects);
         }
@@ -313,6 +325,8 @@ internal sealed class AgentMachine
         {
             executor.EndReason = $"Executor did not register within {DurationText.Format(_rules.RegistrationTimeout)}";
             _deadlines.Set(executor, now + _rules.RegistrationTimeout);
+            foreach (var task in executor.Queued.Values)
+                task.Timeline.Fetching(executor.Info.Command, task.Info.Container ?? executor.Info.Container, now);
         }
     }
 
@@ -449,6 +463,7 @@ internal sealed class AgentMachine
         foreach (var task in executor.Launched.Values)
         {
             task.KillWanted |= executor.IsCommand;
+            task.Timeline.Killed($"by the agent: {reason}", now);
         }
 
         if (executor is { IsCommand: true, Connection: null })

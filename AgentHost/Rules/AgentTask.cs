@@ -18,6 +18,8 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
 
     public TaskId Id => Info.TaskId;
 
+    public TaskTimeline Timeline { get; } = new();
+
     /// <summary>Where it stands.</summary>
     public TaskSummary Summary { get; private set; } = TaskSummary.Of(framework, info);
 
@@ -88,6 +90,7 @@ internal sealed class AgentTask(FrameworkId framework, TaskInfo info)
             return false;
         }
 
+        if (update.Status.State != State) Timeline.Add(MesosOrleans.Tasks.TaskEvent.Of(update.Status));
         Summary = Summary.After(update.Status);
         return true;
     }

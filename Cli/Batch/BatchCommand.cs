@@ -35,7 +35,11 @@ internal static class BatchCommand
         var wanted = BatchFlags.WantedBy(values);
         var role = values.Get(ExecuteFlags.Role);
         var framework = new FrameworkInfo { Name = values.Get(BatchFlags.Name), Role = role, User = values.Get(ExecuteFlags.User) ?? "" };
-        var plan = new BatchPlan(lines, wanted, values.Get(BatchFlags.Jobs), values.Get(BatchFlags.Retries)) { Role = role };
+        var plan = new BatchPlan(lines, wanted, values.Get(BatchFlags.Jobs), values.Get(BatchFlags.Retries))
+        {
+            Role = role,
+            Environment = values.Get(Tasks.TaskFlags.Environment),
+        };
         IBatchProgress progress = !Console.IsErrorRedirected && Environment.GetEnvironmentVariable("TERM") is not ("dumb" or null or "")
             ? new BarProgress(lines.Length, Paint.IsWanted)
             : new PlainProgress(Console.Error, lines.Length, TimeProvider.System);

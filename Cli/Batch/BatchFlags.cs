@@ -14,7 +14,7 @@ internal static class BatchFlags
         Flag.Of("cpus", FlagKinds.Number(0, 1_000_000, 1), "1", "CPUs that each command needs.").FromCommandLineOnly();
 
     public static readonly Flag<decimal> Mem =
-        Flag.Of("mem", FlagKinds.Number(0, 1_000_000_000, 32), "32", "Memory that each command needs, in MB.").FromCommandLineOnly();
+        Flag.Of("mem", MegabytesText.Kind, "32", "Memory that each command needs, in MB or as in 2G.").FromCommandLineOnly();
 
     public static readonly Flag<string?> Out = Flag.Optional("out", FlagKinds.Path,
         "Directory for 0001.out, 0001.err and so on (by line number) and summary.tsv. Created if missing. Defaults to ./mesos-batch-ID.")
@@ -28,7 +28,8 @@ internal static class BatchFlags
     public static readonly FlagSet Set = new FlagSet("mesos batch",
         "Runs each line of a file as a task, across the cluster. Skips blank lines and # comments. Use - for standard input.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ExecuteFlags.Role, ExecuteFlags.User,
-            Jobs, Cpus, Mem, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile).WithRule(AsksForSomething);
+            Jobs, Cpus, Mem, Tasks.TaskFlags.Environment, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile)
+                .WithRule(AsksForSomething);
 
     public static Resources WantedBy(FlagValues values) => Resources.Of(
         Resource.Scalar("cpus", Milli(values.Get(Cpus))), Resource.Scalar("mem", Milli(values.Get(Mem))));

@@ -28,6 +28,8 @@ internal sealed class BatchPlan
 
     public string Role { get; init; } = Resource.AnyRole;
 
+    public ImmutableArray<EnvironmentVariable> Environment { get; init; } = [];
+
     /// <param name="lines">What to run.</param>
     /// <param name="wanted">What each needs.</param>
     /// <param name="jobsMax">How many at once; null is as many as fit.</param>
@@ -68,7 +70,7 @@ internal sealed class BatchPlan
                 TaskId = attempt.TaskId,
                 SlaveId = offer.SlaveId,
                 Resources = parts,
-                Command = new CommandInfo { Value = attempt.Line.Command },
+                Command = new CommandInfo { Value = attempt.Line.Command, Environment = Environment },
             });
             bytes += TaskInfoCodec.Instance.ToProtobuf(tasks[^1], Dialect.V1).Length;
         }

@@ -13,7 +13,8 @@ internal static class PsCommand
             "Time to wait for an agent's usage statistics.", min: TimeSpan.FromMilliseconds(1)).FromCommandLineOnly();
 
     public static readonly FlagSet Set = new("mesos ps",
-        "Shows running tasks and their resource usage.", [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout]);
+        "Shows running tasks and their resource usage.",
+        [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout], "[SERVICE|JOB|TASK]...");
 
     public static async Task<int> Run(string[] args)
     {
@@ -29,6 +30,14 @@ internal static class PsCommand
         var usage = await ClusterUsage.Of(
             state, slaves, text => Console.Error.WriteLine($"mesos ps: {TerminalText.Escape(text)}"), interrupt.Token);
         var rows = UsageTable.Rows(state, usage);
+        if (values.Positional is [_, ..])
+        {
+            var named = values.Positional
+                .SelectMany(name => TaskFinder.OfWork(state, name, null) is [_, ..] all ? all : [TaskFinder.One(state, name, null)])
+                .Select(one => (one.Framework.Id, one.Task.Id)).ToHashSet();
+            rows = [.. rows.Where(row => named.Contains((row.FrameworkId, row.TaskId)))];
+        }
+
         await Console.Out.WriteAsync(values.Get(ClusterFlags.Json)
             ? ListingText.JsonLines(rows.Select(row => JsonSerializer.Serialize(row, UsageJson.Default.UsageRow)))
             : UsageTable.Render(rows));

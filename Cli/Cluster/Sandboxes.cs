@@ -68,7 +68,7 @@ internal sealed class Sandboxes : IDisposable
             }
             catch (HttpRequestException problem)
             {
-                throw new IOException($"cannot fetch {path} of slave {slave}: {problem.Message}", problem);
+                throw new IOException($"cannot fetch {path} of agent {slave}: {problem.Message}", problem);
             }
         }
     }

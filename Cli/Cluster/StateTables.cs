@@ -8,7 +8,7 @@ internal static class StateTables
 {
     public static string Overview(StateDocument state)
     {
-        var slaves = new TextTable("SLAVE", "HOST", "ADDRESS", "CPUS", "MEM", "DISK");
+        var slaves = new TextTable(Listings.Shown.AgentHeader, "HOST", "ADDRESS", "CPUS", "MEM", "DISK");
         foreach (var slave in state.Slaves)
         {
             slaves.Add(slave.Id, slave.Hostname, AddressOf(slave.Pid), Number(slave.Resources.Cpus), Number(slave.Resources.Mem),

@@ -1,3 +1,5 @@
+using MesosOrleans.Tasks;
+
 namespace MesosOrleans.Cli.Cluster;
 
 /// <summary>A task that somebody asked for.</summary>
@@ -34,7 +36,7 @@ internal static class TaskFinder
     {
         var (owner, id) = Split(text, framework);
         var tasks = All(state, owner);
-        var found = Some(tasks.Where(one => one.Task.Id == id)) ?? ByName(state, text, framework)
+        var found = Some(tasks.Where(one => one.Task.Id == id)) ?? ByNumber(state, text, framework) ?? ByName(state, text, framework)
             ?? (owner == framework ? null : ByName(state, id, owner)) ?? PartialId.Matches(tasks, one => one.Task.Id, id);
         var live = found.Where(one => one.IsLive).ToList();
         found = live.Count > 0 ? live : found;
@@ -44,7 +46,8 @@ internal static class TaskFinder
             [] => null,
             _ when found.All(one => WorkNames.Of(one) is not null) => throw new CliException(
                 $"'{text}' may be one of {found.Count} tasks; name one by its ID, such as "
-                + string.Join(", ", found.Take(Named).Select(one => $"{Listings.TaskTable.ShortId(one.Task.Id)} ({WorkNames.Of(one)})"))),
+                + string.Join(
+                    ", ", found.Take(Named).Select(one => $"{TaskNames.ShortId(one.Task.Id)} ({TaskNames.Of(one.Task.Id, "")})"))),
             _ => throw new CliException(
                 $"'{text}' may be {string.Join(", ", found.Take(Named).Select(one => $"{one.Framework.Id}/{one.Task.Id}"))}"
                 + $"{(found.Count > Named ? $" or one of {found.Count - Named} more" : "")}; write more of the ID, or FRAMEWORK/TASK"),
@@ -81,6 +84,19 @@ internal static class TaskFinder
             var several => throw new CliException($"'{text}' may be {string.Join(", ", several.Take(Named))}; write the whole name"),
         };
     }
+
+    /// <summary>The tasks of the service or job that the text names, or of its one copy or run as in <c>web#2</c>.</summary>
+    public static List<FoundTask> OfWork(StateDocument state, string text, string? framework)
+    {
+        var (name, suffix) = text.Split('#') is [var before, var number] ? (before, "#" + number) : (text, "");
+        return ByName(state, name, framework)?.Select(WorkNames.Of).Distinct().ToList() is [{ } work]
+            ? [.. All(state, framework)
+                .Where(one => WorkNames.Of(one) == work && TaskNames.Of(one.Task.Id, "").EndsWith(suffix, StringComparison.Ordinal))]
+            : [];
+    }
+
+    private static List<FoundTask>? ByNumber(StateDocument state, string text, string? framework) =>
+        text.Contains('#') && OfWork(state, text, framework) is [.., var last] all ? Some(all.Where(one => one.IsLive)) ?? [last] : null;
 
     private static List<FoundTask>? Some(IEnumerable<FoundTask> tasks) => tasks.ToList() is [_, ..] some ? some : null;
 

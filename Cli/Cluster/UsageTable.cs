@@ -33,11 +33,12 @@ internal static class UsageTable
     /// <summary>The columns of Mesos's own <c>mesos ps</c>.</summary>
     public static string Render(IEnumerable<UsageRow> rows)
     {
-        var table = new TextTable("USER", "FRAMEWORK", "TASK", "SLAVE", "MEM", "TIME", "CPU (allocated)");
+        var table = new TextTable("USER", "FRAMEWORK", "TASK", Listings.Shown.AgentHeader, "MEM", "TIME", "CPU (allocated)");
         foreach (var row in rows)
         {
             table.Add(
-                row.User, row.Framework, row.TaskId, row.Hostname, $"{Megabytes(row.MemoryBytes)}/{Megabytes(row.MemoryLimitBytes)}",
+                row.User, row.Framework, Listings.Shown.Task(row.TaskId, row.TaskId), row.Hostname,
+                $"{Megabytes(row.MemoryBytes)}/{Megabytes(row.MemoryLimitBytes)}",
                 Time(row.CpuSeconds), row.Cpus.ToString("0.###", CultureInfo.InvariantCulture));
         }
 

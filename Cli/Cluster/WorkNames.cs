@@ -1,18 +1,18 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Transport;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Cli.Cluster;
 
 /// <summary>The names of services and jobs, which come before any part of a task's ID.</summary>
-internal static partial class WorkNames
+internal static class WorkNames
 {
     private const string Framework = "services";
 
     /// <summary>The service or job of a task, such as <c>shop/db</c>, or null.</summary>
     public static string? Of(FoundTask found) =>
-        found.Framework.Name == Framework && TaskId().Match(found.Task.Id) is { Success: true } id ? id.Value.Replace('_', '/') : null;
+        found.Framework.Name == Framework ? TaskNames.Parse(found.Task.Id)?.Work : null;
 
     /// <summary>Reads the state, and also the names if a word may mean a service or job that has no task.</summary>
     public static async Task<StateDocument> ReadState(MasterHttp master, IEnumerable<string> words, CancellationToken cancel)
@@ -43,7 +43,4 @@ internal static partial class WorkNames
             return [];
         }
     }
-
-    [GeneratedRegex(@"^.+(?=\.(instance-[0-9a-f-]{36}\._app|run-\d+-\d+\._job)\.\d+$)")]
-    private static partial Regex TaskId();
 }

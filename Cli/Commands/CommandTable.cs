@@ -55,6 +55,7 @@ internal static class CommandTable
         Group("secret", "Stores passwords and keys for tasks.", () => SecretCommands.All),
         new("ps", "Shows running tasks and their resource usage.", args => PsCommand.Run(args), () => PsCommand.Set),
         new("top", "Shows a cluster and its busiest tasks on a live screen.", args => TopCommand.Run(args), () => TopCommand.Set),
+        new("status", "Lists what needs attention, and why.", args => Problems.StatusCommand.Run(args), () => Problems.StatusCommand.Set),
         new("state", "Shows a cluster's agents, frameworks and totals.", args => StateCommand.Run(args), () => StateCommand.Set),
         new("describe", "Shows a service, job, task or agent, and why it is not running.", args => DescribeCommand.Run(args),
             () => DescribeCommand.Set) { Subcommands = DescribeCommand.Verbs },
@@ -178,8 +179,6 @@ internal static class CommandTable
     {
         CliException known => known,
         FlagException flag => new CliException(flag.Message, ExitCodes.BadUsage),
-        MasterUnreachableException { InnerException: HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded } } =>
-            new CliException($"{problem.Message}. The server closed the connection: if it uses TLS, give --tls_ca"),
         MasterUnreachableException or NotAuthenticatedException or NotAuthorizedException or CredentialsException or TlsException => new CliException(problem.Message),
         IOException or UnauthorizedAccessException or WorkDirectoryException or JoinException => new CliException(problem.Message),
         _ => null,

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
 using MesosOrleans.Flags;
@@ -43,16 +45,25 @@ internal static class DescribeCommand
             "agent" => await reader.OfAgent(exactly: false) ?? throw Missing("'mesos agents' lists them"),
             _ => await reader.OfAnything() ?? throw Missing("see 'mesos service list', 'job list', 'tasks --all' and 'agents'"),
         };
-        await Console.Out.WriteAsync(values.Get(ClusterFlags.Json) ? Json(found) : found.Text + DescriptionText.Why(found.Explanation));
+        await Console.Out.WriteAsync(values.Get(ClusterFlags.Json) ? Json(found) : found.Text + Verdict(found));
         return ExitCodes.Ok;
 
-        CliException Missing(string advice) => new($"there is no {kind ?? "service, job, task or agent"} '{name}'; {advice}");
+        CliException Missing(string advice) => new($"there is no {kind ?? "service, job, task or agent"} '{name}'; "
+            + (name.Split('#') is [var work, _] ? $"'mesos describe {work}' lists its copies, which count from 0, or its runs" : advice));
     }
+
+    /// <summary>Beside a problem, the explanation adds something only if work waits.</summary>
+    private static string Verdict(Description found) =>
+        string.Concat(found.Problems.Select(one => "\nProblem: " + Problems.ProblemText.Of(one, withNext: false)))
+        + (found.Problems is [] || found.Explanation?.GetProperty("waiting").GetBoolean() == true
+            ? DescriptionText.Why(found.Explanation) : "");
 
     private static string Json(Description found) => new JsonObject
     {
         ["kind"] = found.Kind,
         [found.Kind] = JsonObject.Create(found.Subject),
         ["explanation"] = found.Explanation is { } explanation ? JsonObject.Create(explanation) : null,
+        ["problems"] = JsonSerializer.SerializeToNode(found.Problems, ApiJson.Default.ProblemArray),
+        ["timeline"] = JsonSerializer.SerializeToNode(found.Timeline, ApiJson.Default.TaskEventArray),
     }.ToJsonString() + "\n";
 }

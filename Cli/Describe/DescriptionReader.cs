@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Listings;
+using MesosOrleans.Cli.Problems;
 using MesosOrleans.Cli.Services;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Protocol;
@@ -13,7 +14,13 @@ using MesosOrleans.Wire;
 namespace MesosOrleans.Cli.Describe;
 
 /// <summary>The subject as JSON and as text, and its explanation, which a silo of version 0.1.0 may lack.</summary>
-internal sealed record Description(string Kind, JsonElement Subject, string Text, JsonElement? Explanation);
+internal sealed record Description(string Kind, JsonElement Subject, string Text, JsonElement? Explanation)
+{
+    public Problem[] Problems { get; init; } = [];
+
+    /// <summary>The events of the task, or of the one that shows the first problem.</summary>
+    public TaskEvent[] Timeline { get; init; } = [];
+}
 
 /// <summary>Finds what a name means, and reads its description. Each method returns null if nothing of its kind has the name.</summary>
 internal sealed class DescriptionReader(MasterHttp master, string name, CancellationToken cancel)
@@ -39,14 +46,16 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
     {
         if (await WaitQuery.ForService(id).Ask(master, cancel) is not { } why) return null;
         var service = await master.Get($"v2/services/{id.Trim('/')}", cancel);
-        return new("service", service.Json(), ServiceText.Status(service.Read<ServiceAnswer>()), why);
+        var found = await WithProblems(new("service", service.Json(), "", why));
+        var isShort = found.Problems.Any(one => one.Kind is Problem.ServiceShort or Problem.CrashLoop);
+        return found with { Text = ServiceText.Status(service.Read<ServiceAnswer>(), isShort: isShort) + found.Text };
     }
 
     public async Task<Description?> OfJob()
     {
         if (await WaitQuery.ForJob(name).Ask(master, cancel) is not { } why) return null;
         var job = await master.Get($"v2/jobs/{name}", cancel);
-        return new("job", job.Json(), JobText.Status(job.Read<JobAnswer>()), why);
+        return await WithProblems(new("job", job.Json(), JobText.Status(job.Read<JobAnswer>()), why));
     }
 
     public async Task<Description?> OfAgent(bool exactly)
@@ -85,9 +94,20 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
         if (detailed.TryGetProperty("statuses", out var statuses)) merged["statuses"] = JsonArray.Create(statuses);
 
         var task = JsonElement.Parse(merged.ToJsonString());
-        var summary = TaskExplanation.Of(TaskSummaryCodec.Instance.FromJson(Encoding.UTF8.GetBytes(detailed.GetRawText()), Dialect.V1));
+        var events = await master.TimelineOf(found.Framework.Id, found.Task.Id, cancel);
+        var summary =
+            TaskExplanation.Of(TaskSummaryCodec.Instance.FromJson(Encoding.UTF8.GetBytes(detailed.GetRawText()), Dialect.V1), events);
         var why = JsonElement.Parse(new JsonObject { ["summary"] = summary }.ToJsonString());
-        return new("task", task, DescriptionText.OfTask(state, task, _now), why);
+        return new("task", task, DescriptionText.OfTask(state, task, _now, events), why) { Timeline = events };
+    }
+
+    private async Task<Description> WithProblems(Description work)
+    {
+        var problems = await master.ProblemsOf(work.Kind, IdOf(work.Subject), cancel);
+        if (problems is not [{ Task: { } task }, ..] || await master.TimelineOf(task.FrameworkId, task.Id, cancel) is not [_, ..] events)
+            return work with { Problems = problems };
+        var text = $"{work.Text}\nTimeline of {TaskNames.Of(task.Id, task.Id)}:\n{ProblemText.Timeline(events)}";
+        return work with { Problems = problems, Timeline = events, Text = text };
     }
 
     private static StateDocument Index(JsonElement state) => new()

@@ -8,7 +8,7 @@ namespace MesosOrleans.Cli.Describe;
 /// <summary>The text of <c>mesos describe</c>.</summary>
 internal static class DescriptionText
 {
-    public static string OfTask(JsonElement state, JsonElement task, DateTimeOffset now)
+    public static string OfTask(JsonElement state, JsonElement task, DateTimeOffset now, MesosOrleans.Tasks.TaskEvent[]? events = null)
     {
         var (framework, agent) = (Cells.Of(task, "framework_id"), Cells.Of(task, "slave_id"));
         var history = new TextTable("AGE", "STATE", "MESSAGE");
@@ -19,7 +19,7 @@ internal static class DescriptionText
 
         return Fields(
             ("task", Cells.Of(task, "id")),
-            ("name", Cells.Of(task, "name")),
+            ("name", Shown.Task(Cells.Of(task, "id"), Cells.Of(task, "name"))),
             ("framework", $"{TaskTable.Names(state, "name", "frameworks", "completed_frameworks")(framework)} ({framework})"),
             ("agent", $"{TaskTable.Names(state, "hostname", "slaves", "recovered_slaves")(agent)} ({agent})"),
             ("state", TaskTable.State(task)),
@@ -30,7 +30,7 @@ internal static class DescriptionText
             ("resources", Amounts(task, "resources")),
             ("limits", Amounts(task, "limits")),
             ("labels", string.Join(", ", Cells.Items(task, "labels").Select(one => $"{Cells.Of(one, "key")}={Cells.Of(one, "value")}"))))
-            + (history.RowCount == 0 ? "" : "\n" + history.Render());
+            + (events is [_, ..] ? "\n" + Problems.ProblemText.Timeline(events) : history.RowCount == 0 ? "" : "\n" + history.Render());
     }
 
     public static string OfAgent(JsonElement state, JsonElement agent, DateTimeOffset now)

@@ -15,13 +15,14 @@ internal static class DoctorCommand
     private static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos", "Work directory to check.");
 
     private static readonly Flag<string?> Master =
-        Flag.Text("master", "Comma-separated HOST:PORT of silos to check for readiness and clock skew.");
+        Flag.Text("master", "Comma-separated HOST:PORT of silos to check for readiness, clock skew and the path to their agents.");
 
     public static readonly FlagSet Set = new(
         "mesos doctor",
         "Checks that this machine can run a silo and an agent, and suggests fixes. Changes nothing. Exits with 1 if a check fails.",
         [
-            ProcessFlags.Ip, SiloFlags.Port, AgentPort, ProcessFlags.Hostname, WorkDir, Master, SiloFlags.ClusterDatabase, SiloFlags.LogReplicas, .. TlsFlags.All, ClusterFlags.Json,
+            ProcessFlags.Ip, SiloFlags.Port, AgentPort, ProcessFlags.Hostname, WorkDir, Master, SiloFlags.ClusterDatabase,
+            SiloFlags.LogReplicas, .. ClusterFlags.Access, ClusterFlags.Json,
         ]);
 
     public static async Task<int> Run(string[] args)
@@ -67,11 +68,20 @@ internal static class DoctorCommand
             if (files.Own is { } own) findings.Add(CertificateChecks.Expiry(values.Get(TlsFlags.Certificate)!, own, now));
         }
 
+        var hasSilo = false;
         foreach (var master in values.Get(Master) is { } masters ? await new MasterLocator(masters, tls is not null).Resolve(cancel) : [])
         {
             findings.Add(await ClusterProbe.Master(master, tls, TimeProvider.System, cancel));
+            hasSilo |= findings[^1].Verdict != Verdict.Bad;
             if (tls is not null && await ClusterProbe.Certificate(master, tls, cancel) is { } shown)
                 findings.Add(CertificateChecks.Expiry($"the certificate of {master.Authority}", shown, TimeProvider.System.GetUtcNow()));
+        }
+
+        // A machine's own login may not read the cluster.
+        if (hasSilo && values.Get(Master) is { } silos && !File.Exists(values.Folder?.Certificate))
+        {
+            using var client = new MasterHttp(silos, values);
+            findings.AddRange(await AgentProbe.Run(client, cancel));
         }
 
         if (values.Folder is { } folder && File.Exists(folder.ClusterKey) && !File.Exists(folder.SecretsKey))

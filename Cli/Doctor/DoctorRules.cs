@@ -105,7 +105,9 @@ internal static class DoctorRules
     /// <summary>A master that cannot be asked.</summary>
     public static Finding Unreachable(string who, string problem) =>
         new("master", Verdict.Bad, $"{who} does not answer: {problem}",
-            "check that the silo runs with an --ip that this machine can reach, and check the firewall");
+            problem.Contains("TLS", StringComparison.OrdinalIgnoreCase) || problem.Contains("certificate", StringComparison.Ordinal)
+                ? "the silo is reachable; check --tls_ca, and the names and dates in the silo's certificate"
+                : "check that the silo runs with an --ip that this machine can reach, and check the firewall");
 
     /// <summary>The room where a program writes.</summary>
     /// <param name="directory">Where.</param>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MesosOrleans.Authentication;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.SandboxFiles;
@@ -23,7 +22,7 @@ internal static class ExecCommand
 
     public static readonly FlagSet Set = new(
         "mesos exec", "Runs a command inside a running task, and exits with its code. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Interactive, Tty], Positional);
+        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Interactive, Tty, Tasks.TaskFlags.Environment], Positional);
 
     public static async Task<int> Run(string[] args)
     {
@@ -44,6 +43,7 @@ internal static class ExecCommand
         var client = await Connect(master, http, target, interrupt.Token);
         List<EnvironmentVariable> variables = [new("MESOS_TASK_ID", target.Found.Task.Id)];
         if (hasTerminal) variables.Add(new("TERM", Environment.GetEnvironmentVariable("TERM") ?? "xterm"));
+        variables.AddRange(values.Get(Tasks.TaskFlags.Environment));
         var words = values.Positional[1..];
         var command = new CommandInfo { Shell = false, Value = words[0], Arguments = [.. words], Environment = [.. variables] };
         try
@@ -52,7 +52,8 @@ internal static class ExecCommand
         }
         catch (Exception e) when (e is HttpRequestException or IOException or MessageException)
         {
-            throw new CliException($"lost the connection to the agent at {target.Address}, which ends the command: {e.Message}");
+            throw new CliException(
+                $"lost the connection to the agent at {target.Address}, which ends the command: {Connection.TlsException.ReasonOf(e)}");
         }
     }
 
@@ -60,7 +61,8 @@ internal static class ExecCommand
     {
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(30));
         var found = target.Found;
-        var parent = (found.IsLive ? FindContainer(await slaves.State(target.Slave, target.Address, cancel), found) : null)
+        var parent = (found.IsLive ? ExecClient.FindContainer(
+            await slaves.State(target.Slave, target.Address, cancel), found.Framework.Id, found.ExecutorId) : null)
             ?? throw new CliException($"task {found.Task.Id} is not running; its last known state is {found.Task.State}");
         if (await slaves.PassOf(target.Slave, cancel) is { } pass)
             http.DefaultRequestHeaders.Add("Authorization", BearerHeader.Write(pass));
@@ -69,13 +71,6 @@ internal static class ExecCommand
         var id = new NestedContainerId(Guid.NewGuid().ToString()) { Parent = new ContainerId(parent) };
         return new ExecClient(http, new Uri($"{master.Scheme}://{target.Address}/api/v1"), id);
     }
-
-    private static string? FindContainer(JsonElement agent, FoundTask task) => (
-        from framework in agent.GetProperty("frameworks").EnumerateArray()
-        where framework.GetProperty("id").ValueEquals(task.Framework.Id)
-        from executor in framework.GetProperty("executors").EnumerateArray()
-        where executor.GetProperty("id").ValueEquals(task.ExecutorId)
-        select executor.GetProperty("container").GetString()).FirstOrDefault();
 
     private static async Task<int> Attend(
         ExecClient client, CommandInfo command, bool isInteractive, bool hasTerminal, CancellationToken cancel)

@@ -20,7 +20,7 @@ internal static class AllListings
             select task,
         [
             Cells.Text("ID", "id"), Cells.Text("NAME", "name"), Cells.Text("FRAMEWORK", "framework_id"), Cells.Text("STATE", "state"),
-            Cells.Text("SLAVE", "slave_id"), Cpus, Mem,
+            Cells.Text(Shown.AgentHeader, "slave_id"), Cpus, Mem,
         ],
         "Includes recently ended tasks.", ["framework_id", "slave_id"]);
 
@@ -39,7 +39,7 @@ internal static class AllListings
         "offers", "Lists outstanding offers.", State,
         static (state, _) => Frameworks(state, false).SelectMany(framework => Cells.Items(framework, "offers")),
         [
-            Cells.Text("ID", "id"), Cells.Text("FRAMEWORK", "framework_id"), Cells.Text("SLAVE", "slave_id"), Cpus, Mem, Disk,
+            Cells.Text("ID", "id"), Cells.Text("FRAMEWORK", "framework_id"), Cells.Text(Shown.AgentHeader, "slave_id"), Cpus, Mem, Disk,
             Cells.Resource("PORTS", "ports"),
         ],
         null, ["framework_id", "slave_id"]);

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.RegularExpressions;
+using MesosOrleans.Tasks;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Listings;
 
 /// <summary>Tasks as a terminal shows them, with names in place of IDs.</summary>
-internal static partial class TaskTable
+internal static class TaskTable
 {
     /// <summary>Unlike <c>state.json</c>, this document has the health of tasks.</summary>
     public const string Document = "master/state";
@@ -21,7 +21,8 @@ internal static partial class TaskTable
         [
             .. tasks.Select(task => new[]
             {
-                ShortId(Cells.Of(task, "id")), Cells.Of(task, "name"), frameworks(Cells.Of(task, "framework_id")),
+                TaskNames.ShortId(Cells.Of(task, "id")), TaskNames.Of(Cells.Of(task, "id"), Cells.Of(task, "name")),
+                frameworks(Cells.Of(task, "framework_id")),
                 hosts(Cells.Of(task, "slave_id")), State(task), Health(task),
                 Cells.Items(task, "statuses").Select(status => Age(status, "timestamp", now)).FirstOrDefault("-"),
             }),
@@ -62,11 +63,4 @@ internal static partial class TaskTable
         var names = lists.SelectMany(list => Cells.Items(state, list)).ToLookup(row => Cells.Of(row, "id"), row => Cells.Of(row, property));
         return id => names[id].FirstOrDefault(name => name != "-", id);
     }
-
-    // A time-based UUID (version 1) and a copy's (version 8) are unique at their start, and other kinds at their end.
-    public static string ShortId(string id) =>
-        Uuid().Match(id) is { Success: true, Value: var uuid } ? uuid[14] is '1' or '8' ? uuid[..8] : uuid[^8..] : id;
-
-    [GeneratedRegex("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")]
-    private static partial Regex Uuid();
 }

@@ -39,7 +39,10 @@ internal static class ClusterChanges
         {
             if (states.GetValueOrDefault(Key(task)) != task.Task.State)
             {
-                yield return new ClusterEvent(now, "task", Key(task), task.Task.State, $"{task.Task.Name} on slave {task.Task.SlaveId}");
+                yield return new ClusterEvent(
+                    now, "task", Key(task), task.Task.State,
+                    $"{Listings.Shown.Task(task.Task.Id, task.Task.Name)} on "
+                    + $"{Listings.Shown.AgentHeader.ToLowerInvariant()} {task.Task.SlaveId}");
             }
         }
     }

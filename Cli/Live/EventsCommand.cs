@@ -28,7 +28,8 @@ internal static class EventsCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         var known = await master.State(interrupt.Token);
-        await Console.Error.WriteLineAsync($"following {StateTables.AddressOf(known.Pid)}: {known.Slaves.Length} slaves, {known.Frameworks.Length} frameworks");
+        await Console.Error.WriteLineAsync(
+            $"following {StateTables.AddressOf(known.Pid)}: {known.Slaves.Length} agents, {known.Frameworks.Length} frameworks");
         var isAway = false;
         while (true)
         {

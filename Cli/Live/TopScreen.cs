@@ -31,12 +31,13 @@ internal static class TopScreen
             .AddColumn(new TableColumn("OF").RightAligned())
             .AddColumn(new TableColumn("MEM").RightAligned())
             .AddColumn(new TableColumn("TIME").RightAligned());
-        var names = state.Frameworks.SelectMany(framework => framework.Tasks.Select(task => ((framework.Id, task.Id), task.Name))).ToDictionary();
+        var names = state.Frameworks.SelectMany(
+            framework => framework.Tasks.Select(task => ((framework.Id, task.Id), Listings.Shown.Task(task.Id, task.Name)))).ToDictionary();
         foreach (var task in model.Tasks.Take(lines))
         {
             var usage = task.Usage;
             table.AddRow(
-                Escaped(usage.TaskId), Escaped(names.GetValueOrDefault((usage.FrameworkId, usage.TaskId), "")),
+                Escaped(Listings.Shown.TaskId(usage.TaskId)), Escaped(names.GetValueOrDefault((usage.FrameworkId, usage.TaskId), "")),
                 Escaped(usage.Framework), Escaped(usage.Hostname),
                 new Text(Number(task.CpusUsed)), new Text(Number(usage.Cpus)), new Text(UsageTable.Megabytes(usage.MemoryBytes)), new Text(UsageTable.Time(usage.CpuSeconds)));
         }

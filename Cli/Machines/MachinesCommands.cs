@@ -19,7 +19,8 @@ internal static class MachinesCommands
         "machines", "Lists all machines, or shows the observations and history of some." + Naming, "[MACHINE...]");
 
     public static readonly FlagSet DrainFlags = MachinesSession.FlagsOf(
-        "drain", "Stops offering machines, and kills their tasks within the disruption budget." + Naming, "MACHINE...", DrainOptions.All);
+        "drain", "Stops offering machines, and kills their tasks within the disruption budget." + Naming, "MACHINE...",
+        [.. DrainOptions.All, .. DrainQuestion.Flags]);
 
     public static readonly FlagSet UndrainFlags = MachinesSession.FlagsOf(
         "undrain", "Returns machines to service, or calls off their drain." + Naming, "MACHINE...", DrainOptions.Reason, ForgetVolumes);
@@ -40,6 +41,7 @@ internal static class MachinesCommands
     public static Task<int> Drain(string[] args) => MachinesSession.Run(DrainFlags, args, async session =>
     {
         var (values, (targets, names)) = (session.Values, await Resolve(session));
+        if (!await DrainQuestion.Ask(session, targets)) return;
         var request = new DrainRequest
         {
             Machines = [.. targets],

@@ -9,6 +9,9 @@ internal sealed class LineTail(int linesMax)
     {
         lock (_lines)
         {
+            // A stack trace would push out its own message.
+            if (line.StartsWith("   at ", StringComparison.Ordinal) || line.TrimStart().StartsWith("--- End of", StringComparison.Ordinal))
+                return;
             _lines.Enqueue(line);
             if (_lines.Count > linesMax)
             {

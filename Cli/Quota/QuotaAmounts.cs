@@ -20,7 +20,7 @@ internal static class QuotaAmounts
             return [];
         }
 
-        if (!ResourcesText.TryParseEntries(text, Resource.AnyRole, out var entries, out var error))
+        if (!ResourcesText.TryParseEntries(MegabytesText.Expand(text), Resource.AnyRole, out var entries, out var error))
         {
             throw new FormatException(error);
         }

@@ -75,6 +75,6 @@ internal sealed class ReservationClient(FlagValues values, CancellationToken can
         var all = Cells.Items(await _master.Json("master/slaves", cancel), "slaves").ToList();
         var named = all.FindAll(agent => Cells.Of(agent, "hostname").Equals(text, StringComparison.OrdinalIgnoreCase));
         var found = named.Count > 0 || text.Length == 0 ? named : PartialId.Matches(all, agent => Cells.Of(agent, "id"), text);
-        return found.Count > 0 ? found : throw new CliException($"no agent has the hostname or ID '{text}'; 'mesos slaves' lists them");
+        return found.Count > 0 ? found : throw new CliException($"no agent has the hostname or ID '{text}'; 'mesos agents' lists them");
     }
 }

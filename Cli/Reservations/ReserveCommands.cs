@@ -93,7 +93,7 @@ internal static class ReserveCommands
 
     private static Resources Parse(string text, string role, FlagValues values)
     {
-        var problem = !Resources.TryParse(text, role, out var wanted, out var error) ? error
+        var problem = !Resources.TryParse(MegabytesText.Expand(text), role, out var wanted, out var error) ? error
             : wanted.IsEmpty || wanted != wanted.Allocatable ? $"'{text}' needs amounts above 0, such as 'cpus:1;mem:512'"
             : wanted.HasDetails ? "RESOURCES takes amounts only; name a disk with --disk"
             : values.Get(Disk) is not null && wanted.Disk == 0 ? $"--disk is given, but '{text}' has no disk"

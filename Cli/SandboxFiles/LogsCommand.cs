@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.SandboxFiles;
@@ -10,13 +11,17 @@ namespace MesosOrleans.Cli.SandboxFiles;
 internal static class LogsCommand
 {
     private static readonly Flag<bool> Follow =
-        Flag.Bool("follow", false, "Follows the output until the task ends.").FromCommandLineOnly().WithLetter('f');
+        Flag.Bool("follow", false, "Follows the output until the task ends, or the service is removed.").FromCommandLineOnly()
+            .WithLetter('f');
 
     private static readonly Flag<bool> Stderr = Flag.Bool("stderr", false, "Prints standard error instead.").FromCommandLineOnly();
 
+    private static readonly Flag<bool> Previous =
+        Flag.Bool("previous", false, "Prints the log of the copy or run that failed last.").FromCommandLineOnly().WithLetter('p');
+
     public static readonly FlagSet Set = new(
-        "mesos logs", "Prints a task's standard output, including rotated files. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Follow, Stderr], "TASK");
+        "mesos logs", "Prints the output of a service's copies, a job's last run, or a task such as web#2, a partial ID or FRAMEWORK/TASK.",
+        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Follow, Stderr, Previous], "TASK");
 
     public static async Task<int> Run(string[] args)
     {
@@ -26,10 +31,29 @@ internal static class LogsCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(30));
-        var sandbox = await SandboxTarget.Find(master, task, values.Get(SandboxTarget.Framework), "", interrupt.Token);
-        var directory = await FindDirectory(slaves, sandbox, interrupt.Token);
-        var log = sandbox with { Path = $"{directory}/{(values.Get(Stderr) ? "stderr" : "stdout")}" };
         await using var output = Console.OpenStandardOutput();
+        var (framework, file) = (values.Get(SandboxTarget.Framework), values.Get(Stderr) ? "stderr" : "stdout");
+        var state = await WorkNames.ReadState(master, [task], interrupt.Token);
+        var work = TaskFinder.All(state, framework).Any(one => one.Task.Id == task) ? [] : TaskFinder.OfWork(state, task, framework);
+        var ordered = work.OrderBy(one => TaskNames.Parse(one.Task.Id)?.Number).ToList();
+        var service = work is [var first, ..] && !task.Contains('#')
+            ? await ServiceLogs.Find(master, WorkNames.Of(first)!, interrupt.Token) : null;
+        if (service is not null && !values.Get(Previous) && (values.Get(Follow) || work.Count(one => one.IsLive) > 1))
+        {
+            var logs = new ServiceLogs(master, slaves, file, output, isPrefixed: Math.Max(service.Wanted, service.Tasks.Length) > 1);
+            if (values.Get(Follow)) await logs.Follow(service.Id[1..], interrupt.Token);
+            return values.Get(Follow) || await logs.Print(state, ordered.Where(one => one.IsLive), interrupt.Token) ? ExitCodes.Ok
+                : ExitCodes.Failed;
+        }
+
+        var found = values.Get(Previous)
+            ? work.Find(one => one.Task.Id == service?.LastTaskFailure?.TaskId) ?? work.FindLast(one => one.Task.State == "TASK_FAILED")
+                ?? throw new CliException($"the masters remember no failed copy or run of '{task}'; leave out --previous")
+            : service is null && ordered.Where(one => TaskNames.Parse(one.Task.Id)!.Value.IsRun).ToList() is [.., var last] runs
+                ? runs.FindLast(one => one.IsLive) ?? last
+                : TaskFinder.One(state, task, framework);
+        var sandbox = SandboxTarget.Of(state, found, "");
+        var log = sandbox with { Path = $"{await FindDirectory(slaves, sandbox, interrupt.Token)}/{file}" };
         await (values.Get(Follow)
             ? new FollowedFile(slaves, log, output).Follow(new TaskEndWatch(master, log.Found, interrupt.Token).HasEnded, interrupt.Token)
             : new LogReader(slaves, log.Slave, log.Address, log.Path).CopyTo(output, interrupt.Token));

@@ -46,7 +46,11 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
     public static async Task<SandboxTarget> Find(MasterHttp master, string task, string? framework, string file, CancellationToken cancel)
     {
         var state = await WorkNames.ReadState(master, [task], cancel);
-        var found = TaskFinder.One(state, task, framework);
+        return Of(state, TaskFinder.One(state, task, framework), file);
+    }
+
+    public static SandboxTarget Of(StateDocument state, FoundTask found, string file)
+    {
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
             found.Task.State == "TASK_UNREACHABLE" ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
             : $"agent {found.Task.SlaveId} has left the cluster, so its sandboxes cannot be read");

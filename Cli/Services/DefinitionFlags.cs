@@ -31,10 +31,11 @@ internal sealed class DefinitionFlags
         Of("container", TaskFlags.Image,
             image => new JsonObject { ["type"] = "DOCKER", ["docker"] = new JsonObject { ["image"] = image } }),
         .. Amounts.Select(name => Of(name, TaskFlags.Resources, resources => Amount(resources, name))),
+        .. TaskFlags.Amounts.Select(flag => new Field(flag.Name, flag, values => Amount(TaskFlags.ResourcesOf(values), flag.Name) ?? 0)),
         Of("env", TaskFlags.Environment, Pairs),
         Of("labels", Flag.Of("labels",
             new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of texts", TaskEnvironment.Parse), "{}",
-            "Labels, for example for a load balancer.").FromCommandLineOnly(), Pairs),
+            "Labels, for example for a load balancer. Also takes NAME=VALUE, repeated.").FromCommandLineOnly().AsRepeatable(), Pairs),
         Of("constraints", Word("constraints", "Where tasks may run, for example 'hostname:UNIQUE;rack:LIKE:r[12]'."), Constraints),
         Of("uses", Word("uses", "Services whose addresses the tasks get as variables, for example shop/db,shop/cache."),
             text => new JsonArray([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(name => (JsonNode)name)])),
@@ -111,7 +112,8 @@ internal sealed class DefinitionFlags
 
         return DefinitionLimits.Check(definition) is var (field, error) ? throw Bad($"{Locate(field)}: {error}") : (definition, Locate);
 
-        string Locate(string path) => Array.FindLast(_fields, one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
+        string Locate(string path) =>
+            Array.FindLast([.. _fields, .. given], one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
             ? $"--{at.Flag.Name}"
             : path;
     }

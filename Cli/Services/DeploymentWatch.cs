@@ -57,7 +57,7 @@ internal static class DeploymentWatch
             service = (answer = await session.Get($"services{service.Id}")).Read<ServiceAnswer>();
         }
 
-        foreach (var address in service.Addresses ?? []) ServiceSession.Report($"{service.Id} is at {address}");
+        foreach (var address in service.Addresses ?? []) ServiceSession.Report($"{Listings.Shown.Service(service.Id)} is at {address}");
         return answer;
     }
 
@@ -87,10 +87,15 @@ internal static class DeploymentWatch
 
     private static async Task<SiloAnswer> Follow(ServiceSession session, string id)
     {
-        for (var log = new ProgressLog(session); ; await session.Pause())
+        const int PollsPerDiagnosis = 10, MaxDiagnosed = 5;
+        for (var (log, polls) = (new ProgressLog(session), 1); ; await session.Pause(), polls++)
         {
             var answer = await session.Get($"deployments/{id}");
             var deployment = answer.Read<DeploymentAnswer>();
+            var unfinished = deployment.State == "failed" ? deployment.AffectedApps
+                : (deployment.Progress ?? []).Where(one => polls % PollsPerDiagnosis == 0 && one.Healthy < one.Wanted)
+                    .Select(one => one.Id);
+            foreach (var service in unfinished.Take(MaxDiagnosed)) await session.ReportProblems("service", service);
             if (deployment.State != "running" || deployment.AwaitsPromotion is true)
             {
                 return answer;

@@ -35,8 +35,9 @@ internal static class JobCommands
     private static Command Of(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] own) =>
         ServiceSession.Command("job", usage, summary, run, ArgumentKind.Jobs, own);
 
-    private static string Route(ServiceSession session) => session.Name.Contains('/', StringComparison.Ordinal)
-        ? throw new CliException($"'{session.Values.Positional[0]}' is not a job's name, which has no slashes", ExitCodes.BadUsage)
+    private static string Route(ServiceSession session) =>
+        session.Name.Split('/').Skip(1).Any(part => part is "runs" or "pause" or "resume")
+        ? throw new CliException($"'{session.Values.Positional[0]}' is not a job's name; see 'mesos job list'", ExitCodes.BadUsage)
         : $"jobs/{session.Name}";
 
     private static async Task List(ServiceSession session)
@@ -88,6 +89,7 @@ internal static class JobCommands
         var run = await Follow(session, route, await session.Send(HttpMethod.Post, $"{route}/runs"));
         if (session.Values.Get(ServiceSession.Wait) && run.State != "succeeded")
         {
+            await session.ReportProblems("job", route["jobs/".Length..]);
             throw new CliException(JobText.Progress(run));
         }
     }
@@ -126,7 +128,7 @@ internal static class JobCommands
 
         if (run.TaskId is { } task)
         {
-            ServiceSession.Report($"for its output, run: mesos logs {task}");
+            ServiceSession.Report($"for its output, run: mesos logs {MesosOrleans.Tasks.TaskNames.Of(task, task)}");
         }
 
         session.Print(JobText.History([run]), answer.Text);

@@ -35,7 +35,7 @@ internal static class JobText
         ("time limit", job.TimeLimitSeconds is { } limit ? DurationText.Format(TimeSpan.FromSeconds(limit)) : null),
         ("succeeded", Join(", last at ", Cell(job.SuccessCount), Time(job.LastSuccessAt))),
         ("failed", Join(", last at ", Cell(job.FailureCount), Time(job.LastFailureAt))),
-        ("last task", Runs(job).Select(run => run.TaskId).FirstOrDefault(id => id is not null)),
+        ("last task", Runs(job).Select(run => run.TaskId).OfType<string>().Select(id => Shown.Task(id, id)).FirstOrDefault()),
     ]) + (Runs(job).Any() ? "\n" + History(Runs(job).Where((run, index) => index < RunsInStatus || run.EndedAt is null)) : "");
 
     /// <summary>Active and ended runs, newest first.</summary>

@@ -28,7 +28,7 @@ internal sealed class ProgressLog(ServiceSession session)
             if (await session.Explain(query(id)) is { } reason && reason != _reasons.GetValueOrDefault(id))
             {
                 _reasons[id] = reason;
-                ServiceSession.Report($"{id}: waiting: {reason}");
+                ServiceSession.Report($"{Listings.Shown.Service(id)}: waiting: {reason}");
             }
         }
 

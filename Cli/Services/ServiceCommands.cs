@@ -15,7 +15,8 @@ internal static class ServiceCommands
 {
     private static readonly Flag<bool> Force = Flag.Bool("force", false, "Cancels a deployment that is in the way.").FromCommandLineOnly();
 
-    private static readonly Flag<bool> Group = Flag.Bool("group", false, "Stops all services of the group NAME.").FromCommandLineOnly();
+    private static readonly Flag<bool> Group =
+        Flag.Bool("group", false, "Stops all services and jobs of the group NAME.").FromCommandLineOnly();
 
     private static readonly Flag<bool> DestroyVolumes =
         Flag.Bool("destroy_volumes", false, "Allows the removal of services with persistent volumes and their data.").FromCommandLineOnly();
@@ -120,6 +121,13 @@ internal static class ServiceCommands
         foreach (var service in services)
         {
             ProtectVolumes(session, service);
+        }
+
+        var jobs = isGroup ? (await session.Read<JobList>("jobs")).Jobs : [];
+        foreach (var job in jobs.Where(one => one.Id.StartsWith(session.Name + "/", StringComparison.Ordinal)))
+        {
+            await session.Send(HttpMethod.Delete, $"jobs/{job.Id}");
+            ServiceSession.Report($"job {job.Id}: removed");
         }
 
         // Cancelling a deployment would also take the deadline and the rollback from its other services.

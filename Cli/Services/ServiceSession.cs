@@ -5,6 +5,7 @@ using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
 using MesosOrleans.Cli.Listings;
+using MesosOrleans.Cli.Problems;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Cli.Transport;
 using MesosOrleans.Connection;
@@ -27,6 +28,7 @@ internal sealed class ServiceSession : IDisposable
     private readonly string _group;
     private readonly CancellationTokenSource _cancel;
     private readonly MasterHttp _client;
+    private readonly HashSet<string> _reported = [];
     private bool _hasAnswer;
 
     private ServiceSession(string group, FlagValues values, CancellationToken interrupt)
@@ -116,6 +118,16 @@ internal sealed class ServiceSession : IDisposable
         }
     }
 
+    /// <summary>Prints why the tasks of a service or job fail, once for each cause.</summary>
+    public async Task ReportProblems(string kind, string name)
+    {
+        foreach (var problem in await _client.ProblemsOf(kind, name, _cancel.Token))
+        {
+            if (problem.Task is not null && _reported.Add($"{name} {problem.Cause.Split(": ", 2)[^1]}"))
+                await Console.Error.WriteAsync(ProblemText.Of(problem));
+        }
+    }
+
     public void Dispose()
     {
         _client.Dispose();
@@ -187,7 +199,8 @@ internal sealed class ServiceSession : IDisposable
         }
         catch (OperationCanceledException) when (session._cancel.IsCancellationRequested && flags.Flags.Contains(Wait))
         {
-            throw new CliException($"stopped waiting; work that has begun goes on, and 'mesos {group} list' shows it",
+            throw new CliException(
+                $"stopped waiting; work that has begun goes on, and 'mesos {group} list' shows it; 'mesos status' names any problem",
                 interrupt.Token.IsCancellationRequested ? ExitCodes.Interrupted : ExitCodes.TimedOut);
         }
     }

@@ -18,15 +18,15 @@ internal static class ServiceText
         [
             .. services.Select(one => new[]
             {
-                one.Id, State(one), $"{Serving(one).Count()}/{one.Wanted}", Cell(one.Cpus), Cell(one.Mem), Cell(one.Version),
+                Shown.Service(one.Id), State(one), $"{Serving(one).Count()}/{one.Wanted}", Cell(one.Cpus), Cell(one.Mem), Cell(one.Version),
             }),
         ],
         flexible: 1, FittedTable.OutputWidth).Render();
 
-    public static string Status(ServiceAnswer service, string? waitReason = null) => Lines(
+    public static string Status(ServiceAnswer service, string? waitReason = null, bool isShort = false) => Lines(
     [
-        ("service", service.Id),
-        ("state", $"{State(service)}, {Serving(service).Count()} of {service.Wanted} healthy"),
+        ("service", Shown.Service(service.Id)),
+        ("state", isShort && State(service) == "running" ? "failing; see the problem below" : $"{State(service)}, {Health(service)}"),
         ("problem", service.Failure),
         ("waiting", service.Failure is null ? waitReason ?? service.HoldReason : null),
         .. (service.Addresses ?? []).Select(address => ("address", (string?)address.ToString())),
@@ -40,7 +40,7 @@ internal static class ServiceText
         (service.LastDeployment?.Reverts is null ? "deployment" : "rollback",
             service.LastDeployment is { } deployment ? Outcome(deployment) : null),
         ("last failure", service.LastTaskFailure is { } last ? $"{Time(last.Timestamp)} {Failure(last)}" : null),
-        ("failed task", service.LastTaskFailure?.TaskId),
+        ("failed task", service.LastTaskFailure?.TaskId is { } failed ? Shown.TaskId(failed) : null),
     ]) + (Copies([service]) is { Length: > 0 } copies ? "\n" + copies : "");
 
     public static string Copies(IEnumerable<ServiceAnswer> services)
@@ -56,7 +56,8 @@ internal static class ServiceText
                 : "running";
             state += task.OldSecrets is null ? "" : ",old-secret";
             var address = Join(":", task.Host, Join(",", task.Ports))!;
-            table.Add(address, task.Outdated is true ? $"{state},old" : state, task.Id, Cell(task.Index));
+            table.Add(
+                address, task.Outdated is true ? $"{state},old" : state, Shown.TaskId(task.Id), Shown.Task(task.Id, Cell(task.Index)));
         }
 
         return table.RowCount == 0 ? "" : table.Render();
@@ -73,13 +74,8 @@ internal static class ServiceText
         return table.Render();
     }
 
-    public static string Change(ServiceDifference change) => $"{(change.IsJob is true ? "job " : "")}{change.Id}: " + change.Action switch
-    {
-        "none" => "no change",
-        "replace" => "replace all copies",
-        "update" => "update, keeping its copies",
-        var other => other,
-    };
+    public static string Change(ServiceDifference change) =>
+        $"{(change.IsJob is true ? "job " : "")}{Shown.Service(change.Id)}: " + change.Describe();
 
     public static string Plan(IEnumerable<ServiceDifference> changes) => string.Concat(
         changes.SelectMany(change => change.Fields.Select(Difference).Prepend(Change(change)))
@@ -89,11 +85,11 @@ internal static class ServiceText
     {
         foreach (var one in deployment.Progress ?? [])
         {
-            yield return Join(", ", $"{one.Id}: {one.Healthy} of {one.Wanted} healthy",
+            yield return Join(", ", $"{Shown.Service(one.Id)}: {one.Healthy} of {one.Wanted} healthy",
                 Some(one.Started - one.Healthy, "starting"), Some(one.Old, "old"))!;
             if (one.LastFailure is { } failure)
             {
-                yield return $"{one.Id}: {Failure(failure)}";
+                yield return $"{Shown.Service(one.Id)}: {Failure(failure)}";
             }
         }
 
@@ -114,6 +110,10 @@ internal static class ServiceText
     private static IEnumerable<TaskAnswer> Serving(ServiceAnswer service) => service.Tasks.Where(task =>
         task.State == "TASK_RUNNING" && task.Stopping is not true && task.Ready is not false
         && (task.Healthy is true || service.HealthChecks is null or []));
+
+    private static string Health(ServiceAnswer service) => Serving(service).Count(task => task.Outdated is true) is > 0 and var old
+        ? $"{Serving(service).Count() - old} of {service.Wanted} new copies healthy, and {old} old"
+        : $"{Serving(service).Count()} of {service.Wanted} healthy";
 
     private static string State(ServiceAnswer service) =>
         service.Failure is not null ? "failed"

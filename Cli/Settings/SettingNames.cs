@@ -37,6 +37,9 @@ internal static class SettingNames
             new FlagSet("mesos config", "", [flag]).Parse([$"--{flag.Name}={value}"]);
         }
 
-        return value;
+        // The setting is read in other working directories.
+        return value.StartsWith("file://", StringComparison.Ordinal) && value.Length > 7 ? "file://" + Path.GetFullPath(value[7..])
+            : flag.Placeholder == FlagKinds.Path.Placeholder && value is [not '{', ..] ? Path.GetFullPath(value)
+            : value;
     }
 }

@@ -31,6 +31,7 @@ internal static class ExecuteFlags
         "Runs one command as a task. Streams its output, prints state changes to standard error, and exits with the task's code.",
         [
             ClusterFlags.Master, .. ClusterFlags.Access, TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment,
+            .. TaskFlags.Amounts,
             TaskFlags.Image, TaskFlags.Timeout, Task, Role, User, KillAfter, Checkpoint, Json,
         ]);
 }

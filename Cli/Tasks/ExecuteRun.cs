@@ -147,7 +147,7 @@ internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, 
         _isLaunched = true;
         scheduler.Accept(offer, [placed], Filters.Default);
         sandboxes.Remember(offer);
-        Say($"launched on slave {offer.SlaveId} ({offer.Hostname})");
+        Say($"launched on {(Console.IsErrorRedirected ? "slave" : "agent")} {offer.SlaveId} ({offer.Hostname})");
         _copying = Task.WhenAll(Copy(offer.SlaveId, "stdout", _output), Copy(offer.SlaveId, "stderr", _errors));
     }
 

@@ -20,7 +20,8 @@ internal static class ExecuteTask
                 throw new FlagException($"--task has resources that are allocated to role '{role}': give that role as --role");
             }
 
-            Flag[] others = [TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment, TaskFlags.Image];
+            Flag[] others =
+                [TaskFlags.Name, TaskFlags.Command, TaskFlags.Resources, TaskFlags.Environment, TaskFlags.Image, .. TaskFlags.Amounts];
             return others.FirstOrDefault(values.IsGiven) is { } other
                 ? throw new FlagException($"--task describes the whole task: move --{other.Name} into it")
                 : task;
@@ -34,7 +35,7 @@ internal static class ExecuteTask
             Name = name,
             TaskId = new TaskId("1"),
             SlaveId = new SlaveId(""),
-            Resources = values.Get(TaskFlags.Resources),
+            Resources = TaskFlags.ResourcesOf(values),
             Command = new CommandInfo
             {
                 Value = command ?? "",

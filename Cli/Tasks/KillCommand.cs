@@ -46,7 +46,17 @@ internal static class KillCommand
         await using var gateway =
             usesGateway ? await MasterConnection.Connect(values.Get(ClusterFlags.Master), options, interrupt.Token) : null;
         ITaskKiller killer = gateway is null ? new HttpTaskKiller(master.Transport) : new GatewayTaskKiller(gateway);
-        var ends = await Kill(killer, found, values.Get(Wait), interrupt.Token);
+        List<Killed> ends;
+        try
+        {
+            ends = await Kill(killer, found, values.Get(Wait), interrupt.Token);
+        }
+        catch (CliException e) when (master is { Credential: null, Tls: not null }
+            && e.Message.Contains("needs a login", StringComparison.Ordinal))
+        {
+            throw new CliException($"{e.Message}. An operator's certificate in --tls_cert and --tls_key also works");
+        }
+
         await Console.Out.WriteAsync(values.Get(ClusterFlags.Json)
             ? ListingText.JsonLines(ends.Select(end => end.Json))
             : string.Concat(ends.Select(end => TerminalText.Escape(end.Line) + "\n")));
@@ -91,7 +101,7 @@ internal static class KillCommand
 
     private sealed record Killed(FoundTask Task, string State, string Message, bool IsGood)
     {
-        public string Line => $"{Task.Framework.Id}/{Task.Task.Id}: {State}: {Message}";
+        public string Line => Listings.Shown.Task(Task.Task.Id, $"{Task.Framework.Id}/{Task.Task.Id}") + $": {State}: {Message}";
 
         public string Json => new JsonObject
         {

@@ -7,10 +7,18 @@ namespace MesosOrleans.Cli.Tasks;
 /// <summary>The variables of a task as people give them: a JSON object of texts. Pure.</summary>
 internal static class TaskEnvironment
 {
-    private const string Expected = "expected a JSON object of strings, for example {\"LANG\":\"C\"}";
+    private const string Expected = "expected a JSON object of strings, for example {\"LANG\":\"C\"}, or NAME=VALUE";
 
     /// <exception cref="FormatException">The text is something else.</exception>
-    public static ImmutableArray<EnvironmentVariable> Parse(string json)
+    public static ImmutableArray<EnvironmentVariable> Parse(string text) =>
+    [
+        .. text.Split('\0').SelectMany(one =>
+            one.Split('=', 2) is [[_, ..] name, var value] && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-')
+                ? [new(name, value)]
+                : ParseJson(one)),
+    ];
+
+    private static ImmutableArray<EnvironmentVariable> ParseJson(string json)
     {
         try
         {
@@ -25,7 +33,7 @@ internal static class TaskEnvironment
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException)
         {
-            throw new FormatException($"'{json}' is not JSON ({problem.Message}): {Expected}", problem);
+            throw new FormatException($"'{json}' is not JSON{(json.Contains('{') ? $" ({problem.Message})" : "")}: {Expected}", problem);
         }
     }
 

@@ -20,9 +20,16 @@ internal static class TaskFlags
         "Resources that the task needs.").FromCommandLineOnly();
 
     public static readonly Flag<ImmutableArray<EnvironmentVariable>> Environment = Flag.Of("env",
-        new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of strings, for example {\"LANG\":\"C\"}",
+        new FlagKind<ImmutableArray<EnvironmentVariable>>("NAME=VALUE", "NAME=VALUE or a JSON object of strings",
             TaskEnvironment.Parse), "{}",
-        "Environment variables of the task.").FromCommandLineOnly();
+        "A variable for the command. Repeat the flag, or give a JSON object.").FromCommandLineOnly().AsRepeatable();
+
+    public static readonly Flag<decimal?>[] Amounts =
+    [
+        Flag.OptionalValue("cpus", FlagKinds.Number(0.001m, 1_000_000, 1), "CPUs that the task needs.").FromCommandLineOnly(),
+        Flag.OptionalValue("mem", MegabytesText.Kind, "Memory that the task needs, such as 512M.").FromCommandLineOnly(),
+        Flag.OptionalValue("disk", MegabytesText.Kind, "Disk that the task needs, such as 2G.").FromCommandLineOnly(),
+    ];
 
     public static readonly Flag<string?> Image = Flag.Optional("docker_image", FlagKinds.Word,
         "Image to run the command in, such as alpine:3. Without --command, the image's own command runs.")
@@ -33,9 +40,16 @@ internal static class TaskFlags
         "Kills the task and exits with 124 after this time, including the wait for an offer. Unlimited by default.")
         .FromCommandLineOnly();
 
+    /// <summary>--resources, with the amounts that have flags of their own.</summary>
+    public static Resources ResourcesOf(FlagValues values) => Amounts.Where(values.IsGiven).Aggregate(values.Get(Resources), (all, flag) =>
+        values.IsGiven(Resources) && all.Milli(flag.Name) > 0
+            ? throw new FlagException($"--{flag.Name} and --resources both set {flag.Name}: remove one")
+            : all.Where(one => one.Name != flag.Name) + Values.Resources.Of(
+                Resource.Scalar(flag.Name, (long)(values.Get(flag)!.Value * 1000))));
+
     private static Resources ParseResources(string text)
     {
-        var resources = Values.Resources.Parse(CommentedText.WithoutComments(text)).Allocatable;
+        var resources = Values.Resources.Parse(MegabytesText.Expand(CommentedText.WithoutComments(text))).Allocatable;
         return resources.IsEmpty ? throw new FormatException($"'{text}' asks for nothing: expected for example cpus:1;mem:128") : resources;
     }
 }

@@ -124,7 +124,8 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
     }
 
     private static string LoginAdvice(Credential? login) => login is null
-        ? "the master needs a login from its --credentials: give --credential=PATH, or set it with 'mesos config credential PATH'"
+        ? "the master needs a login from its --credentials: give --credential=PATH, or set it with 'mesos config credential PATH'; "
+            + "for a cluster from 'mesos init', run 'mesos login'"
         : $"Master refused authentication of principal {login.Principal}; check the principal and secret in --credential, "
             + "or repeat 'mesos login'";
 
@@ -153,10 +154,10 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
             {
                 outage ??= e;
             }
-            catch (HttpRequestException)
+            catch (HttpRequestException e)
             {
                 throw new CliException($"the master at {silo.Authority} did not answer, so the request may or may not have taken effect; "
-                    + "check before you repeat it");
+                    + $"check before you repeat it ({TlsException.ReasonOf(e)})");
             }
         }
 

@@ -23,7 +23,16 @@ internal sealed record ProgressAnswer(string Id, int Wanted, int Started, int He
 /// <summary>The answer to a change. Only <c>POST /v2/services</c> lists the changes, and its dry run has no deployment.</summary>
 internal sealed record ChangeAnswer(DateTimeOffset? Version = null, string? DeploymentId = null, ServiceDifference[]? Changes = null);
 
-internal sealed record ServiceDifference(string Id, string Action, FieldDifference[] Fields, bool? IsJob = null);
+internal sealed record ServiceDifference(string Id, string Action, FieldDifference[] Fields, bool? IsJob = null)
+{
+    public string Describe() => Action switch
+    {
+        "none" => "no change",
+        "replace" => "replace all copies",
+        "update" => "update, keeping its copies",
+        var other => other,
+    };
+}
 
 internal sealed record FieldDifference(
     string Path,

@@ -270,6 +270,6 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 /// <summary>No silo answers where one was expected.</summary>
 public sealed class MasterUnreachableException(IReadOnlyList<Uri> masters, Exception inner) : Exception(
     $"no master answers at {string.Join(", ", masters.Select(master => master.Authority))} ({TlsException.ReasonOf(inner)})"
-    + (inner.InnerException is System.Security.Authentication.AuthenticationException
+    + (inner is HttpRequestException { InnerException: System.Security.Authentication.AuthenticationException or IOException }
         ? ""
         : "; is it running? 'mesos silo' starts one, --master=HOST:PORT names another"), inner);

@@ -128,14 +128,14 @@ public static class AgentFlags
     public static Values.Resources? ReadResources(FlagValues values)
     {
         ArgumentNullException.ThrowIfNull(values);
-        return values.Get(Resources) is { } text ? Values.Resources.Parse(text, values.Get(DefaultRole)) : null;
+        return values.Get(Resources) is { } text ? Values.Resources.Parse(MegabytesText.Expand(text), values.Get(DefaultRole)) : null;
     }
 
     // The value waits for --default_role, which may come later; whether the text is good does not depend on it.
     private static string CheckedResources(string text)
     {
         text = CommentedText.WithoutComments(text);
-        _ = Values.Resources.Parse(text);
+        _ = Values.Resources.Parse(MegabytesText.Expand(text));
         return text;
     }
 }

@@ -22,6 +22,10 @@ internal interface IMachineAgentGrain : IGrainWithStringKey
     [Alias("Inspect")]
     Task<InspectedAgent?> Inspect(MachineWatch? watch);
 
+    /// <summary>Asks the agent. The answer is empty if the agent is away or keeps no timelines.</summary>
+    [Alias("ReadTimeline"), Orleans.Concurrency.AlwaysInterleave]
+    Task<ImmutableArray<Tasks.TaskEvent>> ReadTimeline(FrameworkId framework, TaskId task);
+
     [Alias("Evict")]
     Task Evict(Eviction eviction);
 }

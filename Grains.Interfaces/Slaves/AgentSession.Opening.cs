@@ -10,7 +10,7 @@ namespace MesosOrleans.Slaves;
 public sealed partial class AgentSession
 {
     private volatile bool _takesMachineReports;
-    private long? _firstNumber;
+    private long? _firstNumber, _warnedAt;
 
     /// <summary>Where reports about the machine go. Null while there is no session that takes them.</summary>
     internal (IMachineAgentGrain Grain, Epoch Epoch)? MachineLine =>
@@ -92,6 +92,7 @@ public sealed partial class AgentSession
             }
 
             LogRegistered(_log, _info.Id.Value.Value, answer.Epoch.ToString(), registration.Tasks.Length);
+            _warnedAt = null;
             _registered.TrySetResult();
             return AgentSessionRules.SilenceTimeout(answer.PingInterval);
         }
@@ -122,7 +123,8 @@ public sealed partial class AgentSession
                 return false;
             }
 
-            LogOverdue(_log);
+            var level = OutageLevel();
+            LogOverdue(_log, level);
             _connection.Doubt();
             return true;
         }
@@ -144,15 +146,25 @@ public sealed partial class AgentSession
         }
     }
 
+    /// <summary>An outage costs one warning a minute, however often the agent retries.</summary>
+    private LogLevel OutageLevel()
+    {
+        if (_warnedAt is { } at && _time.GetElapsedTime(at) < TimeSpan.FromMinutes(1)) return LogLevel.Debug;
+        _warnedAt = _time.GetTimestamp();
+        return LogLevel.Warning;
+    }
+
     private void Unreachable(Exception reason)
     {
-        LogUnreachable(_log, reason.Message);
+        var level = OutageLevel();
+        LogUnreachable(_log, level, reason.Message);
         _connection.Doubt();
     }
 
     private void Doubt(Exception reason)
     {
-        LogUnreachable(_log, reason.Message);
+        var level = OutageLevel();
+        LogUnreachable(_log, level, reason.Message);
         _keeper.Doubt();
     }
 
@@ -162,9 +174,9 @@ public sealed partial class AgentSession
     [LoggerMessage(30, LogLevel.Information, "Registering as a new slave after the reboot: {Reason}")]
     private static partial void LogNewAfterReboot(ILogger log, string reason);
 
-    [LoggerMessage(2, LogLevel.Warning, "The masters did not answer, trying again: {Reason}")]
-    private static partial void LogUnreachable(ILogger log, string reason);
+    [LoggerMessage(EventId = 2, Message = "The masters did not answer, trying again: {Reason}")]
+    private static partial void LogUnreachable(ILogger log, LogLevel level, string reason);
 
-    [LoggerMessage(3, LogLevel.Warning, "The masters have not answered yet, waiting for them")]
-    private static partial void LogOverdue(ILogger log);
+    [LoggerMessage(EventId = 3, Message = "The masters have not answered yet, waiting for them")]
+    private static partial void LogOverdue(ILogger log, LogLevel level);
 }

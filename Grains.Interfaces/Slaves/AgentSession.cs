@@ -3,6 +3,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Reservations;
 using MesosOrleans.Sessions;
+using MesosOrleans.Tasks;
 using MesosOrleans.Tracing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -13,7 +14,7 @@ namespace MesosOrleans.Slaves;
 /// The agent's half of <see cref="ISlaveGrain"/>: gets the slave admitted, registers with everything the agent holds, does so again whenever its session ends, takes commands of its newest
 /// epoch only, and reports every change until it is acknowledged. The agent host executes tasks behind it; benchmarks put emulated agents there.
 /// </summary>
-public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
+public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IAsyncDisposable
 {
     /// <summary>Messages of executors are dropped while so much waits for the masters: they are not reliable, and must not crowd out what is.</summary>
     public const int MessagesWaitingMax = 10_000;
@@ -83,6 +84,8 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
     internal bool EnforcesLimits { get; init; }
 
     internal bool TakesSecrets { get; init; }
+
+    internal Func<FrameworkId, TaskId, ImmutableArray<TaskEvent>>? TimelineOf { get; init; }
 
     /// <summary>With these, the agent takes reservations and volumes.</summary>
     internal IAgentOperations Operations
@@ -199,6 +202,9 @@ public sealed partial class AgentSession : IAgentObserver, IAsyncDisposable
             await Task.Delay(UnregisterRetryInterval, _time, cancel);
         }
     }
+
+    Task<ImmutableArray<TaskEvent>> ITimelineObserver.ReadTimeline(FrameworkId framework, TaskId task) =>
+        Task.FromResult(TimelineOf?.Invoke(framework, task) ?? []);
 
     /// <summary>Looks at the ledger while nothing changes it.</summary>
     internal T Read<T>(Func<AgentLedger, T> look)

@@ -275,6 +275,10 @@ public sealed record SlaveView
     [Id(70)]
     internal long Session { get; init; }
 
+    /// <summary>Since when the same resources have been on offer without a break.</summary>
+    [Id(90)]
+    internal DateTimeOffset? OfferedSince { get; init; }
+
     /// <inheritdoc cref="AgentRegistration.FirstNumber"/>
     [Id(71)]
     internal long? FirstSession { get; init; }

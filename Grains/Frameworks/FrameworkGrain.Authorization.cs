@@ -16,7 +16,8 @@ public sealed partial class FrameworkGrain : ITaskAccessGrain, IDriverIdentityGr
     public Task<bool> KillTask(TaskId task, string? asker)
     {
         _access.DemandKill(Machine.Find(task), asker);
-        var known = Machine.Find(task) is { State: var state } && !state.IsTerminal() && Machine.Kill(task, null, null, Now, Effects);
+        var policy = new KillPolicy { Reason = $"by {asker ?? "a user without a login"}, on request" };
+        var known = Machine.Find(task) is { State: var state } && !state.IsTerminal() && Machine.Kill(task, null, policy, Now, Effects);
         CarryOut();
         return Task.FromResult(known);
     }

@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Slaves;
 
@@ -32,6 +35,11 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
 
     Task<InspectedAgent?> IMachineAgentGrain.Inspect(MachineWatch? watch) => Task.FromResult(
         Machine?.Inspect(allTasks: watch is not null) is { } agent ? Mailbox.Inspect(agent, watch, _time.GetUtcNow()) : null);
+
+    async Task<ImmutableArray<TaskEvent>> IMachineAgentGrain.ReadTimeline(FrameworkId framework, TaskId task) =>
+        Machine is { Connected: true, TakesSecrets: true } && Machine.Foreign?.IsIsolated(framework) != true && _channels.Agent is { } agent
+            ? await agent.Observer.AsReference<ITimelineObserver>().ReadTimeline(framework, task).WaitAsync(TaskGrain.AgentTimeout, _time)
+            : [];
 
     Task IMachineAgentGrain.Evict(Eviction eviction)
     {

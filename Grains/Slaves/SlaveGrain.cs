@@ -37,6 +37,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     private DateTimeOffset? _registeredAt;
     private DateTimeOffset? _reregisteredAt;
     private string? _owner;
+    private (Values.Resources Resources, DateTimeOffset Since)? _onOffer;
     private TimeSpan _downtimeSeen;
 
     public SlaveGrain(
@@ -306,8 +307,8 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
     public Task<SlaveView> Summarize() => Task.FromResult(
-        Machine?.Summarize(_registeredAt, _reregisteredAt)
-        ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
+        Machine?.Summarize(_registeredAt, _reregisteredAt) is { } view ? view with { OfferedSince = _onOffer?.Since }
+        : new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
     public Task<bool> Wake(SlaveInfo info)
     {
@@ -351,6 +352,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         }
 
         Machine.Operations.ObserveUse(_time.GetUtcNow());
+        if (Machine.OfferCount == 0) _onOffer = null;
         Gauges.ShowOperations(Machine.Operations.Records);
         if (!Lifecycle.HasSession) _channels.CloseAgent();
         _registry.UpdateIfDue();
@@ -368,6 +370,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     private Task Probe(CancellationToken cancel)
     {
+        if (Machine is { OfferCount: > 0, Offered: var offered } && offered != _onOffer?.Resources) _onOffer = (offered, _time.GetUtcNow());
         var plan = _registry.Monitor.Probe(_downtime.HasGrown(ref _downtimeSeen));
         if (plan.Disconnected) LogSilent(_log, Id.Value);
         if (plan.Action == ProbeAction.AwaitAgent) _registry.WakeMesosAgent();

@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
@@ -8,8 +10,10 @@ namespace MesosOrleans.Tasks;
 
 /// <summary>Answers for one task: asks the framework grain once, and is told of changes until the task ends.</summary>
 [GrainType("task"), Reentrant]
-public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain
+public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain, ITaskTimelineGrain
 {
+    internal static readonly TimeSpan AgentTimeout = TimeSpan.FromSeconds(2);
+
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskSummary? _task;
 
@@ -59,4 +63,32 @@ public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain
         changed.SetResult();
         return Task.CompletedTask;
     }
+
+    async Task<ImmutableArray<TaskEvent>> ITaskTimelineGrain.Timeline() =>
+        Caller.Principal is null && ServiceProvider.GetRequiredService<AuthorizationService>().ViewOf(null).HidesAny
+            ? throw new NotAuthenticatedException("--acls hides some tasks from a caller without a login: give a credential")
+            : await ((ITaskTimelineGrain)this).TimelineFor(Caller.Principal);
+
+    async Task<ImmutableArray<TaskEvent>> ITaskTimelineGrain.TimelineFor(string? principal)
+    {
+        if ((await Status() ?? await FindInEndedFramework()) is not { } task) return [];
+        var agent = GrainFactory.Slave(task.SlaveId).AsReference<IMachineAgentGrain>();
+        var events = TimelineRules.Merge(task, await OrElse(agent.ReadTimeline(task.FrameworkId, task.TaskId), []), time.GetUtcNow());
+        var all = await OrElse(ServiceProvider.GetRequiredService<ITimelineSource>().Complete(task, events), events);
+        var showsOutput = (principal is not null || !ServiceProvider.GetRequiredService<AuthenticationSettings>().Http)
+            && ServiceProvider.GetRequiredService<AuthorizationService>().WouldAllow(AclAction.AccessSandboxes, principal, task.User);
+        return [.. all.Select(one => showsOutput ? one : new(one.At, one.Kind, one.Message))];
+
+        async Task<TaskSummary?> FindInEndedFramework()
+        {
+            var (framework, id) = TaskKeys.Split(this.GetPrimaryKeyString());
+            var shown =
+                ServiceProvider.GetRequiredService<AuthorizationService>().ViewOf(principal).Apply(await GrainFactory.Registrar().Read());
+            return shown.Completed.LastOrDefault(one => one.Info.Id == framework)?.CompletedTasks.LastOrDefault(one => one.TaskId == id);
+        }
+    }
+
+    /// <summary>A part that does not answer must not cost the reader the rest.</summary>
+    private async Task<T> OrElse<T>(Task<T> part, T otherwise) =>
+        (await Task.WhenAny(part.WaitAsync(AgentTimeout, time))).IsCompletedSuccessfully ? await part : otherwise;
 }

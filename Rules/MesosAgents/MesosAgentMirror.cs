@@ -172,7 +172,8 @@ internal sealed class MesosAgentMirror
             case AgentCommand.Kill kill when _tasks.TryGetValue((kill.FrameworkId, kill.TaskId), out var entry):
                 entry.IsDraining |= kill.Drain is not null;
                 var limit = kill.Drain?.MaxGracePeriod;
-                var policy = limit < entry.Task.KillPolicy?.GracePeriod ? new KillPolicy { GracePeriod = limit } : kill.Policy;
+                var policy = limit < entry.Task.KillPolicy?.GracePeriod ? new KillPolicy { GracePeriod = limit }
+                    : kill.Policy?.Reason is null ? kill.Policy : null;
                 Send(TaskMessages.KillTask, new(kill.FrameworkId, kill.TaskId) { KillPolicy = policy });
                 break;
             case AgentCommand.Acknowledge heard:

@@ -80,6 +80,14 @@ internal sealed record ServiceStatus
     /// <summary>Why the scheduler holds back a launch or a stop, if offers do not explain it.</summary>
     [Id(11)]
     public string? HoldReason { get; init; }
+
+    /// <summary>The last three times that a copy and then its replacements have failed. A failover forgets them.</summary>
+    [Id(12)]
+    public ImmutableArray<DateTimeOffset> Crashes { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The last copy that ended without being healthy. A failover forgets it.</summary>
+    [Id(13)]
+    public ServiceTask? LastUnhealthy { get; init; }
 }
 
 /// <summary>One copy of a service.</summary>
@@ -165,6 +173,10 @@ internal sealed record ServiceTask
     /// <summary>The versions of the secrets that the copy started with.</summary>
     [Id(22)]
     public ImmutableArray<Label> SecretVersions { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The changes of the results of the scheduler's own checks. They are not stored.</summary>
+    [Id(23)]
+    public ImmutableArray<Tasks.TaskEvent> CheckEvents { get => field.IsDefault ? [] : field; init; }
 
     public string Id => $"{InstanceId}._app.{Incarnation}";
 }

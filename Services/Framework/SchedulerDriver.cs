@@ -40,7 +40,7 @@ internal sealed class SchedulerDriver(MesosScheduler scheduler) : ISchedulerDriv
         }
     }
 
-    public void Kill(TaskId task) => scheduler.Kill(task);
+    public void Kill(TaskId task, string? reason) => scheduler.Kill(task, reason is null ? null : new() { Reason = reason });
 
     public void Acknowledge(StatusUpdate update) => scheduler.Acknowledge(update);
 

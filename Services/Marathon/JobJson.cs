@@ -10,15 +10,22 @@ internal static class JobJson
 {
     private const int MaxHistory = 100;
 
+    private static readonly string[] ReadOnlyFields =
+    [
+        "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt",
+        "failure", "preview",
+    ];
+
     /// <summary>The definition may leave its ID to <paramref name="routeId"/>.</summary>
     /// <exception cref="MarathonException">It lists every invalid field.</exception>
-    public static JobDefinition Read(JsonNode? body, string? routeId, DateTimeOffset now, string path = "")
+    public static JobDefinition Read(JsonNode? body, string? routeId, DateTimeOffset now, string path = "", string group = ServiceIds.Root)
     {
         var errors = new FieldErrors();
         var fields = new JsonFields(body, path, errors);
-        var id = (fields.Text("id") ?? routeId ?? fields.RequiredText("id")).TrimStart('/');
+        var id = ServiceIds.Resolve(fields.Text("id") ?? routeId ?? fields.RequiredText("id"), group)[1..];
         fields.Check(routeId is null || routeId == id, "id", $"is '{id}', but the route names '{routeId}'");
-        fields.Check(!id.Contains('/'), "id", "must not have slashes: use dots, as in db.backup");
+        fields.Check(
+            !id.Split('/').Skip(1).Any(IsRoute), "id", "must not have runs, pause or resume after a slash, because they are routes");
         if (ServiceIds.Validate(id) is { } error) fields.Error("id", error);
 
         var job = new JobDefinition { Id = id, Task = TaskReader.Read(fields) };
@@ -40,13 +47,21 @@ internal static class JobJson
         fields.Unsupported("run", "put cmd, cpus and the other fields of the task beside id");
         fields.Unsupported("schedule", "use cron and timeZone");
         fields.Unsupported("schedules", "use cron and timeZone");
-        fields.AllowReadOnly(
-            "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt",
-            "failure", "preview");
+        fields.AllowReadOnly(ReadOnlyFields);
         fields.RefuseUnknown();
         errors.ThrowIfAny();
         return job;
     }
+
+    /// <summary>Only the fields that a user sets.</summary>
+    public static JsonObject WriteSettings(JobDefinition job)
+    {
+        var json = Write(new Job { Definition = job });
+        foreach (var name in ReadOnlyFields) json.Remove(name);
+        return json;
+    }
+
+    public static bool IsRoute(string part) => part is "runs" or "pause" or "resume";
 
     public static JsonObject Write(Job job, int history = MaxHistory, SchedulePreview? preview = null)
     {

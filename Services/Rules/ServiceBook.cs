@@ -258,7 +258,7 @@ internal sealed class ServiceBook : IWorkload
             _table.Put(service, numbers.StoreIn(service.Record));
         }
 
-        result.Stops.Where(copy => !copy.Record.IsStopping).Take(StopsMax).ToList().ForEach(copy => _copies.Stop(copy));
+        result.Stops.Where(copy => !copy.Record.IsStopping).Take(StopsMax).ToList().ForEach(Stop);
         result.Forgotten.ForEach(_table.Remove);
         _table.Wake(service, result.WakeAt);
         _table.Turn.Revive |= result.Launches.Any(demand => !service.Demands.Any(old => old.Definition.Version == demand.Definition.Version
@@ -270,6 +270,21 @@ internal sealed class ServiceBook : IWorkload
             wait.EndPeriod();
             _table.Turn.Revive |= _agents.HasLimit(service.Definition.Task.Role);
         }
+    }
+
+    private void Stop(CopyState copy)
+    {
+        var (service, deployment) = (copy.Service, copy.Service.Lock?.Deployment.Record);
+        var by = deployment?.Principal is { } principal ? $" by {principal}" : "";
+        copy.StopReason = "by the scheduler, " + (
+            service.Record.IsDeleted ? $"because the service was removed{by}"
+            : copy.Task.ConfigVersion != service.Definition.ConfigVersion ? deployment?.Reverts is null ? $"for an update{by}"
+                : "for a rollback"
+            : _agents.IsDrained(copy.Task.AgentId, copy.Task.Host) ? MesosOrleans.Tasks.TaskEvent.ForDrain
+            : _agents.IsLeaving(copy.Task.AgentId, copy.Task.Host, service.Definition) ? "because its machine has a maintenance window"
+            : deployment is null ? "because the service has too many copies"
+            : $"because the service was scaled down{by}");
+        _copies.Stop(copy);
     }
 
     /// <summary>A deletion can be undone until its deployment has ended, so the volumes go only then.</summary>

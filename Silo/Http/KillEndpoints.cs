@@ -23,6 +23,8 @@ internal sealed class KillEndpoints(IGrainFactory grains, HttpDoorService door, 
     {
         app.Map("/master/kill", http => Answer(http, HttpMethods.Post, Kill)).WithHelp(
             "/master/kill", "Kills a task, by POST. Answers 202, or 409 if the task is unknown or has ended.", $"{Query}: the task.");
+        app.Map("/master/timeline", http => Answer(http, HttpMethods.Get, Timeline)).WithHelp(
+            "/master/timeline", "The events of one task, oldest first.", $"{Query}: the task.");
         app.Map("/master/task_state", http => Answer(http, HttpMethods.Get, State)).WithHelp(
             "/master/task_state", "The state of one task.", $"{Query}: the task. wait=DURATION (at most 5secs): waits for it to end.");
     }
@@ -33,7 +35,8 @@ internal sealed class KillEndpoints(IGrainFactory grains, HttpDoorService door, 
     {
         // With TLS a gateway demands a client certificate, so these routes demand a login. A login that is sent voluntarily counts too.
         var request = http.Request;
-        if ((request.IsHttps || request.Headers.Authorization.Count > 0) && !await door.Admits(http, HttpAccess.Known)) return;
+        if (((request.IsHttps && handle != Timeline) || request.Headers.Authorization.Count > 0)
+            && !await door.Admits(http, HttpAccess.Known)) return;
 
         http.Response.Headers.Allow = method;
         var result = request.Method != method ? Text(405, $"Use {method} for {request.Path}.")
@@ -78,6 +81,16 @@ internal sealed class KillEndpoints(IGrainFactory grains, HttpDoorService door, 
             && await grain.WaitForEnd(wait < MaxWait ? wait : MaxWait) is { State: var state }
                 ? TypedResults.Json(new TaskStateAnswer(state.WireName(), state.IsTerminal()), ApiJson.Default.TaskStateAnswer)
                 : Text(404, $"Framework {framework} has no task {task}; /master/tasks lists the tasks.");
+    }
+
+    private async Task<IResult> Timeline(HttpContext http, FrameworkId framework, TaskId task)
+    {
+        var grain = grains.Task(framework, task);
+        return (await grain.Status() is not { } found || await IsVisible(found, http.Principal()))
+            && (http.Principal() is not null || !acls.ViewOf(null).HidesAny)
+            && await grain.AsReference<ITaskTimelineGrain>().TimelineFor(http.Principal()) is [_, ..] events
+            ? TypedResults.Json([.. events], ApiJson.Default.TaskEventArray)
+            : Text(404, $"Framework {framework} has no task {task}; /master/tasks lists the tasks.");
     }
 
     private async Task<bool> IsVisible(TaskSummary task, string? principal) => principal is null

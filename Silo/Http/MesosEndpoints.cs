@@ -15,6 +15,7 @@ using MesosOrleans.Silo.Http.Reservations;
 using MesosOrleans.Silo.Http.Schedulers;
 using MesosOrleans.Silo.Http.Trust;
 using MesosOrleans.Silo.Libprocess;
+using MesosOrleans.Silo.Problems;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Silo.Waiting;
 using MesosOrleans.Silo.Web;
@@ -33,6 +34,7 @@ internal static class MesosEndpoints
         services.AddSingleton<Leadership>();
         services.AddSingleton<SupplyReader>();
         services.AddSingleton<WaitExplainer>();
+        services.AddProblems();
         services.AddSingleton(new StreamMemory(StreamMemory.HeldMax));
         services.AddSingleton<SchedulerEndpoint>();
         services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
@@ -84,6 +86,7 @@ internal static class MesosEndpoints
         app.MapSchedule();
         app.MapRoles();
         app.MapExplain();
+        app.MapProblems();
         QuotaEndpoint.Map(app);
         WeightsEndpoint.Map(app);
         app.MapStats();

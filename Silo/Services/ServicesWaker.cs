@@ -10,11 +10,15 @@ internal sealed class ServicesWaker(IGrainFactory grains, RegistryRecordsClient 
     private string? _checkedSilos;
     private bool _isUsed;
 
+    /// <summary>Whether there has ever been a service or job. Asking the scheduler itself would start it.</summary>
+    public async Task<bool> IsUsed() =>
+        _isUsed || (_isUsed = await registry.Read((ServiceRecords.Writer.Name, ""), (ServiceRecords.Restored.Name, "")) is { Count: > 0 });
+
     public async Task Wake()
     {
         if (!_isUsed && silos.Version is var version && version != _checkedSilos)
         {
-            _isUsed = await registry.Read((ServiceRecords.Writer.Name, ""), (ServiceRecords.Restored.Name, "")) is { Count: > 0 };
+            await IsUsed();
             _checkedSilos = version;
         }
 

@@ -27,7 +27,7 @@ internal static class TelemetryHosting
         services.AddSingleton<MaintenanceInstruments>();
         services.AddHostedService<MaintenanceMetricsService>();
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
-            .AddMeter(TlsInstruments.MeterName)
+            .AddMeter(TlsInstruments.MeterName, Problems.ProblemInstruments.MeterName)
             .AddMeter(MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName, "System.Runtime", "Microsoft.Orleans", Requests)
             .LimitSeries(unlimited: Requests, Repetitions)
             .AddPrometheusExporter());

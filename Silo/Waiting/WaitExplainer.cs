@@ -28,17 +28,19 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
 
     public async Task<WaitExplanation?> OfJob(string name, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
     {
-        if (await grains.Jobs().ReadJobs(name).WaitAsync(cancel) is not [var job] || !shows(job.Definition.Task)) return null;
+        if (await grains.Jobs().ReadJobs(name.Trim('/')).WaitAsync(cancel) is not [var job] || !shows(job.Definition.Task)) return null;
 
         // No service is named "/", so this reads only the framework's ID.
         return ServiceWaits.WithoutAgents(job)
             ?? await Of(ServiceWaits.DemandOf(job), await grains.Services().Read("/").WaitAsync(cancel), viewer, cancel);
     }
 
-    private Task<WaitExplanation> Of(Demand demand, ServicesView scheduler, ViewFilter viewer, CancellationToken cancel)
+    public static Demand OfScheduler(Demand demand, ServicesView scheduler, DateTimeOffset now) => demand with
     {
-        FrameworkId? framework = scheduler.FrameworkId is { } id ? new FrameworkId(id) : null;
-        var now = time.GetUtcNow();
-        return Of(demand with { Framework = framework, Avoids = window => AgentDirectory.IsNear(window, now) }, viewer, cancel);
-    }
+        Framework = scheduler.FrameworkId is { } id ? new FrameworkId(id) : null,
+        Avoids = window => AgentDirectory.IsNear(window, now),
+    };
+
+    private Task<WaitExplanation> Of(Demand demand, ServicesView scheduler, ViewFilter viewer, CancellationToken cancel) =>
+        Of(OfScheduler(demand, scheduler, time.GetUtcNow()), viewer, cancel);
 }

@@ -13,6 +13,10 @@ internal sealed class JobActions(IGrainFactory grains, SchedulerRequests request
         $"Stop run {run} of {job.Id}", "Its task is killed and is not retried.", "Stop the run",
         Sender(job, new(JobAction.StopRun, job.Id) { RunId = run }));
 
+    public Task Remove(JobDefinition job) => requests.Ask(
+        $"Remove {job.Id}", "Its active runs are killed, and its history is deleted.", "Remove the job",
+        Sender(job, new(JobAction.Delete, job.Id)));
+
     public Task Toggle(JobDefinition job) => requests.Send(
         $"{(job.Enabled ? "Pause" : "Resume")} {job.Id}",
         Sender(job, new(JobAction.Put, job.Id) { Definition = job with { Enabled = !job.Enabled } }));

@@ -8,9 +8,9 @@ namespace MesosOrleans.Silo.Web;
 /// <summary>Drains and undrains from a page. Each needs a login, the right to act in the UI and the ACL of its route.</summary>
 internal sealed partial class MachineButtons(
     IGrainFactory grains, IDialogService dialogs, ISnackbar messages, Viewer viewer, AuthorizationService authorization,
-    ILogger<MachineButtons> log)
+    Problems.DrainPreview preview, ILogger<MachineButtons> log)
 {
-    private static readonly DialogOptions Options = new() { MaxWidth = MaxWidth.ExtraSmall, FullWidth = true, CloseOnEscapeKey = true };
+    private static readonly DialogOptions Options = new() { MaxWidth = MaxWidth.Small, FullWidth = true, CloseOnEscapeKey = true };
 
     public bool MayDrain => May(AclAction.DrainAgents);
 
@@ -29,11 +29,26 @@ internal sealed partial class MachineButtons(
     private bool May(AclAction action) =>
         viewer is { MayAct: true, Principal: { } principal } && authorization.WouldAllow(action, principal, null);
 
+    private async Task<(string Title, string Text)[]> Forecast(string machine)
+    {
+        try
+        {
+            var effects = await preview.Read([machine], force: false, viewer.Principal, default);
+            return [.. effects.Select(
+                one => ($"{one.Name} {(one.IsOutage ? "goes down" : one.Effect)}", $"{one.Tasks} here; {one.Reason}"))];
+        }
+        catch (Exception e) when (Http.Marathon.MarathonEndpoints.IsOutage(e))
+        {
+            return [("The effects are unknown", e.Message)];
+        }
+    }
+
     private async Task Ask(string verb, string machine, AclAction action, string question, Func<string?, Task<MachineRefusal?>> send)
     {
         var parameters = new DialogParameters<ReasonDialog>
         {
             { dialog => dialog.Question, question },
+            { dialog => dialog.Effects, action == AclAction.DrainAgents ? await Forecast(machine) : [] },
             { dialog => dialog.Confirmation, $"{verb} the machine" },
         };
         if (await (await dialogs.ShowAsync<ReasonDialog>($"{verb} {machine}?", parameters, Options)).Result is not { Data: string reason })

@@ -24,7 +24,7 @@ internal static class PageAddress
 
     public static string Deployment(string id) => $"ui/deployments/{Uri.EscapeDataString(id)}";
 
-    public static string Job(string id) => $"ui/jobs/{Uri.EscapeDataString(id)}";
+    public static string Job(string id) => $"ui/jobs/{string.Join('/', id.Split('/').Select(Uri.EscapeDataString))}";
 
     public static string Machine(string name) => $"ui/machines?name={Uri.EscapeDataString(name)}";
 

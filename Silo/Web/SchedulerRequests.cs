@@ -33,9 +33,7 @@ internal sealed partial class SchedulerRequests(IDialogService dialogs, ISnackba
         try
         {
             // The ACLs may have changed while a dialog was open.
-            var refusal = !viewer.MayAct ? "--acls restricts change_endpoints for /ui"
-                : !viewer.HasOwnOrigin ? "without a login, changes work only at the silo's IP address, its --hostname or localhost"
-                : await send(viewer.Principal);
+            var refusal = viewer.Refusal ?? await send(viewer.Principal);
             LogAsked(log, viewer.Principal ?? "(nobody)", what, refusal ?? "accepted");
             Report(what, refusal);
         }

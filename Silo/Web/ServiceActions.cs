@@ -20,10 +20,10 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
             { dialog => dialog.Current, shown.Instances },
             { dialog => dialog.EveryAgent, shown.EveryAgent },
         };
-        var question = await dialogs.ShowAsync<ScaleDialog>($"Scale {shown.Id}", parameters, SchedulerRequests.Dialog);
+        var question = await dialogs.ShowAsync<ScaleDialog>($"Scale {shown.Id[1..]}", parameters, SchedulerRequests.Dialog);
         if (await question.Result is { Data: int count })
         {
-            await Change($"Scale {shown.Id} to {count}", shown.Id, current =>
+            await Change($"Scale {shown.Id[1..]} to {count}", shown.Id, current =>
             {
                 var errors = new FieldErrors();
                 var scaled = AppReader.Read(new JsonFields(AppUpdate.Merge(current, new JsonObject { ["instances"] = count }), "", errors));
@@ -33,11 +33,22 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
         }
     }
 
+    public async Task Remove(ServiceDefinition shown)
+    {
+        var (question, yes) = shown.Volumes.IsEmpty
+            ? ("All copies are stopped, and its versions are deleted.", "Remove the service")
+            : ("Its persistent volumes are destroyed with all their data. Scale it to 0 to keep them.", "Destroy the data");
+        if (await requests.Confirm($"Remove {shown.Id[1..]}?", question, yes))
+        {
+            await Change($"Remove {shown.Id[1..]}", shown.Id, _ => new() { Id = shown.Id, ExpectedVersion = shown.Version });
+        }
+    }
+
     public async Task Restart(string id)
     {
-        if (await requests.Confirm($"Restart {id}?", "All copies are replaced, as in a rolling update.", "Restart the service"))
+        if (await requests.Confirm($"Restart {id[1..]}?", "All copies are replaced, as in a rolling update.", "Restart the service"))
         {
-            await Change($"Restart {id}", id, current => AppUpdate.Edit(current, current) with { Restart = true });
+            await Change($"Restart {id[1..]}", id, current => AppUpdate.Edit(current, current) with { Restart = true });
         }
     }
 
@@ -59,12 +70,12 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
             }
             else
             {
-                requests.Report($"Roll back {id}", "there is no earlier configuration to go back to");
+                requests.Report($"Roll back {id[1..]}", "there is no earlier configuration to go back to");
             }
         }
         catch (Exception e) when (MarathonEndpoints.IsOutage(e))
         {
-            requests.Report($"Roll back {id}", $"its versions could not be read. {e.Message}");
+            requests.Report($"Roll back {id[1..]}", $"its versions could not be read. {e.Message}");
         }
     }
 
@@ -73,9 +84,9 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
     {
         var question = $"The version of {ResourceText.Moment(target.Version)} is deployed again:\n"
             + string.Concat(DeploymentText.Differences(shown, target).DefaultIfEmpty("no setting differs").Select(line => $"\n• {line}"));
-        if (await requests.Confirm($"Roll back {shown.Id}?", question, "Roll the service back"))
+        if (await requests.Confirm($"Roll back {shown.Id[1..]}?", question, "Roll the service back"))
         {
-            await Change($"Roll back {shown.Id}", shown.Id, _ => AppUpdate.Edit(shown, target));
+            await Change($"Roll back {shown.Id[1..]}", shown.Id, _ => AppUpdate.Edit(shown, target));
         }
     }
 

@@ -33,6 +33,13 @@ internal sealed class Viewer(
 
     public bool Sees(TaskTemplate work) => access.Shows(Principal, work);
 
+    public bool MayChange(TaskTemplate work) => MayAct && access.Owns(Principal, work);
+
+    /// <summary>Why this page may change nothing, or null.</summary>
+    public string? Refusal => !MayAct ? "--acls restricts change_endpoints for /ui"
+        : !HasOwnOrigin ? "without a login, changes work only at the silo's IP address, its --hostname or localhost"
+        : null;
+
     /// <summary>A circuit keeps only the user of its request, so this middleware notes the origin there.</summary>
     public static Task NoteOrigin(HttpContext http, RequestDelegate next)
     {

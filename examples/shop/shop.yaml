@@ -86,7 +86,7 @@ apps:
         http.server.ThreadingHTTPServer((env["LIBPROCESS_IP"], int(env["PORT0"])), Shop).serve_forever()
 
 jobs:
-  - id: shop.report
+  - id: report
     cron: 30 2 * * *
     cpus: 0.1
     mem: 32

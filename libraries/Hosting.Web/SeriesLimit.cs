@@ -15,6 +15,6 @@ internal static class SeriesLimit
     public static MeterProviderBuilder LimitSeries(this MeterProviderBuilder metrics, string? unlimited = null, params string[] dropped) => metrics.AddView(instrument =>
         dropped.Any(beginning => instrument.Name.StartsWith(beginning, StringComparison.Ordinal)) ? MetricStreamConfiguration.Drop
         : instrument.Name.EndsWith("_bucket", StringComparison.Ordinal) ? new MetricStreamConfiguration { CardinalityLimit = 20_000 }
-        : instrument.Meter.Name == unlimited ? null
+        : instrument.Meter.Name == unlimited || instrument.Name.Split('.')[0] is "service" or "job" ? null
         : new MetricStreamConfiguration { CardinalityLimit = SeriesMax });
 }

@@ -104,7 +104,7 @@ public sealed class PageTests(WatchedCluster watched)
     [InlineData("/ui/nowhere", "There is no such page", "Nothing is at this address")]
     [InlineData("/ui/tasks/F/no-such", "Task", "Task no-such of framework F was not found")]
     [InlineData("/ui/frameworks/F", "Framework", "Framework F was not found")]
-    [InlineData("/ui/services/a/b.c", "/a/b.c", "There is no service /a/b.c")]
+    [InlineData("/ui/services/a/b.c", "a/b.c", "There is no service a/b.c")]
     [InlineData("/ui/deployments/D", "Deployment", "There is no recent deployment D")]
     [InlineData("/ui/jobs/j", "j", "There is no job j")]
     [InlineData("/ui/slaves/S", "Agent", "Agent S was not found")]

@@ -77,7 +77,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         await Click(window, "Promote", "Promote the deployment");
         await window.Reads("Succeeded");
 
-        await window.Link(Id).ClickAsync();
+        await window.Link(Id[1..]).ClickAsync();
         await window.Link("Versions").ClickAsync();
         await window.Reads("cmd: exec sleep 1000 → exec sleep 2000");
         await Expect(window.Page.Locator("main")).Not.ToContainTextAsync("hunter2");
@@ -88,7 +88,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         await Click(window, "Roll the service back");
         await Expect(window.Page.Locator(".command")).ToHaveTextAsync("exec sleep 1000");
         await window.Turn("/ui/deployments", "Deployments");
-        await Expect(window.Link($"Update {Id}")).ToHaveCountAsync(3);
+        await Expect(window.Link($"Update {Id[1..]}")).ToHaveCountAsync(3);
         await window.Pictures("deployments-full");
         Assert.Empty(window.Problems);
     }
@@ -126,7 +126,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
               {"protocol": "TCP", "gracePeriodSeconds": 0, "intervalSeconds": 2, "timeoutSeconds": 1, "maxConsecutiveFailures": 0}]}
             """);
         await using var window = await Open("/ui/services?state=unhealthy");
-        await window.Link("/deaf").ClickAsync();
+        await window.Link("deaf").ClickAsync();
         await window.Page.Locator("td.c-host a").ClickAsync();
         await window.Reads("The agent takes new tasks");
         var row = window.Page.Locator("tr:has(.bad)");
@@ -135,7 +135,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         await row.Locator(".c-task a").ClickAsync();
 
         await window.Reads("fails its health check");
-        await Window.SeesNo(window.Page.Locator("main :is(.good, .s-running)"));
+        await Window.SeesNo(window.Page.Locator("main :is(.good, .s-running):not(.history-list *)"));
     }
 
     [Fact, Trait("Category", "Long")]
@@ -171,15 +171,15 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
         var apps = Enumerable.Range(1, 1000).Select(i => $$"""{"id": "/zone/app-{{i}}", "cmd": "sleep 1", "instances": 0}""");
         await ServiceCluster.Post(services.Cluster, "/v2/services", $"[{string.Join(',', apps)}]");
         await using var window = await Open("/ui/services");
-        await Window.Sees(window.Link("/zone/app-1"));
+        await Window.Sees(window.Link("zone/app-1"));
         await window.Pictures("services-full");
         await window.Page.Keyboard.PressAsync("End");
-        await Window.Sees(window.Link("/zone/app-1000"));
+        await Window.Sees(window.Link("zone/app-1000"));
         Assert.InRange(await window.Page.Locator("tr").CountAsync(), 1, 150);
 
         await window.Page.GetByRole(AriaRole.Searchbox).FillAsync("APP-777");
 
-        await Expect(window.Page.Locator("td a")).ToHaveTextAsync(["/zone/app-777"]);
+        await Expect(window.Page.Locator("td a")).ToHaveTextAsync(["zone/app-777"]);
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "Services" }).ClickAsync();
         await Expect(window.Page.GetByRole(AriaRole.Searchbox)).ToBeEmptyAsync();
         Assert.Empty(window.Problems);
@@ -205,7 +205,7 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
 
         await LogIn("guest");
         await Scale(window, "5");
-        await Hears(window, "Scale /web to 5: Not authorized");
+        await Hears(window, "Scale web to 5: Not authorized");
         await window.Turn("/ui/jobs/report", "report");
         await Click(window, "Run now", "Start a run");
         await Hears(window, "Run report: Not authorized");

@@ -31,7 +31,7 @@ public sealed partial class TeamPageTests(WatchedCluster watched)
         var (pages, table) = (await StartWork(teams), new RightsTable(TeamCluster.DocumentedAcls));
         foreach (var caller in (string[])["viewer", "ads", "shop", "ops"])
         {
-            await using var window = await LogIn(teams, caller);
+            await using var window = await LogIn(watched, teams, caller);
             await Window.Sees(window.Page.GetByText(caller == "ads" ? "banner" : "orders"));
             await (caller == "ads" ? Window.SeesNo(window.Page.GetByText("orders")) : window.Picture($"services-of-{caller}"));
             foreach (var (page, buttons) in pages)
@@ -45,7 +45,7 @@ public sealed partial class TeamPageTests(WatchedCluster watched)
             }
         }
 
-        await using var owner = await LogIn(teams, "shop");
+        await using var owner = await LogIn(watched, teams, "shop");
         await owner.Go($"{pages[0].Page}?view=file&path=stdout");
         await owner.ReadsInFile("hello");
         await owner.Button("Kill").ClickAsync();
@@ -66,12 +66,12 @@ public sealed partial class TeamPageTests(WatchedCluster watched)
         return
         [
             ($"/ui/tasks/{framework}/{task}", "Kill"), ($"/ui/frameworks/{framework}", "Shut down"), ("/ui/machines", "Drain"),
-            ("/ui/services/orders", "Scale,Restart,Roll back,Promote"), ($"/ui/deployments/{update}", "Promote,Cancel deployment"),
+            ("/ui/services/orders", "Scale,Restart,Roll back,Promote,Remove"), ($"/ui/deployments/{update}", "Promote,Cancel deployment"),
             ("/ui/jobs/report", "Run now,Pause,Stop"),
         ];
     }
 
-    private async Task<Window> LogIn(TeamCluster teams, string principal)
+    internal static async Task<Window> LogIn(WatchedCluster watched, TeamCluster teams, string principal)
     {
         var window = await watched.Open(teams.Cluster);
         await window.Page.GotoAsync("/ui/services");

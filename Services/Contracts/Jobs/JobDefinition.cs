@@ -4,7 +4,7 @@ namespace MesosOrleans.Services.Jobs;
 [GenerateSerializer, Immutable, Alias("mesos.JobDefinition")]
 internal sealed record JobDefinition
 {
-    /// <summary>A name without slashes, such as <c>db.backup</c>.</summary>
+    /// <summary>A name without a leading slash, such as <c>db/backup</c>.</summary>
     [Id(0)]
     public required string Id { get; init; }
 

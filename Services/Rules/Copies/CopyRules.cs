@@ -79,6 +79,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     public void Fail(CopyState copy, string message)
     {
         RecordFailure(copy, copy.Task with { State = TaskState.Killed, Message = message });
+        copy.StopReason ??= $"by the scheduler: {message}";
         Stop(copy);
     }
 
@@ -185,6 +186,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         else if (table.IsDue(copy.Service, copy.KillAt ?? table.Now))
         {
             table.Turn.Kills.Add(new(copy.Task.Id));
+            table.Turn.KillReasons[new(copy.Task.Id)] = copy.StopReason;
             copy.KillAt = table.Now + KillRetry + Seconds.Of(copy.Definition.Task.KillGracePeriodSeconds ?? 0);
             table.Wake(copy.Service, copy.KillAt.Value);
         }
@@ -193,6 +195,8 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     private void End(CopyState copy, TaskState state, string? message, bool isFailure)
     {
         var (service, task) = (copy.Service, copy.Task with { State = state, Message = message, Health = [], Healthy = null });
+        if (copy is { Record.HealthySince: null, Task: { Healthy: not true } or { Ready: false } }) service.LastUnhealthy = copy.Shown;
+
         // The agent reports TASK_KILLING before it ends an unhealthy task.
         if (isFailure || (state == TaskState.Failed && copy.Task.Healthy == false))
         {
@@ -242,6 +246,9 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
             service.FailedAfter = table.Now - since;
         }
 
+        // Copies that fail together are one event. A loop is a replacement that fails again.
+        if (service.Record.LastFailure?.Task.ConfigVersion != task.ConfigVersion) service.Crashes = [];
+        if (task.StagedAt >= service.Crashes.LastOrDefault()) service.Crashes = [.. service.Crashes.TakeLast(2), table.Now];
         table.Put(service, service.Record with { LastFailure = new() { Task = task, At = table.Now } });
     }
 }

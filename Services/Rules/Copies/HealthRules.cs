@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Services;
 
@@ -107,6 +108,14 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         var check = probe.Check == Readiness ? null : copy.Definition.HealthChecks[probe.Check];
         var interval = Math.Max(MinIntervalSeconds, check?.IntervalSeconds ?? copy.Definition.ReadinessCheck!.IntervalSeconds);
         table.Wake(copy.Service, copy.ProbeAt[probe.Check] = table.Now + Seconds.Of(interval));
+        if (copy.CheckResults.GetValueOrDefault(probe.Check) != (copy.CheckResults[probe.Check] = problem ?? ""))
+        {
+            var name = check is null ? "the readiness check" : $"health check {probe.Check + 1}";
+            var (kind, message) = problem is null ? (TaskEvent.CheckPassed, name) : (TaskEvent.CheckFailed, $"{name} failed: {problem}");
+            copy.CheckEvents = new TaskEvent(table.Now, kind, message).AppendTo(copy.CheckEvents);
+            table.Show(copy.Service);
+        }
+
         if (probe.Response is { } response && response != copy.Task.LastResponse)
         {
             table.Put(copy, copy.Record with { Task = copy.Task with { LastResponse = response } });

@@ -36,6 +36,7 @@ internal sealed class ServiceRequests(
             table.Put(service, CopyNumbers.Of(others).StoreIn(service.Record));
         }
 
+        victims.ForEach(copy => copy.StopReason ??= $"by {kill.Principal ?? "a user without a login"}, on request");
         victims.ForEach(copy => copies.Stop(copy, kill.Wipe));
         return result with { Tasks = [.. victims.Select(copy => copy.Task)] };
     }

@@ -23,7 +23,7 @@ internal sealed class FrameworkSession(
 
     private readonly Dictionary<OfferId, OfferPool> _offers = [];
     private readonly List<StatusUpdate> _updates = [];
-    private readonly List<TaskId> _kills = [];
+    private readonly List<(TaskId Task, string? Reason)> _kills = [];
     private readonly List<(InverseOffer Offer, bool CanLeave)> _inverseOffers = [];
     private HashSet<string> _roles = [], _offeredRoles = [];
     private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt, _rolesDueAt, _rotateAt;
@@ -71,7 +71,7 @@ internal sealed class FrameworkSession(
     /// <summary>Call this when the turn is stored. If it returns a framework, replace the driver with one for that framework.</summary>
     public FrameworkInfo? Send(ISchedulerDriver? driver, Turn turn)
     {
-        _kills.AddRange(turn.Kills);
+        _kills.AddRange(turn.Kills.Select(task => (task, turn.KillReasons.GetValueOrDefault(task))));
         if (driver is not null && _retryAt is null)
         {
             Answer(driver, turn);
@@ -178,7 +178,7 @@ internal sealed class FrameworkSession(
         }
 
         _inverseOffers.ForEach(inverse => scheduler.Answer(inverse.Offer, inverse.CanLeave));
-        _kills.ForEach(scheduler.Kill);
+        _kills.ForEach(kill => scheduler.Kill(kill.Task, kill.Reason));
         _kills.Clear();
         _updates.FindAll(update => !update.Status.IsReconciliation).ForEach(scheduler.Acknowledge);
         _offersSinceRevive += answered.Count;

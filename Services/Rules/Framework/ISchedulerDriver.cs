@@ -9,7 +9,7 @@ internal interface ISchedulerDriver
 
     void Answer(InverseOffer offer, bool isAccepted);
 
-    void Kill(TaskId task);
+    void Kill(TaskId task, string? reason);
 
     void Acknowledge(StatusUpdate update);
 

@@ -32,6 +32,9 @@ internal sealed class Turn(DateTimeOffset now, Random random)
     /// <summary>A failover can lose a kill, so a workload stores its intent and repeats the kill at the task's next update.</summary>
     public List<TaskId> Kills { get; } = [];
 
+    /// <summary>Who wants a kill and why, for the task's timeline.</summary>
+    public Dictionary<TaskId, string?> KillReasons => field ??= [];
+
     /// <summary>Set when there is something new to launch, so that declined resources are offered again.</summary>
     public bool Revive { get; set; }
 

@@ -222,7 +222,8 @@ internal sealed class JobBook : IWorkload
                 new("MESOS_JOB_ID", id), new("MESOS_JOB_RUN_ID", $"{run.Id}"), new("MESOS_JOB_ATTEMPT", $"{launched.Attempts}"),
                 new("MESOS_JOB_PLANNED_AT", $"{run.PlannedAt.UtcDateTime:s}Z"),
             ];
-            offer.Launch(TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), id, _access.DefaultUser, variables));
+            var name = string.Join('.', Enumerable.Reverse(id.Split('/')));
+            offer.Launch(TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), name, _access.DefaultUser, variables));
             Store(JobRules.WithRun(job, launched), turn);
         }
     }
@@ -279,6 +280,8 @@ internal sealed class JobBook : IWorkload
     {
         var id = job.Definition.Id;
         turn.Kills.AddRange(Stopping(job).Except(Stopping(_jobs.GetValueOrDefault(id))));
+        foreach (var run in Launched(job).Where(run => run.State == JobRunState.Stopping))
+            turn.KillReasons[new(run.TaskId!)] = $"by the scheduler: {run.Message}";
         Index(job, turn.Now);
         job = _jobs[id];
         turn.Revive |= _launchable.Contains(id);

@@ -15,7 +15,7 @@ internal static class RunRules
 
     /// <summary>The planned time keeps the ID apart from those of a deleted job with the same name.</summary>
     public static TaskId NextTaskId(JobDefinition job, JobRun run) =>
-        new($"{job.Id}.run-{run.Id}-{run.PlannedAt.ToUnixTimeMilliseconds()}._job.{run.Launches + 1}");
+        new($"{job.Id.Replace('/', '_')}.run-{run.Id}-{run.PlannedAt.ToUnixTimeMilliseconds()}._job.{run.Launches + 1}");
 
     public static JobRun Launch(JobDefinition job, JobRun run, Offer offer, DateTimeOffset now) => run with
     {

@@ -33,7 +33,7 @@ internal static class DrainPolicy
         return (StopsFirst(service) ? limits : limits.WithSpare()) with { DrainKeep = keep };
     }
 
-    private static int? Budget(ServiceDefinition service, int wanted) =>
+    public static int? Budget(ServiceDefinition service, int wanted) =>
         service.Task.Labels.LastOrDefault(label => label.Key == DisruptionLabels.MaxUnavailableKey) is not { Value: not null } budget
             ? wanted > 1 || StopsFirst(service) ? 1 : 0
             : DisruptionLabels.Read([budget]) is { Error: null } labels ? labels.MaxUnavailable.Of(wanted) : null;

@@ -25,7 +25,8 @@ internal static partial class RunAdoption
         }
 
         var (id, plannedAt) = (Number("run"), DateTimeOffset.FromUnixTimeMilliseconds(Number("planned")));
-        var definition = new JobDefinition { Id = parts["job"].Value, Task = RecoveredDefinitions.TemplateOf(task), IsRecovered = true };
+        var name = parts["job"].Value.Replace('_', '/');
+        var definition = new JobDefinition { Id = name, Task = RecoveredDefinitions.TemplateOf(task), IsRecovered = true };
         var job = find(definition.Id) ?? new() { Definition = definition with { Version = plannedAt }, RestoredAt = now };
         var runs = job.Active.Concat(job.History).ToList();
         var saved = runs.Find(run => run.State != JobRunState.Missed && run.PlannedAt.ToUnixTimeMilliseconds() == Number("planned"));

@@ -55,6 +55,10 @@ internal sealed class ServiceState(string id)
 
     public string? HoldReason { get; set; }
 
+    public ImmutableArray<DateTimeOffset> Crashes { get; set; } = [];
+
+    public ServiceTask? LastUnhealthy { get; set; }
+
     public CopyNumbers Numbers => new(Record.NumberEnd ?? 0, Record.NumberGaps);
 
     public bool IsInPlace => Definition.EveryAgent || !Definition.Volumes.IsEmpty;
@@ -74,9 +78,9 @@ internal sealed class ServiceState(string id)
         {
             Definition = Definition,
             Wanted = Definition.EveryAgent ? Wanted : Definition.Instances,
-            Tasks = [.. copies.Where(copy => copy.IsLive).Select(copy => copy.Task)],
-            Stopping = [.. copies.Where(copy => copy.Record.IsStopping).Select(copy => copy.Task)],
-            Reserved = [.. copies.Where(copy => copy.HasEnded && copy.HasVolumes).Select(copy => copy.Task)],
+            Tasks = [.. copies.Where(copy => copy.IsLive).Select(copy => copy.Shown)],
+            Stopping = [.. copies.Where(copy => copy.Record.IsStopping).Select(copy => copy.Shown)],
+            Reserved = [.. copies.Where(copy => copy.HasEnded && copy.HasVolumes).Select(copy => copy.Shown)],
             DeploymentId = Lock?.Deployment.Record.Id,
             LastFailure = Record.LastFailure,
             Queue = Queue,
@@ -84,6 +88,8 @@ internal sealed class ServiceState(string id)
             ServedConfigs = Record.ServedConfigs,
             Failure = Definition.IsRecovered ? RecoveredDefinitions.Advice : Failure?.Reason,
             HoldReason = HoldReason,
+            Crashes = Crashes,
+            LastUnhealthy = LastUnhealthy,
         };
     }
 }
@@ -122,6 +128,15 @@ internal sealed class CopyState(ServiceState service, CopyRecord record)
     public DateTimeOffset? KillAt { get; set; }
 
     public bool WasKillPostponed { get; set; }
+
+    public string? StopReason { get; set; }
+
+    /// <summary>The last problem of each of the scheduler's own checks, or an empty text if it has passed.</summary>
+    public Dictionary<int, string> CheckResults => field ??= [];
+
+    public ImmutableArray<Tasks.TaskEvent> CheckEvents { get; set; } = [];
+
+    public ServiceTask Shown => CheckEvents.IsEmpty ? Task : Task with { CheckEvents = CheckEvents };
 
     /// <summary>When each of the scheduler's own checks is next due.</summary>
     public Dictionary<int, DateTimeOffset> ProbeAt => field ??= [];

@@ -51,6 +51,7 @@ internal sealed class SiloCallers(
     public Task Challenge(HttpContext http)
     {
         var path = http.Request.Path;
+        if (path == "/master" && http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal)) path = Pages;
         if (path.StartsWithSegments(Pages) && path != Renewal && HttpMethods.IsGet(http.Request.Method))
         {
             return TypedResults.Redirect(LoginPage.AddressFor(path + http.Request.QueryString)).ExecuteAsync(http);

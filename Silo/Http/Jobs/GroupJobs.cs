@@ -19,15 +19,19 @@ internal sealed class GroupJobs
     {
         _routes = new(request);
         if (body is not JsonObject group || !group.Remove("jobs", out var jobs) || jobs is null) return;
+        IsAlone = group.All(field => field.Key == "id");
         group.TryAdd("apps", new JsonArray());
         foreach (var (index, job) in (jobs as JsonArray ?? throw MarathonException.Invalid(("/jobs", "must be an array"))).Index())
         {
             var path = $"/jobs({index})";
-            var next = JobJson.Read(job, routeId: null, request.Now, path);
+            var next = JobJson.Read(job, routeId: null, request.Now, path, GroupUpdate.IdOf(body, ServiceIds.Root));
             if (!_stored.TryAdd(next.Id, null)) throw MarathonException.Invalid(($"{path}/id", "is given twice"));
             _jobs.Add((path, next));
         }
     }
+
+    /// <summary>The file has nothing but jobs, so it changes no group.</summary>
+    public bool IsAlone { get; }
 
     public async Task Validate(ServiceChange beside)
     {
@@ -49,12 +53,11 @@ internal sealed class GroupJobs
                 throw new MarathonException(e.Status, $"The services are stored, but not the jobs from {path} on: {e.Message}");
             }
 
-            FieldDifference[] fields = old is null ? [] : [.. DeploymentWriter.Differences("", Settings(old.Definition), Settings(next))];
+            FieldDifference[] fields = old is null ? []
+                : [.. DeploymentWriter.Differences("", JobJson.WriteSettings(old.Definition), JobJson.WriteSettings(next))];
             changes.Add(new(next.Id, old is null ? "create" : fields is [] ? "none" : "change", fields, IsJob: true));
         }
 
         return changes;
-
-        static JsonObject Settings(JobDefinition job) => JobJson.Write(new Job { Definition = job with { Version = default } });
     }
 }

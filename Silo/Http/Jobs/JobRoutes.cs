@@ -19,7 +19,9 @@ internal sealed class JobRoutes(MarathonRequest request)
     public async Task<IResult> Answer()
     {
         request.RefuseUnreadParameters();
-        return (request.Method, request.Parts) switch
+        var name = request.Parts.TakeWhile((part, index) => index == 0 || !JobJson.IsRoute(part)).ToArray();
+        string[] parts = name is [] ? [] : [string.Join('/', name), .. request.Parts[name.Length..]];
+        return (request.Method, parts) switch
         {
             ("GET", []) => Json(Fields(("jobs", (await Read(null)).Where(IsVisible).ToJson(job => JobJson.Write(job, history: 1))))),
             ("POST" or "PUT", []) => await Put(routeId: null),

@@ -39,7 +39,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var before = new Dictionary<string, ServiceStatus>();
         var result = await _scheduler.Change(async () =>
         {
-            var change = GroupUpdate.IsGroup(body)
+            var change = jobs.IsAlone ? new() : GroupUpdate.IsGroup(body)
                 ? GroupUpdate.Put(new GroupTree(await _scheduler.Read()), ServiceIds.Root, body, prunes: false)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false);
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));

@@ -93,7 +93,8 @@ public static class ClusterEvents
             var at = row.Task.Statuses.IsEmpty ? after.At : ResourceText.At(row.Since);
             var change = row.IsUnhealthy ? "unhealthy" : row.Task.State.WireName();
             told.Add(new ClusterEvent(
-                at, ClusterEventKind.Task, $"{row.Task.FrameworkId}/{row.Task.TaskId}", row.Task.Name, change,
+                at, ClusterEventKind.Task, $"{row.Task.FrameworkId}/{row.Task.TaskId}",
+                MesosOrleans.Tasks.TaskNames.Of(row.Task.TaskId.Value, row.Task.Name), change,
                 row.IsUnhealthy || row.Task.State is TaskState.Failed or TaskState.Lost));
         }
 

@@ -9,8 +9,8 @@ internal static class DeploymentText
     public static string Title(Deployment deployment) => deployment.Actions switch
     {
         [] => "No change",
-        [var only] => $"{(deployment.Reverts is null ? Verb(only) : "Roll back")} {only.ServiceId}",
-        var all => $"{(deployment.Reverts is null ? "Change" : "Roll back")} {all[0].ServiceId} and {all.Length - 1} more",
+        [var only] => $"{(deployment.Reverts is null ? Verb(only) : "Roll back")} {only.ServiceId[1..]}",
+        var all => $"{(deployment.Reverts is null ? "Change" : "Roll back")} {all[0].ServiceId[1..]} and {all.Length - 1} more",
     };
 
     // Marathon's "restart" is every replacement of the copies.

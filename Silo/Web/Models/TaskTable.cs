@@ -105,6 +105,7 @@ public static class TaskTable
 
     private static bool Has(TaskRow row, string word) =>
         row.Task.TaskId.Value.Contains(word, StringComparison.OrdinalIgnoreCase)
+        || (word.AsSpan().ContainsAny('/', '#') && Tasks.TaskNames.Of(row.Task.TaskId.Value, "").Contains(word, StringComparison.Ordinal))
         || row.Task.Name.Contains(word, StringComparison.OrdinalIgnoreCase)
         || row.Framework.Contains(word, StringComparison.OrdinalIgnoreCase)
         || row.Host.Contains(word, StringComparison.OrdinalIgnoreCase)

@@ -29,7 +29,7 @@ public sealed class TemplateText
 
     public IEnumerable<string> Variables => _task.Env.Select(variable => variable.Name);
 
-    public IEnumerable<string> Uses => _task.Uses;
+    public IEnumerable<string> Uses => _task.Uses.Select(id => id[1..]);
 
     public IEnumerable<string> Secrets => _task.Secrets.Select(one => one.Value!).Distinct();
 

@@ -143,8 +143,16 @@ public sealed class TlsIdentity : IDisposable
 public sealed class TlsException(string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>HttpClient hides why a handshake failed behind "see inner exception".</summary>
-    internal static string ReasonOf(Exception problem) =>
-        problem is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError, InnerException: { } cause }
-            ? $"The SSL connection could not be established: {cause.Message}"
-            : problem.Message;
+    internal static string ReasonOf(Exception problem) => problem switch
+    {
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError, InnerException: { } cause } =>
+            $"The SSL connection could not be established: {cause.GetBaseException().Message}"
+            + (cause is IOException || cause.Message.Contains("frame", StringComparison.Ordinal)
+                ? " If the server speaks plain HTTP, remove --tls_ca and https://"
+                : cause.Message.Contains("certificate chain", StringComparison.Ordinal) ? "; give its CA with --tls_ca" : ""),
+        HttpRequestException { InnerException: IOException }
+            or HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } =>
+            "the server closed the connection without an HTTP answer; if it uses TLS, give --tls_ca or run 'mesos login'",
+        _ => problem.Message,
+    };
 }

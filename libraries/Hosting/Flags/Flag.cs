@@ -67,6 +67,9 @@ public abstract partial class Flag
     /// <summary>A <c>file://</c> value keeps its comment lines.</summary>
     internal bool IsVerbatim { get; private protected init; }
 
+    /// <summary>The command line may repeat the flag. Its parser gets the values with a NUL between them.</summary>
+    internal bool IsRepeatable { get; private protected init; }
+
     /// <summary>The flag that this one switches on when it is true.</summary>
     internal Flag<bool>? Implied { get; private protected init; }
 
@@ -107,6 +110,7 @@ public sealed class Flag<T> : Flag
         IsPath = other.IsPath;
         Letter = other.Letter;
         IsVerbatim = other.IsVerbatim;
+        IsRepeatable = other.IsRepeatable;
         Implied = other.Implied;
     }
 
@@ -130,6 +134,8 @@ public sealed class Flag<T> : Flag
 
     /// <summary>The same definition, whose <c>file://</c> value keeps the lines that begin with <c>#</c>, as a script needs.</summary>
     public Flag<T> AsVerbatim() => new(this) { IsVerbatim = true };
+
+    internal Flag<T> AsRepeatable() => new(this) { IsRepeatable = true };
 
     internal Flag<T> Implying(Flag<bool> other) => new(this) { Implied = other };
 

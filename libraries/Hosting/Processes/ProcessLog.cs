@@ -50,6 +50,7 @@ public static class ProcessLog
             },
             TimeProvider.System);
         logging.SetMinimumLevel(LogLevel.Trace);
+        verbosity.IsAgent = program == "agent";
         logging.AddFilter(verbosity.Shows);
         logging.Services.AddSingleton(verbosity);
         logging.Services.AddSingleton<ILoggerProvider>(new LogProvider(writers, TimeProvider.System));

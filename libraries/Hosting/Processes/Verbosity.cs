@@ -30,6 +30,8 @@ public sealed class Verbosity(LogLevel least, TimeProvider time) : IDisposable
         }
     }
 
+    internal bool IsAgent { get; set; }
+
     /// <summary>Whether a line is logged.</summary>
     /// <param name="category">Whose line.</param>
     /// <param name="level">Its severity.</param>
@@ -40,6 +42,9 @@ public sealed class Verbosity(LogLevel least, TimeProvider time) : IDisposable
         {
             // At a start it takes the machine's uptime for a delay.
             "Orleans.Runtime.Watchdog" => Of(LogLevel.Error, raised),
+            // Orleans warns of each call and connection that an outage breaks. The agent reports the outage itself.
+            not null when IsAgent && category.StartsWith("Orleans", StringComparison.Ordinal) => Of(LogLevel.Error, raised),
+
             // Of each attempt of Orleans it tells; what comes of them Orleans says itself.
             not null when category.StartsWith("Polly", StringComparison.Ordinal) => Of(LogLevel.Critical, raised),
             // It tells of each request, and makes a trace and a scope for each as long as anything of it could be shown.

@@ -101,4 +101,8 @@ public sealed record KillPolicy
     /// <summary>From the request to end to the end by force; null for the executor's habit.</summary>
     [Id(1)]
     public TimeSpan? GracePeriod { get; init; }
+
+    /// <summary>Who kills the task and why, for its timeline.</summary>
+    [Id(100)]
+    internal string? Reason { get; init; }
 }

@@ -96,6 +96,8 @@ public sealed class LogReplicasTests
         await cluster.StartAgent();
         Assert.Equal("", await Health(http));
         await Eventually.Holds("the metrics say so", async () => await Answering(http) == "2");
+        await Eventually.Holds("it is a problem", async () =>
+            (await http.GetStringAsync("/master/problems")).Contains("the replicated log is degraded", StringComparison.Ordinal));
         third.Resume();
         await Eventually.Holds("the metrics are well", async () => await Answering(http) == "3");
 

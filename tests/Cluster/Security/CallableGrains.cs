@@ -27,6 +27,7 @@ internal sealed class CallableGrains(IClusterClient client, FrameworkId framewor
         nameof(IRegistrarGrain) => (client.Registrar(), GuardedCluster.Ada),
         nameof(IFrameworkGrain) => (client.Framework(framework), GuardedCluster.Ada),
         nameof(ITaskGrain) => (client.Task(framework, new TaskId("none")), GuardedCluster.Ada),
+        "ITaskTimelineGrain" => ((IGrain)client.Task(framework, new TaskId("none")).AsReference(method.DeclaringType), GuardedCluster.Ada),
         nameof(ISlaveGrain) => (client.Slave(slave), GuardedCluster.Agents),
         "IMachineAgentGrain" or "IExecAccessGrain" or "IDriverCheckGrain" =>
             ((IGrain)client.Slave(slave).AsReference(method.DeclaringType), GuardedCluster.Agents),

@@ -68,7 +68,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
         {
             ("APP", "orders/db"), ("GROUP", "orders"), ("JOB", "orders"), ("RUN", "1"), ("DEPLOYMENT", stuck), ("ROLE", "shop"),
             ("TASK", (await shop.Tasks("orders/db"))[0]), ("FRAMEWORK", (string)framework["id"]!), ("AGENT", (string)agent["id"]!),
-            ("HOST", "127.0.0.1"), ("CONTAINER", container), ("VICTIM", container), ("SESSION", "ended"),
+            ("HOST", "127.0.0.1"), ("CONTAINER", container), ("VICTIM", container), ("SESSION", "ended"), ("KIND", "service"),
             ("VOLUME", volume.ToJsonString()), ("SPACE", space.ToJsonString()),
             ("VERSION", (string)(await shop.Get("apps/orders/db/versions"))["versions"]![0]!),
         }.ToDictionary();

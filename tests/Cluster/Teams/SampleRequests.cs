@@ -42,6 +42,8 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
         "/slave(1)/command" or "/master/kill" or "/master/task_state" => "?framework_id=FRAMEWORK&task_id=TASK",
         "/master/exec_ticket" => "?slave=AGENT",
         "/v2/secrets/NAME" => "?role=shop",
+        "/master/timeline" => "?framework_id=FRAMEWORK&task_id=TASK",
+        "/master/drain_plan" => "?machine=AGENT",
         "/master/explain" => "?agent=AGENT",
         "/_blazor/*" => "initializers",
         "/_framework/*" => "blazor.web.js",

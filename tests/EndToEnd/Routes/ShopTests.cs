@@ -36,7 +36,7 @@ public sealed class ShopTests
         await mesos.Run("service run -", "ada", Shop);
         Assert.Contains(url, await mesos.Run("describe shop/web", "ada"), StringComparison.Ordinal);
         (await http.PostAsync(url + "orders", null)).EnsureSuccessStatusCode();
-        await mesos.Run("job start shop.report", "ada");
+        await mesos.Run("job start shop/report", "ada");
 
         await using var load = new SteadyLoad(url);
         await mesos.Run("service run -", "ada", Shop.Replace("Welcome", "Hello", StringComparison.Ordinal));
@@ -80,7 +80,7 @@ public sealed class ShopTests
             ["curl", "-s", "--cacert", $"{mesos.Folder}/edge/security/ca.crt", "-u", "prometheus:secret",
                 $"https://{edge.Address}:5051/metrics"]);
         await scrape.Exit();
-        Assert.Matches("router_requests_total.*service=\"/shop/web\".*} [1-9]", scrape.Printed);
+        Assert.Matches("router_requests_total.*service=\"shop/web\".*} [1-9]", scrape.Printed);
         Assert.Matches("router_latency_bucket.*le=\"\\+Inf\"", scrape.Printed);
 
         async Task IsWhole()

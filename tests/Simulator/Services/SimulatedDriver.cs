@@ -37,7 +37,7 @@ internal sealed class SimulatedDriver : SimulatedScheduler, ISchedulerDriver
     public void Answer(InverseOffer offer, bool isAccepted) =>
         Add(new SchedulerCall.AnswerInverseOffers([offer.Id], isAccepted, Filters.Default));
 
-    public void Kill(TaskId task) => Add(new SchedulerCall.Kill(task, Ledger.SlaveOf(task)));
+    public void Kill(TaskId task, string? reason) => Add(new SchedulerCall.Kill(task, Ledger.SlaveOf(task)));
 
     public void Acknowledge(StatusUpdate update)
     {

@@ -37,10 +37,10 @@ public sealed class FlagReadingTests
     [InlineData("--in-flight=1e2", "'1e2' is not a number in the allowed range: expected a whole number from 1 to 1000, for example 256")]
     [InlineData("--in-flight= 5", "' 5' is not a number in the allowed range: expected a whole number from 1 to 1000, for example 256")]
     [InlineData("--quiet=yes", "'yes' is not a boolean: expected true or false, for example true")]
-    [InlineData("--timeout=15s",
-        "'15s' is not a duration: expected a number and one of ns, us, ms, secs, mins, hrs, days, weeks, for example 15secs")]
+    [InlineData("--timeout=15x",
+        "'15x' is not a duration: expected a number and one of ns, us, ms, secs, mins, hrs, days, weeks, for example 15secs")]
     [InlineData("--timeout=2mins", "'2mins' is out of range: expected a duration of at most 1mins, for example 15secs")]
-    [InlineData("--body=1M", "'1M' is not an amount of bytes: expected a whole number and one of B, KB, MB, GB, TB, for example 64MB")]
+    [InlineData("--body=1Q", "'1Q' is not an amount of bytes: expected a whole number and one of B, KB, MB, GB, TB, for example 64MB")]
     [InlineData("--work_dir=", "'' is not a path: expected a path, for example /var/lib/mesos")]
     public void A_bad_value_is_refused_with_flag_value_expectation_and_example(string arg, string message) =>
         Assert.Equal($"bad value for {arg[..arg.IndexOf('=', StringComparison.Ordinal)]}: {message}", Refusal(arg));

@@ -96,6 +96,7 @@ public sealed class MetricsDocumentTests
         _ = new LimitInstruments(meters);
         TlsInstruments.Publish(meters, null, TimeProvider.System);
         _ = new MesosOrleans.Silo.Services.ServiceInstruments(meters);
+        _ = new MesosOrleans.Silo.Problems.ProblemInstruments(meters, () => throw new TimeoutException(), TimeProvider.System);
         _ = new MaintenanceInstruments(meters, TimeProvider.System);
     });
 

@@ -82,6 +82,13 @@ internal sealed class CommandLine
 
     private int Add(Flag flag, string raw)
     {
+        if (flag.IsRepeatable && _given.Remove(flag.Key, out var former))
+        {
+            raw = new[] { former.Raw, raw }.Any(text => text.StartsWith("file://", StringComparison.Ordinal))
+                ? throw new FlagException($"--{flag.Name} is given twice, once with a file: put all values into that file")
+                : $"{former.Raw}\0{raw}";
+        }
+
         if (!_given.TryAdd(flag.Key, new GivenFlag(flag, raw, FlagSource.CommandLine, $"--{flag.Name}")))
         {
             throw new FlagException($"--{flag.Name} is given twice on the command line: give it once");

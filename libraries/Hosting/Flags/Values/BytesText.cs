@@ -55,7 +55,9 @@ public static class BytesText
         ArgumentNullException.ThrowIfNull(text);
         var letter = text.AsSpan().IndexOfAnyExceptInRange('0', '9');
         var end = letter < 0 ? text.Length : letter;
-        var unit = text[end..];
+        var unit = text[end..].ToUpperInvariant() is [('K' or 'M' or 'G' or 'T') and var prefix, .. "" or "B" or "I" or "IB"]
+            ? $"{prefix}B"
+            : text[end..];
         var known = Array.Find(Units, candidate => candidate.Name == unit);
         if (known.Name is null || end == 0)
         {

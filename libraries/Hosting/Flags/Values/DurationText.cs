@@ -16,6 +16,9 @@ public static class DurationText
 {
     private const string Expected = "expected a number and one of ns, us, ms, secs, mins, hrs, days, weeks, for example 15secs";
 
+    /// <summary>Bounds the recursion for a text such as 1h30m.</summary>
+    private const int MaxCompound = 32;
+
     private static readonly SearchValues<char> NumberSigns = SearchValues.Create("0123456789.");
 
     // Ticks of 100 ns, smallest first.
@@ -68,7 +71,12 @@ public static class DurationText
         ArgumentNullException.ThrowIfNull(text);
         var digits = text.AsSpan().IndexOfAnyExcept(NumberSigns);
         var end = digits < 0 ? text.Length : digits;
-        var unit = text[end..];
+        var next = text.AsSpan(end).IndexOfAny(NumberSigns);
+        if (next > 0 && text.Length <= MaxCompound && Read(text[..(end + next)], out problem) is { } large
+            && Read(text[(end + next)..], out problem) is { } small && small < large
+            && small <= TimeSpan.MaxValue - large) return large + small;
+
+        var unit = text[end..] switch { "s" => "secs", "m" => "mins", "h" => "hrs", "d" => "days", "w" => "weeks", var other => other };
         var known = Array.Find(Units, candidate => candidate.Name == unit);
         if (known.Name is null
             || !decimal.TryParse(text.AsSpan(0, end), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))

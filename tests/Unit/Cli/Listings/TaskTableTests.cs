@@ -32,7 +32,7 @@ public sealed class TaskTableTests
 
     private static JsonElement Task(string name) => JsonElement.Parse(
         $$"""
-        {"id": "web.instance-0f8fad5b-d9cb-469f-a165-70867728950e._app.1", "name": "{{name}}", "framework_id": "F", "slave_id": "S",
+        {"id": "{{name}}.instance-0f8fad5b-d9cb-469f-a165-70867728950e._app.1", "name": "{{name}}", "framework_id": "F", "slave_id": "S",
          "state": "TASK_RUNNING", "statuses": [{"state": "TASK_RUNNING", "timestamp": 400, "healthy": false}]}
         """);
 }

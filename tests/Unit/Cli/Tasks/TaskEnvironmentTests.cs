@@ -19,7 +19,7 @@ public sealed class TaskEnvironmentTests
     [InlineData("""{"":"x"}""")]
     [InlineData("""{"A=B":"x"}""")]
     [InlineData("""{"A":"\u0000"}""")]
-    public void Anything_else_is_refused_with_an_example(string json) => Assert.EndsWith(
+    public void Anything_else_is_refused_with_an_example(string json) => Assert.Contains(
         """expected a JSON object of strings, for example {"LANG":"C"}""",
         Assert.Throws<FormatException>(() => { TaskEnvironment.Parse(json); }).Message, StringComparison.Ordinal);
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using MesosOrleans.Exec;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
@@ -43,6 +44,13 @@ internal sealed class ExecClient(HttpClient http, Uri api, NestedContainerId id)
         var status = end?.ExitStatus ?? throw new CliException(end?.Message ?? "the agent reports no exit status");
         return (status & 0x7F) is > 0 and var signal ? ExitCodes.SignalBase + signal : status >> 8;
     }
+
+    public static string? FindContainer(JsonElement agent, string frameworkId, string executorId) => (
+        from framework in agent.GetProperty("frameworks").EnumerateArray()
+        where framework.GetProperty("id").ValueEquals(frameworkId)
+        from executor in framework.GetProperty("executors").EnumerateArray()
+        where executor.GetProperty("id").ValueEquals(executorId)
+        select executor.GetProperty("container").GetString()).FirstOrDefault();
 
     private static ByteArrayContent ContentOf(AgentCall call) =>
         new(AgentCallCodec.Instance.Write(call, Format, Dialect.V1)) { Headers = { ContentType = new(Format.ContentType()) } };

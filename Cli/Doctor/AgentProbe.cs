@@ -1,0 +1,42 @@
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Connection;
+
+namespace MesosOrleans.Cli.Doctor;
+
+/// <summary>Tries the path that logs and exec take: a login at a silo, and then HTTP to the agents under their own names.</summary>
+internal static class AgentProbe
+{
+    private const int MaxAgents = 32;
+
+    public static async Task<Finding[]> Run(MasterHttp master, CancellationToken cancel)
+    {
+        SlaveEntry[] agents;
+        try
+        {
+            agents = (await master.State(cancel)).Slaves;
+        }
+        catch (Exception e) when (e is CliException or MasterUnreachableException)
+        {
+            return [new("agents", master.Credential is null ? Verdict.Warning : Verdict.Bad, "the agents cannot be listed", e.Message)];
+        }
+
+        using var http = new SlaveHttp(master, TimeSpan.FromSeconds(5));
+        var tried = await Task.WhenAll(agents.Shuffle().Take(MaxAgents).Select(Try));
+        return tried.OfType<Finding>()
+            .DefaultIfEmpty(new("agents", Verdict.Good, $"{tried.Length} of {agents.Length} were tried, and answer")).ToArray();
+
+        async Task<Finding?> Try(SlaveEntry agent)
+        {
+            try
+            {
+                await http.Statistics(agent.Id, agent.Address, cancel);
+                return null;
+            }
+            catch (Exception e) when (e is IOException or CliException or MasterUnreachableException)
+            {
+                return new(
+                    "agents", Verdict.Bad, e.Message, "logs and exec need this path; check the agent, its --hostname and its certificate");
+            }
+        }
+    }
+}

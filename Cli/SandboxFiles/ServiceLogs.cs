@@ -1,0 +1,111 @@
+using System.Text;
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Transport;
+using MesosOrleans.Connection;
+using MesosOrleans.Tasks;
+using MesosOrleans.Terminal;
+
+namespace MesosOrleans.Cli.SandboxFiles;
+
+/// <summary>Prints the logs of a service's copies line by line, and follows them through updates and outages.</summary>
+internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string file, Stream output, bool isPrefixed)
+{
+    /// <summary>A longer line is cut, so that a copy without newlines cannot fill the memory.</summary>
+    private const int MaxLine = 64 << 10;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
+
+    private readonly Lock _gate = new();
+    private volatile HashSet<string> _live = [];
+
+    /// <summary>Returns false if a copy's log could not be read.</summary>
+    public async Task<bool> Print(StateDocument state, IEnumerable<FoundTask> copies, CancellationToken cancel)
+    {
+        var isWhole = true;
+        foreach (var copy in copies) isWhole &= await Copy(state, copy, cancel);
+        return isWhole;
+    }
+
+    /// <summary>Ends when the service is removed.</summary>
+    public async Task Follow(string name, CancellationToken cancel)
+    {
+        Dictionary<string, Task> readers = [];
+        for (var isFirst = true; await Find(master, name, cancel) is { } service; isFirst = false)
+        {
+            _live = [.. service.Tasks.Select(task => task.Id)];
+
+            // A copy can start and crash between two looks.
+            var wanted = _live.Append(service.LastTaskFailure?.TaskId).OfType<string>().ToHashSet();
+            foreach (var old in isFirst ? wanted.Except(_live) : []) readers[old] = Task.CompletedTask;
+            if (!wanted.All(readers.ContainsKey)
+                && await Task.WhenAny(master.State(cancel)) is { IsCompletedSuccessfully: true, Result: var state })
+            {
+                foreach (var copy in TaskFinder.All(state, null)
+                    .Where(one => wanted.Contains(one.Task.Id) && !readers.ContainsKey(one.Task.Id)))
+                    readers[copy.Task.Id] = Copy(state, copy, cancel);
+            }
+
+            await Task.Delay(Pause * 2, cancel);
+        }
+
+        _live = [];
+        await Task.WhenAll(readers.Values);
+    }
+
+    public static async Task<ServiceAnswer?> Find(MasterHttp master, string name, CancellationToken cancel)
+    {
+        try
+        {
+            return (await master.Transport.Poll($"v2/services/{name}", cancel)).Read<ServiceAnswer>();
+        }
+        catch (SiloException e) when (e.Status is System.Net.HttpStatusCode.NotFound or System.Net.HttpStatusCode.Forbidden)
+        {
+            return null;
+        }
+    }
+
+    private async Task<bool> Copy(StateDocument state, FoundTask copy, CancellationToken cancel)
+    {
+        var (name, rest, reader, hasFailed) =
+            (TerminalText.Escape(TaskNames.Of(copy.Task.Id, "")), Array.Empty<byte>(), (LogReader?)null, false);
+        for (var isLast = false; !isLast; await Task.Delay(isLast ? TimeSpan.Zero : Pause, cancel))
+        {
+            isLast = !_live.Contains(copy.Task.Id);
+            try
+            {
+                var log = SandboxTarget.Of(state, copy, file);
+                reader ??= new(slaves, log.Slave, log.Address, log.Path);
+                while (await reader.Next(cancel) is [_, ..] page) rest = Write(name, [.. rest, .. page]);
+                hasFailed = false;
+            }
+            catch (FileNotFoundException)
+            {
+                // The copy is still starting.
+            }
+            catch (Exception e) when (e is IOException or CliException or MasterUnreachableException)
+            {
+                if (!hasFailed) await Console.Error.WriteLineAsync($"mesos logs: {name}: {TerminalText.Escape(e.Message)}");
+                hasFailed = true;
+            }
+        }
+
+        if (rest is [_, ..]) Write(name, [.. rest, (byte)'\n']);
+        return !hasFailed;
+    }
+
+    /// <summary>Writes the whole lines, and returns the rest.</summary>
+    private byte[] Write(string name, ReadOnlySpan<byte> data)
+    {
+        using var lines = new MemoryStream();
+        while (isPrefixed
+            && (data.IndexOf((byte)'\n') is >= 0 and var at ? at + 1 : data.Length > MaxLine ? MaxLine : 0) is > 0 and var length)
+        {
+            lines.Write([.. Encoding.UTF8.GetBytes($"{name} | "), .. data[..length].TrimEnd((byte)'\n'), (byte)'\n']);
+            data = data[length..];
+        }
+
+        lock (_gate) output.Write(isPrefixed ? lines.ToArray() : data);
+        return isPrefixed ? data.ToArray() : [];
+    }
+}

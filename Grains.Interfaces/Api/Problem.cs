@@ -1,0 +1,29 @@
+using System.Text.Json.Serialization;
+
+namespace MesosOrleans.Api;
+
+/// <summary>Something that needs a person's attention, with its cause and the command to run next.</summary>
+internal sealed record Problem(
+    string Kind, string Subject, string Summary, string Cause, string Next, ProblemTask? Task = null, string[]? Stderr = null)
+{
+    public const string ServiceShort = "service_short", UpdateFailing = "update_failing", CrashLoop = "crash_loop", JobFailed =
+        "job_failed",
+        AddressFailing = "address_failing", DrainBlocked = "drain_blocked", MachineLost = "machine_lost", MachineSick = "machine_sick",
+        MachinesOut = "machines_out", LogDegraded = "log_degraded", OffersHoarded = "offers_hoarded",
+        CertificateExpiring = "certificate_expiring", Unknown = "unknown";
+
+    /// <summary>All kinds in the order of a list, in which causes come before their effects.</summary>
+    public static readonly string[] Kinds =
+    [
+        LogDegraded, Unknown, MachineLost, MachineSick, ServiceShort, CrashLoop, UpdateFailing, AddressFailing, JobFailed, DrainBlocked,
+        MachinesOut, OffersHoarded, CertificateExpiring,
+    ];
+}
+
+/// <summary>The task that shows a problem best.</summary>
+internal sealed record ProblemTask(string FrameworkId, string Id, string AgentId);
+
+internal sealed record ProblemList([property: JsonRequired] Problem[] Problems, int Agents, int Services, int Jobs);
+
+/// <summary>What a drain does to some tasks: "moves", "waits" or "stops". An outage leaves a service without any copy.</summary>
+internal sealed record DrainEffect(string Effect, string Name, int Tasks, string Reason, bool IsOutage = false);

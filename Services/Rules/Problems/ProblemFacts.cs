@@ -1,0 +1,40 @@
+using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
+using MesosOrleans.Routing;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
+
+namespace MesosOrleans.Services;
+
+/// <summary>What one reader may see of the cluster at one moment. A part that could not be read is empty, and is named in Unread.</summary>
+internal sealed record ProblemFacts(DateTimeOffset Now)
+{
+    public ServicesView Services { get; init; } = new();
+
+    /// <summary>Newest first.</summary>
+    public IReadOnlyList<Deployment> Deployments { get; init; } = [];
+
+    public IReadOnlyList<Job> Jobs { get; init; } = [];
+
+    public IReadOnlyList<SlaveView> Agents { get; init; } = [];
+
+    public MachinesView Machines { get; init; } = new();
+
+    public IReadOnlyDictionary<FrameworkId, FrameworkInfo> OfferHolders { get; init; } = new Dictionary<FrameworkId, FrameworkInfo>();
+
+    /// <summary>Whether the log has a quorum, and what is wrong with each replica that does not vote.</summary>
+    public (bool HasQuorum, string[] Faults)? Log { get; init; }
+
+    public IReadOnlyList<(string Name, DateTimeOffset Expires, TimeSpan Lifetime)> Certificates { get; init; } = [];
+
+    public IReadOnlyList<(string Part, string Reason)> Unread { get; init; } = [];
+
+    /// <summary>Why no agent takes a service or job, by its ID, or null.</summary>
+    public Func<string, string?> WhyWaiting { get; init; } = _ => null;
+
+    /// <summary>The timelines of <see cref="WorkProblems.Suspect"/> copies, by task ID.</summary>
+    public Dictionary<string, IReadOnlyList<TaskEvent>> Timelines { get; init; } = [];
+
+    public Dictionary<string, ServiceAddress[]> Addresses { get; init; } = [];
+}

@@ -1,0 +1,132 @@
+using MesosOrleans.Api;
+using MesosOrleans.Protocol;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
+
+namespace MesosOrleans.Services;
+
+/// <summary>The part of <see cref="ProblemRules"/> about services and jobs. An ordinary deployment is no problem.</summary>
+internal sealed class WorkProblems(ProblemFacts facts)
+{
+    /// <summary>A new copy may wait for an offer, or fail its checks, for this long.</summary>
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan JobWait = TimeSpan.FromMinutes(1), LoopWindow = TimeSpan.FromMinutes(30), RollbackShown =
+        TimeSpan.FromHours(1);
+
+    private readonly Dictionary<string, SlaveView> _absent =
+        facts.Agents.Where(one => !one.Connected && !ProblemRules.IsAwaited(one)).ToDictionary(one => one.Info.Id!.Value.Value);
+
+    private readonly ILookup<string, Deployment> _deployments = facts.Deployments
+        .SelectMany(one => one.Actions, (one, action) => (action.ServiceId, one)).ToLookup(pair => pair.ServiceId, pair => pair.one);
+
+    /// <summary>An old copy may be of a version without checks.</summary>
+    public static bool IsReady(ServiceStatus service, ServiceTask copy) => copy is { State: TaskState.Running, Ready: not false }
+        && (copy.Healthy ?? (service.Definition.HealthChecks.IsEmpty
+            || (!IsCurrent(service, copy) && service.ServedConfigs.Contains(copy.ConfigVersion))));
+
+    public IEnumerable<Problem> All() => facts.Services.Services.SelectMany(service => OfAddresses(service).Prepend(Of(service)))
+        .Concat(facts.Jobs.Select(Of)).OfType<Problem>();
+
+    /// <summary>The copy whose timeline would explain the service's trouble. A failure in the grace period shows nowhere else.</summary>
+    public ServiceTask? Suspect(ServiceStatus service) =>
+        service.Tasks.Where(copy => copy.State == TaskState.Running && !IsReady(service, copy) && facts.Now - copy.StartedAt > StartTime)
+            .OrderBy(copy => !IsCurrent(service, copy)).FirstOrDefault()
+        ?? (RolledBack(service) is { } failed
+            ? service.Stopping.Prepend(service.LastUnhealthy).FirstOrDefault(copy => copy?.ConfigVersion == failed.Version)
+            : null);
+
+    private static bool IsCurrent(ServiceStatus service, ServiceTask copy) => copy.ConfigVersion == service.Definition.ConfigVersion;
+
+    private static Evidence? Ended(TaskFailure? failure, DateTimeOffset since) => failure is { Task: var task } && failure.At >= since
+        ? new($"copy {task.Index} on {task.Host} has ended: {task.Message ?? task.State.WireName()}", task)
+        : null;
+
+    private Deployment? RolledBack(ServiceStatus service) => _deployments[service.Definition.Id].Take(2).ToList()
+        is [var last, { State: DeploymentState.Failed } failed] && last.Reverts == failed.Id && facts.Now - failed.EndedAt < RollbackShown
+            ? failed : null;
+
+    private Problem? Of(ServiceStatus service)
+    {
+        var (name, wanted) = (service.Definition.Id[1..], service.Wanted);
+        var ready = service.Tasks.Where(copy => IsReady(service, copy) && !_absent.ContainsKey(copy.AgentId)).ToList();
+        var updated = ready.Count(copy => IsCurrent(service, copy));
+        var isLooping = wanted > 0 && service is { Crashes: [var first, _, var last], LastFailure.Task: var crashed }
+            && IsCurrent(service, crashed)
+            && last - first < LoopWindow && (service.Queue?.DelayedUntil is not null || facts.Now - last < last - first + (2 * StartTime));
+        var isShort = ready.Count < wanted || (wanted == 0 && service.Definition.Instances > 0);
+        var evidence = isShort || isLooping || updated < wanted ? EvidenceOf(service) : null;
+        return service switch
+        {
+            { Failure: { } failure } => Make(Problem.ServiceShort, $"{name} cannot start new copies", new(failure)),
+            _ when evidence is not null && ready.Count > updated =>
+                Make(Problem.UpdateFailing, $"the update of {name} is failing: {updated} of {wanted} new copies are ready", evidence),
+            _ when isLooping => Make(Problem.CrashLoop, $"{name} keeps crashing", Ended(service.LastFailure, default)!),
+            _ when isShort && (evidence is not null || service.DeploymentId is null) => Make(
+                Problem.ServiceShort, ready is [] ? $"{name} is down" : $"{name} has {ready.Count} of {wanted} copies ready",
+                evidence ?? new("a replacement is starting")),
+            _ when RolledBack(service) is { } failed => Make(
+                Problem.UpdateFailing, $"the update of {name} has failed, and was rolled back",
+                Ended(service.LastFailure, failed.Version) ?? FailingCheck(service) ?? new(failed.Message ?? "it made no progress")),
+            _ => null,
+        };
+
+        Problem Make(string kind, string summary, Evidence why) => new(
+            kind, name, summary, why.Text, $"mesos describe service {name}",
+            why.Copy is { } copy ? new(facts.Services.FrameworkId ?? "", copy.Id, copy.AgentId) : null);
+    }
+
+    private Evidence? EvidenceOf(ServiceStatus service)
+    {
+        if (service.Tasks.FirstOrDefault(copy => _absent.ContainsKey(copy.AgentId)) is { } away)
+            return new($"copy {away.Index} is on {away.Host}, whose agent {ProblemRules.Absence(_absent[away.AgentId])}");
+        if (service.HoldReason is { } hold) return new(hold);
+        var hasWaited = service.Queue is { } queue
+            ? queue.DelayedUntil is null && facts.Now - queue.Since > StartTime
+            : service.Wanted == 0 && facts.Now - service.Definition.Version > StartTime;
+        if (hasWaited && facts.WhyWaiting(service.Definition.Id) is { } why) return new(why);
+        var recent = new[] { service.Definition.ConfigVersion, facts.Now - LoopWindow }.Max();
+        return FailingCheck(service)
+            ?? (service.LastFailure is { } failure && IsCurrent(service, failure.Task) ? Ended(failure, recent) : null);
+    }
+
+    private Evidence? FailingCheck(ServiceStatus service)
+    {
+        if (Suspect(service) is not { } copy) return null;
+        var latest = (facts.Timelines.GetValueOrDefault(copy.Id) ?? copy.CheckEvents)
+            .Where(one => one.Kind is TaskEvent.CheckFailed or TaskEvent.CheckPassed).Reverse()
+            .DistinctBy(one => one.Message.Split(" failed: ")[0]);
+        var cause = latest.FirstOrDefault(one => one.Kind == TaskEvent.CheckFailed) is { } check
+            ? check.Message + (check.Output is { } output ? $": {output.Split('\n')[^1]}" : "")
+            : copy.Health.FirstOrDefault(one => !one.Alive)?.LastFailureCause;
+        return cause is null ? null : new($"in copy {copy.Index} on {copy.Host}, {cause}", copy);
+    }
+
+    private IEnumerable<Problem?> OfAddresses(ServiceStatus service) =>
+        from address in facts.Addresses.GetValueOrDefault(service.Definition.Id, [])
+        let name = service.Definition.Id[1..]
+        where address.Problem is not null
+        select new Problem(
+            Problem.AddressFailing, name, $"{name} has trouble at {address.Address}", address.Problem!, $"mesos describe service {name}");
+
+    private Problem? Of(Job job)
+    {
+        var name = job.Definition.Id;
+        var waiting =
+            job.Active.FirstOrDefault(run => run.State == JobRunState.Waiting && facts.Now - (run.RetryAt ?? run.PlannedAt) > JobWait);
+        var last = job.History.Where(run => run.State is JobRunState.Succeeded or JobRunState.Failed).MaxBy(run => run.EndedAt);
+        return job.Deleting ? null
+            : job.Failure is { } failure ? Make($"job {name} cannot run", failure)
+            : waiting is not null && facts.WhyWaiting(name) is { } why ? Make($"run {waiting.Id} of job {name} cannot start", why)
+            : last?.State == JobRunState.Failed
+                ? Make($"run {last.Id} of job {name} has failed", last.Message ?? "its task has failed", last)
+            : null;
+
+        Problem Make(string summary, string cause, JobRun? run = null) => new(
+            Problem.JobFailed, name, summary, cause, $"mesos describe job {name}",
+            run is { TaskId: { } task, AgentId: { } agent } ? new(run.FrameworkId ?? facts.Services.FrameworkId ?? "", task, agent) : null);
+    }
+
+    private sealed record Evidence(string Text, ServiceTask? Copy = null);
+}

@@ -1,0 +1,163 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using MesosOrleans.Api;
+using MesosOrleans.Authorization;
+using MesosOrleans.Flags;
+using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Silo.Routes;
+using MesosOrleans.Silo.Services;
+using MesosOrleans.Silo.Trust;
+using MesosOrleans.Silo.Waiting;
+using MesosOrleans.Silo.Web;
+using MesosOrleans.Tasks;
+using MesosOrleans.Waiting;
+
+namespace MesosOrleans.Silo.Problems;
+
+/// <summary>Gathers the facts for <see cref="ProblemRules"/>. It answers within seconds, also when parts of the masters do not.</summary>
+internal sealed class ProblemReader(
+    IGrainFactory grains, SupplyReader supplies, ServicesWaker scheduler, RegistrarLogHomeStore log, ServiceAccess access,
+    AuthorizationService acls, AgentFiles files, WebOptions web, FlagValues flags, TimeProvider time, AccessStore? nodes = null)
+{
+    /// <summary>These bound the calls to agents, and the walks over all agents, that one reading makes.</summary>
+    private const int MaxInspected = 100, MaxWithStderr = 10;
+
+    private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(6), StderrTimeout = TimeSpan.FromSeconds(2);
+
+    /// <param name="principal">Who asks.</param>
+    /// <param name="only">The ID of one service, with its slash, or of one job. Null means the whole cluster.</param>
+    public async Task<ProblemList> Read(string? principal, string? only = null)
+    {
+        var facts = await ReadFacts(principal, acls.ViewOf(principal), only);
+        var problems = only is null ? ProblemRules.Of(facts) : [.. new WorkProblems(facts).All()];
+        await Task.WhenAll(problems.Index().Where(one => one.Item.Task is not null).Take(MaxWithStderr).ToList()
+            .Select(async one => problems[one.Index] = one.Item with { Stderr = await ReadStderr(one.Item.Task!, facts, principal) }));
+        return new(problems, facts.Agents.Count(agent => agent.Connected), facts.Services.Services.Length, facts.Jobs.Count);
+    }
+
+    public async Task<ProblemFacts> ReadFacts(string? principal, ViewFilter viewer, string? only = null)
+    {
+        ConcurrentQueue<(string, string)> unread = [];
+        var (isWhole, isOperator) = (only is null, only is null && !viewer.HidesAny);
+        var work = Part("services", true, () => ReadWork(only, task => !viewer.HidesAny || access.Shows(principal, task)), new(default));
+        var supply = Part("agents", true, () => supplies.Read(default), new([]));
+        var machines = Part("machines", isWhole, () => grains.Machines().Read(brief: false), new());
+        var replicas = Part("the log", isOperator, ReadLog, null);
+        var joined = Part("certificates", isOperator && nodes is not null, ReadNodes, []);
+        var facts = await work with
+        {
+            Agents = (await supply).Agents,
+            OfferHolders = (await supply).Frameworks.Where(one => viewer.Shows(one.Value)).ToDictionary(),
+            Machines = viewer.HidesAny ? TaskMentions.Hide(await machines) : await machines,
+            Log = await replicas,
+            Certificates = [.. OwnCertificates(), .. await joined],
+            Unread = [.. unread],
+            Now = time.GetUtcNow(),
+        };
+
+        var timelines =
+            Task.WhenAll(facts.Services.Services.Select(new WorkProblems(facts).Suspect).OfType<ServiceTask>().Take(MaxInspected)
+            .Select(async copy => (copy.Id, (IReadOnlyList<TaskEvent>)await Part("", true, () => TimelineOf(copy), []))));
+        var addresses = Task.WhenAll(facts.Services.Services.Select(one => one.Definition).Where(one => !one.Publish.IsEmpty)
+            .Select(async one => (one.Id, await grains.AddressesOf(one))));
+        return facts
+            with { Timelines = (await timelines).ToDictionary(), Addresses = (await addresses).ToDictionary(), WhyWaiting =
+                Explainer(facts, await supply, viewer) };
+
+        Task<ImmutableArray<TaskEvent>> TimelineOf(ServiceTask copy) =>
+            grains.Task(new(facts.Services.FrameworkId!), new(copy.Id)).AsReference<ITaskTimelineGrain>().TimelineFor(principal);
+
+        async Task<T> Part<T>(string name, bool isWanted, Func<Task<T>> read, T otherwise)
+        {
+            try
+            {
+                return isWanted ? await read().WaitAsync(PartTimeout, time) : otherwise;
+            }
+            catch (Exception e)
+            {
+                unread.Enqueue((name, e is TimeoutException || viewer.HidesAny ? "the registry or a silo does not answer" : e.Message));
+                return otherwise;
+            }
+        }
+    }
+
+    private static Func<string, string?> Explainer(ProblemFacts facts, Supply supply, ViewFilter viewer)
+    {
+        var budget = MaxInspected;
+        return id =>
+        {
+            if (budget-- <= 0 || facts.Unread.Any(one => one.Part == "agents")) return "it waits for an agent";
+            var demand = facts.Services.Services.FirstOrDefault(one => one.Definition.Id == id) is { } service
+                ? ServiceWaits.DemandOf(service)
+                : ServiceWaits.DemandOf(facts.Jobs.First(one => one.Definition.Id == id));
+            return WaitAnalysis.Explain(WaitExplainer.OfScheduler(demand, facts.Services, facts.Now), supply, viewer) is { Fitting: 0 } why
+                ? why.Summary : null;
+        };
+    }
+
+    private async Task<ProblemFacts> ReadWork(string? only, Func<TaskTemplate, bool> shows)
+    {
+        if (!await scheduler.IsUsed()) return new(default);
+        var view = await (only is null ? grains.Services().ReadAll() : grains.Services().Read(only));
+        var jobs = await (only is null ? grains.Jobs().ReadAll() : grains.Jobs().ReadJobs(only));
+        var hidden = view.Services.Where(one => !shows(one.Definition.Task)).Select(one => one.Definition.Id).ToHashSet();
+        return new(default)
+        {
+            Services = view with { Services = view.Services.RemoveAll(one => hidden.Contains(one.Definition.Id)) },
+            Jobs = jobs.RemoveAll(one => !shows(one.Definition.Task)),
+
+            // A deployment's message may be about another team's service in it.
+            Deployments =
+                [.. (await grains.Services().Deployments(only)).Select(one => one.Actions.Length > 1 ? one with { Message = null } : one)],
+        };
+    }
+
+    private async Task<(bool, string[])?> ReadLog()
+    {
+        using var timeout = new CancellationTokenSource(PartTimeout * 2, time);
+        var report = await (await log.Directory(timeout.Token)).Inspection.Report(timeout.Token);
+        var silent =
+            report.Replicas.Where(one => !one.Votes(report.Ensemble) && (!report.Decides || report.Ensemble.Members.Contains(one.Name)));
+        return (report.Decides,
+            [.. silent.Select(one => $"replica {one.Name} does not vote: {one.Problem ?? $"it is {one.Metadata?.Status}"}")]);
+    }
+
+    private async Task<(string, DateTimeOffset, TimeSpan)[]> ReadNodes()
+    {
+        var (view, lifetime) = (await nodes!.Refresh(), flags.Get(JoinFlags.CertificateLifetime));
+        return [.. (await nodes.Nodes([null])).Values.Where(one => !view.IsRemoved(one.Id))
+            .Select(one => ($"agent {one.Names.FirstOrDefault(one.Id)}", one.Expires, lifetime))];
+    }
+
+    private IEnumerable<(string, DateTimeOffset, TimeSpan)> OwnCertificates()
+    {
+        if (web.Tls?.Own is { } own) yield return ("this silo", own.NotAfter, own.NotAfter - own.NotBefore);
+        if (web.Tls?.Files.Current.Authorities.MaxBy(one => one.NotAfter) is { } ca)
+            yield return ("the CA", ca.NotAfter, TimeSpan.MaxValue);
+    }
+
+    /// <summary>The agent decides by the principal's own pass, so this shows nothing that <c>mesos logs</c> would refuse.</summary>
+    private async Task<string[]?> ReadStderr(ProblemTask task, ProblemFacts facts, string? principal)
+    {
+        const int TailBytes = 2048, Lines = 5;
+        if (facts.Agents.FirstOrDefault(one => one.Connected && $"{one.Info.Id}" == task.AgentId)?.Info is not { } agent) return null;
+        try
+        {
+            using var timeout = new CancellationTokenSource(StderrTimeout, time);
+            var path = $"{SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.Id)}/stderr";
+            var from = Math.Max(0, await files.Size(agent, principal, path, timeout.Token) - TailBytes);
+            var text = System.Text.Encoding.UTF8.GetString(
+                [.. (await files.Read(agent, principal, path, from, timeout.Token)).Take(TailBytes)]);
+            return text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).TakeLast(Lines).ToArray() is [_, ..] lines
+                ? lines : null;
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}

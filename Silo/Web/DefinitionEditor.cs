@@ -1,0 +1,83 @@
+using System.Security.Claims;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MesosOrleans.Api;
+using MesosOrleans.Authorization;
+using MesosOrleans.Cli;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Services;
+using Microsoft.AspNetCore.Http.HttpResults;
+
+namespace MesosOrleans.Silo.Web;
+
+/// <summary>The changes that a definition makes, or what is wrong with it.</summary>
+internal sealed record EditResult(ServiceDifference[] Changes, string[] Errors, bool IsLocked = false);
+
+/// <summary>
+/// Reads, plans and applies definitions for the web UI. It runs the route of <c>mesos service run</c>, with all its checks.
+/// </summary>
+internal sealed class DefinitionEditor(
+    IGrainFactory grains, IServiceProvider services, Viewer viewer, ServiceAccess access, AuthorizationService acls)
+{
+    private const string Route = "/v2/services";
+
+    /// <summary>Returns null unless the viewer may change the work, because the text has the values of its variables.</summary>
+    public async Task<(string Text, DateTimeOffset Version)?> Read(bool isJob, string name)
+    {
+        if (!acls.AllowsEndpoint(viewer.Principal, Route)) return null;
+        if (isJob)
+            return await grains.Jobs().ReadJobs(name) is [{ Definition: var job }] && May(job.Task)
+                ? (TextOf(JobJson.WriteSettings(job)), job.Version) : null;
+        return (await grains.Services().Read("/" + name)).Services is [{ Definition: var app }] && May(app.Task)
+            ? (TextOf(AppWriter.WriteSettings(app)), app.Version)
+            : null;
+
+        bool May(TaskTemplate task) => viewer.Sees(task) && viewer.MayChange(task);
+
+        // An empty list of ports differs from none, which means one port.
+        string TextOf(JsonObject settings)
+        {
+            foreach (var (key, _) in settings.Where(
+                one => one.Key != "portDefinitions" && one.Value!.ToJsonString() is "[]" or "{}" or "\"\"").ToList())
+                settings.Remove(key);
+            return JsonToYaml.Write(settings.With(("id", name)));
+        }
+    }
+
+    public async Task<EditResult> Submit(byte[] text, bool isJob, bool dryRun, bool force = false)
+    {
+        var denial = acls.AllowsEndpoint(viewer.Principal, Route) ? null : $"--acls restricts get_endpoints for {Route}";
+        if ((viewer.Refusal ?? denial ?? access.ReaderRefusal(viewer.Principal)) is { } refusal) return new([], [refusal]);
+        DefinitionFile? file = null;
+        try
+        {
+            file = new("line", text);
+            var http = new DefaultHttpContext { RequestServices = services };
+            if (viewer.Principal is { } name) http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "mesos"));
+            (http.Request.Method, http.Request.Path, http.Request.QueryString) = ("POST", Route, new($"?dryRun={dryRun}&force={force}"));
+            http.Request.Body =
+                new MemoryStream(Encoding.UTF8.GetBytes(isJob ? $"{{\"jobs\":[{file.Root.ToJsonString()}]}}" : file.Root.ToJsonString()));
+            http.Request.ContentLength = http.Request.Body.Length;
+            using var permit = await services.GetRequiredService<ChangeThrottle>().Enter(http);
+            var answer = (ContentHttpResult)await new ServiceRoutes(new(http)).Answer();
+            return new(JsonSerializer.Deserialize(answer.ResponseContent!, ApiJson.Default.ChangeAnswer)!.Changes!, []);
+        }
+        catch (CliException e)
+        {
+            return new([], [e.Message]);
+        }
+        catch (MarathonException e)
+        {
+            var errors =
+                from detail in e.Details ?? []
+                let path = isJob ? detail.Path.Replace("/jobs(0)", "", StringComparison.Ordinal) : detail.Path
+                select $"{file!.Locate(path)}: {path}: {string.Join("; ", detail.Errors)}";
+            return new([], [.. errors.DefaultIfEmpty(e.Message)], e.Deployments is [_, ..]);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using MesosOrleans.Tests.Support;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace MesosOrleans.Tests.Ui;
+
+[Collection(WatchedClusterGroup.Name)]
+public sealed class DailyWorkPageTests(WatchedCluster watched)
+{
+    private const string Web = "id: shop/web\nrole: shop\nuser: USER\ncpus: 0.1\ninstances: 2\ncmd: echo '<b>hello'; exec sleep 999\n";
+
+    [Fact]
+    public async Task A_team_creates_reads_enters_breaks_and_removes_its_work_in_the_browser()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "tasks of other users need root");
+        await using var teams = new TeamCluster();
+        await teams.Start();
+        var web = Web.Replace("USER", (string)System.Text.Json.Nodes.JsonNode.Parse(TeamCluster.Work("shop").Replace('\'', '"'))!["user"]!,
+            StringComparison.Ordinal);
+        await using var window = await TeamPageTests.LogIn(watched, teams, "shop");
+        var (page, text) = (window.Page, window.Page.GetByLabel("Definition"));
+
+        await window.Link("New service").ClickAsync();
+        await Plan(web + "memm: 1", "line:7: /memm: is not a known field");
+        await Plan(web.Replace("role: shop", "role: ads", StringComparison.Ordinal), "Not authorized");
+        await Plan($"{web}# {new string('x', 100_000)}", "shop/web: create");
+        await window.Button("Apply").ClickAsync();
+        await window.Link("Logs").ClickAsync();
+        await window.Reads("#1 out <b>hello");
+        await window.Reads("Succeeded");
+        await window.Picture("service-logs");
+
+        await window.Link("Copies").ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "#1 " }).ClickAsync();
+        await window.Reads("Placed");
+        await window.Picture("task-timeline");
+        await window.Link("Shell").ClickAsync();
+        await window.Button("Open a shell").ClickAsync();
+        await page.Locator(".xterm-helper-textarea").PressSequentiallyAsync("echo copy-$MESOS_COPY_INDEX\n");
+        await window.Reads("copy-1");
+        await window.Picture("task-shell");
+        var shell = page.Url;
+        await page.Keyboard.TypeAsync("exit 3\n");
+        await window.Reads("The shell has exited with 3");
+
+        await using (var reader = await TeamPageTests.LogIn(watched, teams, "viewer"))
+        {
+            await reader.Go(shell);
+            await reader.Button("Open a shell").ClickAsync();
+            await reader.Reads("restricts change_endpoints");
+            await reader.Go("/ui/edit/service/shop/web");
+            await reader.Reads("that you may change");
+        }
+
+        await window.Go("/ui/edit/service/shop/web");
+        var stored = await text.InputValueAsync();
+        await Plan(stored, "shop/web: no change");
+        await text.FillAsync(stored.Replace("exec sleep 999", "cat missing.conf", StringComparison.Ordinal));
+        await window.Button("Apply").ClickAsync();
+        await window.Reads("nothing was applied");
+        await window.Picture("edit");
+        await window.Button("Apply").ClickAsync();
+        await window.Reads("missing.conf: No such file");
+        await window.Reads("0 / 2 + 2 old");
+        await window.Picture("service-problem");
+        await window.Go("/ui");
+        await window.Reads("the update of shop/web is failing");
+        await window.Picture("overview-problem");
+
+        await using (var ops = await TeamPageTests.LogIn(watched, teams, "ops"))
+        {
+            await ops.Go("/ui/machines");
+            await ops.Button("Drain 127.0.0.1").ClickAsync();
+            await Window.Sees(ops.Page.GetByText("shop/web waits"));
+            await ops.Picture("drain-plan");
+        }
+
+        await window.Go("/ui/services/shop/web");
+        foreach (var button in (string[])["Remove", "Remove the service", "Replace the deployment"])
+            await window.Button(button).ClickAsync();
+        await window.Reads("There is no service");
+
+        await window.Go("/ui/edit/job");
+        await Plan(web.Replace("instances: 2", "cron: 0 0 29 2 *", StringComparison.Ordinal), "shop/web: create");
+        await window.Button("Apply").ClickAsync();
+        await window.Link("Edit").ClickAsync();
+        await Assertions.Expect(text).ToBeVisibleAsync();
+        await Plan(await text.InputValueAsync(), "shop/web: no change");
+        foreach (var button in (string[])["Apply", "Remove", "Remove the job"]) await window.Button(button).ClickAsync();
+        await window.Reads("There is no job");
+        Assert.Empty(window.Problems);
+
+        async Task Plan(string definition, string expected)
+        {
+            await text.FillAsync(definition);
+            await window.Button("Show the plan").ClickAsync();
+            await window.Reads(expected);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using MesosOrleans.Api;
+using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
+using MesosOrleans.Services;
+using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.Services.Scheduler;
+
+public sealed class ProblemRulesTests
+{
+    private readonly ServiceWorld _world = new();
+
+    private ProblemFacts Facts => new(_world.Now) { Services = _world.Snapshot.View(null), Deployments = _world.Snapshot.History(null) };
+
+    [Fact]
+    public void An_ordinary_deployment_is_never_a_problem()
+    {
+        _world.Invariant = () => Assert.Empty(ProblemRules.Of(Facts));
+        _world.Deploy(ServiceWorld.App("v1"));
+
+        Assert.Equal(DeploymentState.Succeeded, _world.Deploy(ServiceWorld.App("v2", 5)).State);
+    }
+
+    [Fact]
+    public void A_crash_loop_shows_while_the_copy_is_up_and_ends_when_it_stays_up()
+    {
+        _world.Deploy(ServiceWorld.App("v1", 1));
+        for (var crash = 0; crash < 3; crash++)
+        {
+            Assert.Empty(ProblemRules.Of(Facts));
+            _world.Report(_world.Running[^1], TaskState.Failed);
+            _world.Pass(20);
+        }
+
+        Assert.Equal("web keeps crashing", Assert.Single(ProblemRules.Of(Facts)).Summary);
+        _world.Pass(60);
+        Assert.Empty(ProblemRules.Of(Facts));
+    }
+
+    [Fact]
+    public void The_problems_of_the_cluster_come_with_causes_first_and_commands_that_are_safe_to_paste()
+    {
+        var (now, framework) = (_world.Now, new FrameworkId("f"));
+        var agent = new SlaveView { Info = new() { Hostname = "a", Id = new("1") }, Connected = true };
+        var problems = ProblemRules.Of(new(now)
+        {
+            Agents =
+            [
+                agent with { OfferedSince = now.AddMinutes(-1), OfferedShares = [new(new(framework, "*"), default)] },
+                new() { Info = agent.Info with { Id = new("replaced") } }, new() { Info = new() { Hostname = "b", Id = new("2") } },
+                new() { Info = new() { Hostname = "gone", Id = new("3") }, RegisteredAt = now },
+            ],
+            OfferHolders = new Dictionary<FrameworkId, FrameworkInfo> { [framework] = new() { Name = "hog" } },
+            Machines = new() { Machines = [new() { Name = "c;d", State = MachineState.Draining, Since = now.AddMinutes(-1) }] },
+            Log = (true, ["r3 is down"]),
+            Certificates = [("old", now.AddDays(3), TimeSpan.FromDays(90)), ("short-lived", now.AddDays(3), TimeSpan.FromDays(4))],
+            Unread = [("services", "timeout")],
+        });
+
+        Assert.Equal(
+            "log_degraded:log unknown:agents unknown:masters machine_lost:gone drain_blocked:c;d offers_hoarded:hog "
+                + "certificate_expiring:old",
+            string.Join(' ', problems.Select(one => $"{one.Kind}:{one.Subject}")));
+        Assert.Equal("mesos drain --dry_run 'c;d'", problems.Single(one => one.Kind == Problem.DrainBlocked).Next);
+    }
+
+    [Fact]
+    public void A_blocked_drain_names_the_copy_and_what_keeps_it()
+    {
+        _world.Deploy(ServiceWorld.App("v1", 1));
+        var machine = new MachineView { Name = "m", State = MachineState.Draining, Agents = [_world.Running[0].SlaveId.Value] };
+        var facts = Facts with { Machines = new() { Machines = [machine with { Since = _world.Now.AddMinutes(-1) }] } };
+
+        Assert.Equal("web#0 cannot leave: no room", Assert.Single(ProblemRules.Of(facts with { WhyWaiting = _ => "no room" })).Cause);
+    }
+
+    [Theory, InlineData(1, null, "moves", 1), InlineData(1, "no room", "waits", 1), InlineData(3, "no room", "stops", 2)]
+    public void The_forecast_of_a_drain_is_what_the_scheduler_then_does(int copies, string? obstacle, string effect, int left)
+    {
+        var unique = new PlacementConstraint { Field = "hostname", Operator = ConstraintOperator.Unique };
+        var pinned = unique with { Operator = ConstraintOperator.Is, Value = _world.Agents["m0"].Hostname };
+        _world.Deploy(ServiceWorld.App("v1", copies, effect == "waits" ? pinned : unique));
+        _world.Draining.Add(_world.Running[0].SlaveId.Value);
+
+        Assert.Equal(effect, DrainForecast.Of(_world.Web, _world.Draining, obstacle, force: false).Effect);
+        _world.Pass(90);
+        Assert.Equal(
+            (left, effect == "waits"), (_world.Running.Count, _world.Running.Exists(one => _world.Draining.Contains(one.SlaveId.Value))));
+    }
+
+    [Fact]
+    public void A_timeline_keeps_its_start_and_its_newest_events()
+    {
+        System.Collections.Immutable.ImmutableArray<TaskEvent> events = [];
+        for (var i = 0; i < 1000; i++) events = new TaskEvent(default, $"{i}", new('x', 9999)).AppendTo(events);
+
+        Assert.Equal((32, "0", "999", 1025), (events.Length, events[0].Kind, events[^1].Kind, events[0].Message.Length));
+    }
+}
