@@ -64,6 +64,7 @@ mesos_need_for_tests() {
     mesos_need "ls /usr/lib/*/faketime/libfaketimeMT.so.1" "which slows a silo's clock" libfaketime
     mesos_need "command -v zip && command -v unzip && command -v bzip2 && command -v xz && command -v zstd" \
         "with which the fetcher is compared" zip unzip bzip2 xz-utils zstd
+    mesos_need_grafana_schema "$MESOS_ROOT/artifacts/grafana-schema"
     mesos_need "command -v dig" "which asks the router's DNS server" bind9-dnsutils
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
@@ -83,6 +84,14 @@ mesos_need_compose_2() {
     else
         echo "test: install docker-compose-plugin of Docker's own packages (Compose 2), or micromamba, which fetches it; without it its tests are skipped" >&2
     fi
+}
+
+# mesos_need_grafana_schema FOLDER: Debian has no Grafana, so the tests check the dashboards against its TypeScript types.
+mesos_need_grafana_schema() {
+    [ ! -d "$1/node_modules/@grafana/schema" ] || return 0
+    mesos_need "command -v npm" "which fetches Grafana's schema" npm
+    timeout 300 npm install --prefix "$1" --ignore-scripts --no-audit --no-fund @grafana/schema@13.2.3 typescript@5.9.3 \
+        < /dev/null > /dev/null || echo "test: npm could not install @grafana/schema; its test will fail" >&2
 }
 
 # mesos_need_nomad FOLDER: installs the Nomad that `mesos bench peers` measures into FOLDER.

@@ -87,7 +87,7 @@ tests:
         eval_time: 115m
         exp_alerts:
           - exp_labels: { severity: warning }
-            exp_annotations: { summary: "Unreachable agents: 4. See 'mesos slaves'." }
+            exp_annotations: { summary: "Unreachable agents: 4. See 'mesos agents'." }
       - { alertname: MesosAgentUnreachable, eval_time: 200m, exp_alerts: [] }
 
   - interval: 1m
@@ -101,3 +101,123 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "The certificate or the CA of a expires soon. See 'mesos doctor'." }
       - { alertname: MesosCertificateExpires, eval_time: 200m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="service_short"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosServiceShort, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosServiceShort
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Services that lack copies: 2. See 'mesos status'." }
+      - { alertname: MesosServiceShort, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="crash_loop"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosCrashLoop, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosCrashLoop
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Services that keep crashing: 2. See 'mesos status'." }
+      - { alertname: MesosCrashLoop, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="update_failing"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosUpdateFailing, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosUpdateFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Failing updates: 2. See 'mesos status'." }
+      - { alertname: MesosUpdateFailing, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="job_failed"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosJobFailed, eval_time: 10m, exp_alerts: [] }
+      - alertname: MesosJobFailed
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Jobs that have failed or cannot start: 2. See 'mesos status'." }
+      - { alertname: MesosJobFailed, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="address_failing"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosAddressFailing, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosAddressFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Published addresses in trouble: 2. See 'mesos status'." }
+      - { alertname: MesosAddressFailing, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="drain_blocked"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosDrainBlocked, eval_time: 24m, exp_alerts: [] }
+      - alertname: MesosDrainBlocked
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Blocked drains: 2. See 'mesos status'." }
+      - { alertname: MesosDrainBlocked, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="machine_lost"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosMachineLost, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosMachineLost
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Lost agents: 2. See 'mesos status'." }
+      - { alertname: MesosMachineLost, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="log_degraded"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosLogDegraded, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosLogDegraded
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Problems of the replicated log: 2. See 'mesos status'." }
+      - { alertname: MesosLogDegraded, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="offers_hoarded"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosOffersHoarded, eval_time: 19m, exp_alerts: [] }
+      - alertname: MesosOffersHoarded
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Frameworks that hoard offers: 2. See 'mesos status'." }
+      - { alertname: MesosOffersHoarded, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - { series: 'problems_open{kind="unknown"}', values: 0+0x9 2+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosStateUnknown, eval_time: 14m, exp_alerts: [] }
+      - alertname: MesosStateUnknown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Problems of the masters: 2. See 'mesos status'." }
+      - { alertname: MesosStateUnknown, eval_time: 50m, exp_alerts: [] }

@@ -49,7 +49,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Unreachable agents: {{ $value }}. See 'mesos slaves'."
+          summary: "Unreachable agents: {{ $value }}. See 'mesos agents'."
 
       - alert: MesosCertificateExpires
         expr: tls_certificate_remaining_seconds < 14 * 86400 or tls_ca_remaining_seconds < 90 * 86400
@@ -57,3 +57,73 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate or the CA of {{ $labels.instance }} expires soon. See 'mesos doctor'."
+
+      - alert: MesosServiceShort
+        expr: max(problems_open{kind="service_short"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Services that lack copies: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosCrashLoop
+        expr: max(problems_open{kind="crash_loop"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Services that keep crashing: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosUpdateFailing
+        expr: max(problems_open{kind="update_failing"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Failing updates: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosJobFailed
+        expr: max(problems_open{kind="job_failed"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs that have failed or cannot start: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosAddressFailing
+        expr: max(problems_open{kind="address_failing"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Published addresses in trouble: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosDrainBlocked
+        expr: max(problems_open{kind="drain_blocked"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Blocked drains: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosMachineLost
+        expr: max(problems_open{kind="machine_lost"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Lost agents: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosLogDegraded
+        expr: max(problems_open{kind="log_degraded"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Problems of the replicated log: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosOffersHoarded
+        expr: max(max_over_time(problems_open{kind="offers_hoarded"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Frameworks that hoard offers: {{ $value }}. See 'mesos status'."
+
+      - alert: MesosStateUnknown
+        expr: max(problems_open{kind="unknown"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Problems of the masters: {{ $value }}. See 'mesos status'."

@@ -24,7 +24,8 @@ public sealed class DashboardTests
             foreach (var (name, text) in expected)
                 File.WriteAllText(Path.Combine(Folder, "dashboards", name), text);
 
-        Assert.Equal(["agents.json", "cluster.json", "frameworks.json", "orleans.json", "registrar.json"], expected.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal(["agents.json", "cluster.json", "frameworks.json", "orleans.json", "registrar.json", "services.json"],
+            expected.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(expected.Keys.Order(StringComparer.Ordinal), Directory.GetFiles(Folder + "/dashboards").Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.All(expected, one => Assert.Equal(one.Value, File.ReadAllText(Path.Combine(Folder, "dashboards", one.Key))));
         Assert.Contains($"uid: {DashboardDocument.DataSource}\n", File.ReadAllText(Folder + "/provisioning/datasources/prometheus.yml"), StringComparison.Ordinal);
@@ -43,7 +44,14 @@ public sealed class DashboardTests
         // Rates speak of what happens while Prometheus looks: this agent comes, and gets the tasks, since they fit nowhere else.
         using var folder = new TemporaryFolder();
         await using var agent = TestProgram.Start(
-            "AgentHost", $"--master={cluster.Master}", $"--port={port}", $"--work_dir={folder.Path}", "--resources=cpus:64;mem:4096;disk:4096");
+            "AgentHost", $"--master={cluster.Master}", $"--port={port}", $"--work_dir={folder.Path}",
+            "--resources=cpus:64;mem:4096;disk:4096",
+            "--publish_ip=127.0.0.2", "--kill_tasks_on_exit", "--recovery_timeout=1secs");
+        var (published, master) = (FreePorts.Next(), $"--master={cluster.Master}");
+        await Mesos.Run("service", "run", master, "--name=web", "--command=true", "--instances=0", $"--publish=http://:{published}");
+        await Mesos.Run("job", "run", master, "--name=report", "--command=true", "--cron=0 0 29 2 *");
+        await Eventually.Holds("the job is measured", async () => await prometheus.Answer("max(job_runs_active)") == "0");
+        using var client = new HttpClient();
 
         var silent = DashboardPanels.All.ToList();
         var answers = new Dictionary<PanelLine, string>();
@@ -51,6 +59,7 @@ public sealed class DashboardTests
         {
             await framework.Launch(TestFramework.Command($"measured-{round}", "true", "cpus:33;mem:32"));
             await framework.Reaches($"measured-{round}", TaskState.Finished);
+            await Task.WhenAny(client.GetStringAsync($"http://127.0.0.2:{published}/"));
             foreach (var line in silent.ToList())
             {
                 if (await prometheus.Answer(line.Query.Replace("$__rate_interval", "30s", StringComparison.Ordinal)) is { } number)
@@ -63,6 +72,22 @@ public sealed class DashboardTests
 
         await File.WriteAllLinesAsync(Answers, DashboardPanels.All.Where(answers.ContainsKey).Select(line => $"{line.Dashboard}\t{line.Panel}\t{line.Legend}\t{answers[line]}\t{line.Query}"));
         Assert.Equal([], silent.Select(line => line.Query));
+    }
+
+    [Theory, InlineData("gridPos", 0), InlineData("gridPosition", 2)]
+    public async Task The_dashboards_have_the_types_of_Grafanas_schema(string field, int exitCode)
+    {
+        using var folder = new TemporaryFolder();
+        var modules =
+            Directory.CreateSymbolicLink($"{folder.Path}/node_modules", $"{Repository.Root}/artifacts/grafana-schema/node_modules");
+        var all = string.Join(',', Directory.GetFiles(Folder + "/dashboards").Select(File.ReadAllText))
+            .Replace("gridPos", field, StringComparison.Ordinal);
+        var source =
+            folder.File("all.ts", $"import type {{ Dashboard }} from '@grafana/schema';\nexport const all: Dashboard[] = [{all}];");
+        await using var compiler = TestProgram.StartCommand(
+            ["node", $"{modules.FullName}/typescript/bin/tsc", "--noEmit", "--strict", "--skipLibCheck", "--module", "preserve", source]);
+
+        Assert.True(await compiler.Exit() == exitCode, compiler.Output);
     }
 
     [Fact]
