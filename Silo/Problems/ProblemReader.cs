@@ -64,9 +64,12 @@ internal sealed class ProblemReader(
             .Select(async copy => (copy.Id, (IReadOnlyList<TaskEvent>)await Part("", true, () => TimelineOf(copy), []))));
         var addresses = Task.WhenAll(facts.Services.Services.Select(one => one.Definition).Where(one => !one.Publish.IsEmpty)
             .Select(async one => (one.Id, await grains.AddressesOf(one))));
-        return facts
-            with { Timelines = (await timelines).ToDictionary(), Addresses = (await addresses).ToDictionary(), WhyWaiting =
-                Explainer(facts, await supply, viewer) };
+        return facts with
+        {
+            Timelines = (await timelines).ToDictionary(),
+            Addresses = (await addresses).ToDictionary(),
+            WhyWaiting = Explainer(facts, await supply, viewer),
+        };
 
         Task<ImmutableArray<TaskEvent>> TimelineOf(ServiceTask copy) =>
             grains.Task(new(facts.Services.FrameworkId!), new(copy.Id)).AsReference<ITaskTimelineGrain>().TimelineFor(principal);

@@ -5,7 +5,6 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Cli;
 using MesosOrleans.Cli.Exec;
 using MesosOrleans.Exec;
-using MesosOrleans.Http;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Silo.Http.Access;

@@ -7,7 +7,9 @@ export const textOf = (area) => new Blob([area.value, "\n"]);
 async function terminalClass() {
     await import("../_content/XtermBlazor/XtermBlazor.min.js");
     const wrapper = globalThis.XtermBlazor;
-    wrapper.registerTerminal("class", document.createElement("div"), {}, []);
+    // An opened terminal would report its first frame.
+    wrapper.registerAddons({ closed: { activate: (terminal) => { terminal.open = () => {}; }, dispose: () => {} } });
+    wrapper.registerTerminal("class", document.createElement("div"), {}, ["closed"]);
     return wrapper.getTerminalById("class").constructor;
 }
 

@@ -112,8 +112,11 @@ public sealed class RouterTests : IAsyncLifetime
             Service("/b", [_http2], Http("b.test") with { Protocol = RouteProtocol.Http2 }));
         using var modern =
             new HttpClient(
-                new SocketsHttpHandler { SslOptions =
-                    { RemoteCertificateValidationCallback = (_, shown, _, _) => certificate.Equals(shown) } });
+                new SocketsHttpHandler
+                {
+                    SslOptions =
+                    { RemoteCertificateValidationCallback = (_, shown, _, _) => certificate.Equals(shown) }
+                });
         (modern.DefaultRequestVersion, modern.DefaultVersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
 
         modern.DefaultRequestHeaders.Host = "a.test";
