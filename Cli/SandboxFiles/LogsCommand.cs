@@ -41,7 +41,10 @@ internal static class LogsCommand
         if (service is not null && !values.Get(Previous) && (values.Get(Follow) || work.Count(one => one.IsLive) > 1))
         {
             var logs = new ServiceLogs(master, slaves, file, output, isPrefixed: Math.Max(service.Wanted, service.Tasks.Length) > 1);
-            if (values.Get(Follow)) await logs.Follow(service.Id[1..], interrupt.Token);
+
+            // Released scripts follow the only copy of a service by this name, and wait for the command to end.
+            var endsWithCopy = Console.IsOutputRedirected && service.Wanted <= 1 && !task.Contains('/');
+            if (values.Get(Follow)) await logs.Follow(service.Id[1..], endsWithCopy, interrupt.Token);
             return values.Get(Follow) || await logs.Print(state, ordered.Where(one => one.IsLive), interrupt.Token) ? ExitCodes.Ok
                 : ExitCodes.Failed;
         }

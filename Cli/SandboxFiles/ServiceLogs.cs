@@ -27,13 +27,17 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
         return isWhole;
     }
 
-    /// <summary>Ends when the service is removed.</summary>
-    public async Task Follow(string name, CancellationToken cancel)
+    /// <summary>Ends when the service is removed, or if asked, when a copy ends for another reason than a change of the service.</summary>
+    public async Task Follow(string name, bool endsWithCopy, CancellationToken cancel)
     {
         Dictionary<string, Task> readers = [];
+        var (version, watched) = ((string?)null, (string?)null);
         for (var isFirst = true; await Find(master, name, cancel) is { } service; isFirst = false)
         {
             _live = [.. service.Tasks.Select(task => task.Id)];
+            if (service.Version != version) (version, watched) = (service.Version, null);
+            if (endsWithCopy && (service is { Wanted: 0, Tasks: [] } || (watched is not null && !_live.Contains(watched)))) break;
+            if (service is { Deployments: [], Tasks: [var only] }) watched = only.Id;
 
             // A copy can start and crash between two looks.
             var wanted = _live.Append(service.LastTaskFailure?.TaskId).OfType<string>().ToHashSet();
