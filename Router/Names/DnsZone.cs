@@ -36,6 +36,7 @@ internal sealed class DnsZone
         {
             if (!_names.TryGetValue(name, out var rows)) return null;
             var best = rows.Values.SelectMany(records => records).Min(record => (NameRank?)record.Rank);
+            if (best > NameRank.Service && IsCopyOrPortOfService(name)) return [];
             var claims = rows.Where(row => row.Value.Any(record => record.Rank == best)).ToList();
 
             // A name that fits two services equally well must not send one's clients to the other.
@@ -44,6 +45,11 @@ internal sealed class DnsZone
                 : [.. claims.SelectMany(row => row.Value).Where(record => record.Rank == best).Distinct()];
         }
     }
+
+    /// <summary>The name of a copy or a port belongs to its service, also while no copy is ready.</summary>
+    private bool IsCopyOrPortOfService(string name) => name.Split('.', 2) is [var first, var parent]
+        && (first.StartsWith('_') || first.All(char.IsAsciiDigit))
+        && _names[parent].Values.Any(records => records.Any(record => record.Rank == NameRank.Service));
 
     private static IEnumerable<string> WithParents(string name)
     {

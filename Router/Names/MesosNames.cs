@@ -42,9 +42,14 @@ internal static class MesosNames
         var rank = entry.Key.Contains('.') ? NameRank.DottedService : NameRank.Service;
 
         // A service without copies keeps its names from other frameworks.
-        return ServiceFrameworks.SelectMany(framework => entry.Tasks.SelectMany(task => OfTask(task, name, framework, rank)).Concat(
-            [new($"{name}.{framework}.{Domain}", rank), new($"{Label(name)}.{framework}.{Domain}", NameRank.ServiceAlias)]));
+        return ServiceFrameworks.SelectMany(framework => entry.Tasks.SelectMany(task => OfTask(task, name, framework, rank))
+            .Concat(Placeholders(name, framework, rank)).Append(new($"{Label(name)}.{framework}.{Domain}", NameRank.ServiceAlias)));
     }
+
+    private static IEnumerable<NameRecord> Placeholders(string name, string framework, NameRank rank) =>
+        from owner in (string[])[name, $"_{name}._tcp", $"_{name}._udp"]
+        from zone in (string[])[framework, $"{framework}.slave"]
+        select new NameRecord($"{owner}.{zone}.{Domain}", rank);
 
     private static IEnumerable<NameRecord> OfOthers(RouteEntry entry)
     {

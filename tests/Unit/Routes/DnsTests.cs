@@ -63,10 +63,13 @@ public sealed class DnsTests
         var zone = new DnsZone();
         var stranger = Copy("10.6.6.6", null) with { Framework = "shop.marathon", Name = "db" };
         zone.Set("@a", new("@a", [stranger], [], [], []));
-        zone.Set("/db.shop", new("/db.shop", [stranger], [], [], []));
+        zone.Set("/db.shop", new("/db.shop", [stranger with { Index = 0, TaskId = "other" }], [], [], []));
         zone.Set("/shop/db", new("/shop/db", [.. Enumerable.Repeat(Copy("10.0.0.2", 0), copies)], [], [], []));
 
-        Assert.Equal(copies == 0 ? "" : "10.0.0.2", string.Concat(zone.Find("db.shop.marathon.mesos")!.Select(record => record.Address)));
+        foreach (var name in (string[])["db.shop.marathon.mesos", "db.shop.marathon.slave.mesos", "0.db.shop.marathon.mesos"])
+            Assert.Equal(copies == 0 ? "" : "10.0.0.2", string.Concat(zone.Find(name)!.Select(record => record.Address)));
+        foreach (var name in (string[])["_db.shop._tcp.services.mesos", "_http._db.shop._tcp.services.mesos"])
+            Assert.Equal(copies, zone.Find(name)!.Count(record => record.Target is not null));
     }
 
     private static TaskEndpoint Copy(string ip, int? index) =>
