@@ -30,6 +30,14 @@ internal sealed class MasterHttp : IDisposable
     {
         Tls = TlsFlags.IdentityOf(values);
         Credential = SecurityFlags.CredentialOf(values);
+        if (Tls is null && masters.Contains("https://", StringComparison.OrdinalIgnoreCase))
+        {
+            const string Advice = "--master has https://, but TLS needs the cluster's CA: give --tls_ca, or remove https://";
+            // Released scripts rely on plain HTTP here, but a secret must not travel in the clear when the user has asked for TLS.
+            if (Credential is not null) throw new CliException(Advice, ExitCodes.BadUsage);
+            Console.Error.WriteLine($"warning: {Advice}. The command uses plain HTTP.");
+        }
+
         try
         {
             Transport = new(new MasterLocator(masters, Tls is not null), Tls, Credential, TimeProvider.System)

@@ -78,8 +78,9 @@ public sealed class TeamCluster : IAsyncDisposable
 
     public async Task<(int Code, string Output)> Mesos(string principal, string command, params string[] words)
     {
+        string[] master = words.Any(word => word.StartsWith("--master=", StringComparison.Ordinal)) ? [] : [$"--master={Cluster.Master}"];
         await using var program = TestProgram.Start(
-            "Cli", [.. command.Split(' '), $"--master={Cluster.Master}", $"--credential={_folder.Path}/{principal}", .. words]);
+            "Cli", [.. command.Split(' '), .. master, $"--credential={_folder.Path}/{principal}", .. words]);
         return (await program.Exit(), program.Output);
     }
 
