@@ -123,19 +123,47 @@ internal static class ServiceCommands
             ProtectVolumes(session, service);
         }
 
-        var jobs = isGroup ? (await session.Read<JobList>("jobs")).Jobs : [];
-        foreach (var job in jobs.Where(one => one.Id.StartsWith(session.Name + "/", StringComparison.Ordinal)))
+        var jobs = (isGroup ? (await session.Read<JobList>("jobs")).Jobs : [])
+            .Where(one => one.Id.StartsWith(session.Name + "/", StringComparison.Ordinal)).ToList();
+        var hasOnlyJobs = services.Length == 0 && jobs.Count > 0 && await session.Find($"groups/{session.Name}") is null;
+
+        // The services go first, so that a refusal leaves the jobs and their history in place.
+        var deployment = hasOnlyJobs ? null : await Remove(session, services, isGroup);
+        foreach (var job in jobs)
         {
-            await session.Send(HttpMethod.Delete, $"jobs/{job.Id}");
-            ServiceSession.Report($"job {job.Id}: removed");
+            var isRemoved = await UnlessForbidden(session.Send(HttpMethod.Delete, $"jobs/{job.Id}")) is not null;
+            if (!isRemoved && hasOnlyJobs) throw new CliException($"Not authorized: job {job.Id} belongs to another team");
+            ServiceSession.Report($"job {job.Id}: {(isRemoved ? "removed" : "kept, because it belongs to another team")}");
         }
 
+        if (deployment is not null) await DeploymentWatch.Show(session, deployment, [$"/{session.Name}"]);
+    }
+
+    /// <summary>Returns the ID of the deployment that removes the services.</summary>
+    private static async Task<string> Remove(ServiceSession session, ServiceAnswer[] services, bool isGroup)
+    {
         // Cancelling a deployment would also take the deadline and the rollback from its other services.
         var ids = services.Select(service => service.Id).ToHashSet();
         var isShared = (await session.Read<DeploymentAnswer[]>("deployments")).Select(deployment => deployment.AffectedApps)
             .Any(affected => ids.Overlaps(affected) && !ids.IsSupersetOf(affected));
-        var force = isShared ? Forced(session) : "force=true";
-        await Deploy(session, HttpMethod.Delete, $"{(isGroup ? "groups" : "apps")}/{session.Name}?{force}");
+        var route = $"{(isGroup ? "groups" : "apps")}/{session.Name}?{(isShared ? Forced(session) : "force=true")}";
+        var removal = session.Send(HttpMethod.Delete, route);
+        if (!isGroup || services.Length == 0 || await UnlessForbidden(removal) is not null) return DeploymentOf(await removal);
+        var deployment = DeploymentOf(await session.Send(HttpMethod.Delete, route + "&onlyOwn=true"));
+        ServiceSession.Report($"group {session.Name}: the services of other teams stay");
+        return deployment;
+    }
+
+    private static async Task<SiloAnswer?> UnlessForbidden(Task<SiloAnswer> request)
+    {
+        try
+        {
+            return await request;
+        }
+        catch (SiloException e) when (e.Status == System.Net.HttpStatusCode.Forbidden)
+        {
+            return null;
+        }
     }
 
     private static void ProtectVolumes(ServiceSession session, ServiceAnswer service)

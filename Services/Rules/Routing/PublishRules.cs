@@ -48,10 +48,8 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
     private static IEnumerable<(ServiceDefinition, Publication)> PublicationsOf(ServiceDefinition version) =>
         version.Publish.Select(one => (version, one));
 
-    /// <summary>A deployment also holds the routes of the version that it may go back to.</summary>
-    private static IEnumerable<(ServiceDefinition, Publication)> ClaimsOf(ServiceState service) => RouteExport.InForce(service)
-        .Concat<ServiceDefinition?>(service.Lock is null ? [] : [service.Served, service.Find(service.Lock.Value.Action.From)])
-        .OfType<ServiceDefinition>().SelectMany(PublicationsOf);
+    private static IEnumerable<(ServiceDefinition, Publication)> ClaimsOf(ServiceState service) =>
+        RouteExport.InForceOrRevertible(service).SelectMany(PublicationsOf);
 
     private static bool Allow(IEnumerable<PublishGrant> grants, ServiceDefinition version, Publication one) =>
         grants.Any(grant => grant.AppliesTo(version.Task.Role) && grant.Allows(one.Port, one.Host));

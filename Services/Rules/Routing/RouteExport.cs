@@ -16,6 +16,9 @@ internal sealed class RouteExport(ServiceTable table)
     /// <summary>The grain asks every second. Without its word, the routers may be behind on anything.</summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(2.5);
 
+    /// <summary>Nothing wakes the grain in a cluster without routes or DNS, and its silence must not delay kills for ever.</summary>
+    private static readonly TimeSpan UnusedAfter = TimeSpan.FromMinutes(1);
+
     private RouteStream? _stream;
     private HashSet<string> _lagging = [];
     private DateTimeOffset? _askedAt;
@@ -27,9 +30,15 @@ internal sealed class RouteExport(ServiceTable table)
         service.Copies.Where(copy => copy.IsLive).Select(copy => copy.Definition).Prepend(service.Definition)
             .DistinctBy(one => one.ConfigVersion);
 
+    /// <summary>A deployment also holds the routes of the version that it may go back to.</summary>
+    public static IEnumerable<ServiceDefinition> InForceOrRevertible(ServiceState service) => InForce(service)
+        .Concat<ServiceDefinition?>(service.Lock is null ? [] : [service.Served, service.Find(service.Lock.Value.Action.From)])
+        .OfType<ServiceDefinition>();
+
     public void Touch(string service) => _stream?.Add(service, table.Now);
 
-    public bool RoutersLag(string service) => _lagging.Contains(service) || table.Now - _askedAt > MaxSilence;
+    public bool RoutersLag(string service) => !(table.Routed.Count == 0 && table.Now - _askedAt > UnusedAfter)
+        && (_lagging.Contains(service) || table.Now - _askedAt > MaxSilence);
 
     public RouteUpdate? Next(RouteCursor cursor, string[] lagging)
     {

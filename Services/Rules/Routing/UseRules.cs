@@ -32,6 +32,7 @@ internal sealed class UseRules(ServiceTable table, IServiceAccess access)
     {
         var (principal, edits) = (plan.Change.Principal, plan.Edits.DistinctBy(edit => edit.Id).ToDictionary(edit => edit.Id));
         ILookup<string, (string Name, TaskTemplate Task)>? users = null;
+        ILookup<string, TaskTemplate>? olderUsers = null;
         return plan.Edits.Select(Check).FirstOrDefault(error => error is not null) is { } first ? Refusals.Invalid("/uses", first) : null;
 
         ServiceDefinition? After(string id) => edits.TryGetValue(id, out var edit) ? edit.After : table.Find(id)?.Definition;
@@ -43,7 +44,8 @@ internal sealed class UseRules(ServiceTable table, IServiceAccess access)
             { After: null } => UsersOf(edit.Id).FirstOrDefault(user => access.Owns(principal, user.Task)).Name is { } name
                 ? $"{edit.Id} is used by {name}. Change that first, or run 'mesos {name.Split(' ')[0]} stop' for it."
                 : null,
-            { Before: null } when UsersOf(edit.Id).Any(user => !access.Owns(principal, user.Task)) =>
+            { Before: null } when UsersOf(edit.Id).Select(user => user.Task).Concat(OlderUsersOf(edit.Id))
+                .Any(task => !access.Owns(principal, task)) =>
                 $"Another team still uses the name {edit.Id}. Choose another name, or ask an operator to create the service.",
             _ => Validate(edit.Id, edit.After.Task, edit.Before?.Task, name => Visible(principal, After(name))),
         };
@@ -51,8 +53,14 @@ internal sealed class UseRules(ServiceTable table, IServiceAccess access)
         IEnumerable<(string Name, TaskTemplate Task)> UsersOf(string id) => (users ??=
             table.Routed.Select(service => After(service.Id)).OfType<ServiceDefinition>()
                 .Select(one => (Name: $"service {one.Id}", one.Task))
-                .Concat(Jobs().Select(job => (Name: $"job {job.Id}", job.Task)))
+                .Concat(Jobs().Where(job => !plan.Change.DeleteGroups.Any(group => ServiceIds.IsBelow($"/{job.Id}", group)))
+                    .Select(job => (Name: $"job {job.Id}", job.Task)))
                 .SelectMany(user => user.Task.Uses, (user, used) => (user, used)).ToLookup(use => use.used, use => use.user))[id];
+
+        // The copies of an older version keep their links, and a deployment may go back to that version.
+        IEnumerable<TaskTemplate> OlderUsersOf(string id) => (olderUsers ??= table.Routed.SelectMany(RouteExport.InForceOrRevertible)
+            .SelectMany(version => version.Task.Uses, (version, used) => (version.Task, used))
+            .ToLookup(use => use.used, use => use.Task))[id];
     }
 
     private ServiceDefinition? Visible(string? principal, ServiceDefinition? service) =>

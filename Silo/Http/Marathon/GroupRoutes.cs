@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
@@ -49,8 +51,19 @@ internal sealed class GroupRoutes(MarathonRequest request)
 
     private async Task<IResult> Delete(string id)
     {
+        if (request.Flag("onlyOwn")) return Deployed(await _scheduler.Change(async () => DeleteOwn(Require(await Tree(), id), id)));
         await _scheduler.RefuseIfHidden(app => ServiceIds.IsBelow(app.Definition.Id, id));
         return Deployed(await _scheduler.Change(async () => GroupUpdate.Delete(Require(await Tree(), id), id)));
+    }
+
+    /// <summary>Any team can put a service into a group, and that must not keep the others from removing theirs.</summary>
+    private ServiceChange DeleteOwn(GroupTree tree, string id)
+    {
+        var access = request.Service<ServiceAccess>();
+        var own = tree.AppsBelow(id).Where(app => access.Owns(request.Principal, app.Definition.Task)).ToList();
+        return own.Count > 0
+            ? GroupUpdate.Delete(own)
+            : throw new MarathonException(403, $"Not authorized: no service of {id} belongs to {request.Principal ?? "(nobody)"}");
     }
 
     private async Task<IResult> Put(string url)

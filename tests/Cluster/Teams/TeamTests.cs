@@ -114,6 +114,55 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
     }
 
     [Fact]
+    public async Task A_service_that_another_team_puts_into_a_group_does_not_block_the_groups_removal()
+    {
+        await _teams.Api("shop").Deploy("PUT apps/mixed/web", TeamCluster.Work("shop", "'instances':0"), 201);
+        await _teams.Api("ads").Deploy("PUT apps/mixed/guest", TeamCluster.Work("ads", "'instances':0"), 201);
+
+        await Says("viewer", 1, "Not authorized", "service stop", "mixed", "--group");
+        await Says("shop", 0, "other teams stay", "service stop", "mixed", "--group");
+
+        await _teams.Api("ops").Expect(404, "GET apps/mixed/web");
+        await _teams.Api("ops").Expect(200, "GET apps/mixed/guest");
+    }
+
+    [Fact]
+    public async Task A_groups_jobs_outlast_a_refused_removal_and_need_no_service_to_be_removed()
+    {
+        var shop = _teams.Api("shop");
+        await shop.Deploy("PUT apps/held/db", TeamCluster.Work("shop", "'instances':0"), 201);
+        await shop.Deploy("PUT apps/outsider", TeamCluster.Work("shop", "'instances':0,'uses':['held/db']"), 201);
+        await shop.Expect(201, "PUT jobs/held/report", TeamCluster.Work("shop", "'uses':['held/db']"));
+        await shop.Expect(201, "PUT jobs/alone/report", TeamCluster.Work("shop"));
+
+        await Says("shop", 1, "is used by service", "service stop", "held", "--group");
+        await shop.Expect(200, "GET jobs/held/report");
+
+        await shop.Deploy("DELETE apps/outsider");
+        await Says("shop", 0, "held/report: removed", "service stop", "held", "--group");
+        await Says("shop", 0, "alone/report: removed", "service stop", "alone", "--group");
+    }
+
+    [Fact]
+    public async Task Another_team_cannot_take_a_name_that_the_copies_of_an_older_version_still_use()
+    {
+        var shop = _teams.Api("shop");
+        await shop.Deploy("PUT apps/olddb", TeamCluster.Work("shop", "'instances':0"), 201);
+        await shop.Deploy("PUT apps/oldweb", TeamCluster.Work("shop", "'uses':['olddb']"), 201);
+        await shop.Begin("PUT apps/oldweb", TeamCluster.Work("shop", "'uses':[],'disk':1e9"));
+        await shop.Deploy("DELETE apps/olddb");
+
+        var refusal = await _teams.Api("ads").Expect(422, "PUT apps/olddb", TeamCluster.Work("ads"));
+
+        Assert.Contains("still uses the name", refusal.ToString(), StringComparison.Ordinal);
+        await shop.Deploy("DELETE apps/oldweb?force=true");
+    }
+
+    [Fact]
+    public async Task A_secret_is_not_sent_over_plain_HTTP_to_an_https_address() =>
+        await Says("shop", 2, "give --tls_ca", "tasks", $"--master=https://{_teams.Cluster.Master}");
+
+    [Fact]
     public async Task A_team_that_has_used_its_share_of_roles_stops_nobody_and_gets_it_back_by_deleting()
     {
         var ads = _teams.Api("ads");

@@ -40,6 +40,8 @@ internal sealed class GroupUpdate
     public static ServiceChange Delete(GroupTree tree, string id) =>
         new() { Edits = [.. tree.AppsBelow(id).Select(Delete)], DeleteGroups = [id], ExpectedVersion = tree.View.Version };
 
+    public static ServiceChange Delete(IEnumerable<ServiceStatus> apps) => new() { Edits = [.. apps.Select(Delete)] };
+
     private static ServiceEdit Delete(ServiceStatus app) => new() { Id = app.Definition.Id, ExpectedVersion = app.Definition.Version };
 
     private void Scale(JsonFields group, string id, double factor, FieldErrors errors)
