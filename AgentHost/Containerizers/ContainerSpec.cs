@@ -10,6 +10,9 @@ internal sealed record ContainerSpec
     /// <summary>A UUID.</summary>
     public required ContainerId Id { get; init; }
 
+    /// <summary>The executor's container, if this one is nested in it.</summary>
+    public ContainerId? Parent { get; init; }
+
     public required FrameworkId FrameworkId { get; init; }
 
     public required ExecutorId ExecutorId { get; init; }

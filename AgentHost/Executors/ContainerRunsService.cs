@@ -39,7 +39,7 @@ internal interface IContainerEvents
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
     VolumeAttachments volumes, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null,
-    Routes.ContainerRoutes? routes = null) : IDisposable
+    Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null) : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
@@ -51,6 +51,7 @@ internal sealed partial class ContainerRunsService(
     private readonly Channel<Run> _starts = Channel.CreateUnbounded<Run>();
     private readonly ConcurrentDictionary<ContainerId, Run> _runs = new();
     private readonly CancellationTokenSource _closing = new();
+    private readonly IContainerAttachment[] _attachments = [.. attachments ?? []];
     private IContainerEvents _events = null!;
     private Task _workers = Task.CompletedTask;
     private int _releasing;
@@ -86,19 +87,35 @@ internal sealed partial class ContainerRunsService(
     {
         var run = new Run(spec.Id) { Sandbox = sandbox, Spec = spec, Claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses) };
         _runs.TryAdd(spec.Id, run);
-        if (routes?.Concerns(spec) == true) _ = Task.Run(() => AwaitRoutes(run));
+        if (routes?.Concerns(spec) == true || Array.Exists(_attachments, one => one.Concerns(spec))) _ = Task.Run(() => AwaitPrepared(run));
         else Enqueue(run);
     }
 
     /// <summary>Whether the container runs or is being started.</summary>
     public bool Has(ContainerId id) => _runs.ContainsKey(id);
 
-    /// <summary>This may wait for the silos, so it must not occupy one of the few workers that start containers.</summary>
-    private async Task AwaitRoutes(Run run)
+    /// <summary>Releases the attachments of all containers but these.</summary>
+    public async Task RecoverAttachments(IReadOnlySet<ContainerId> known, CancellationToken cancel)
     {
-        run.Routed = routes!.Prepare(run.Spec!, run.Cancel.Token);
-        await Task.WhenAny(run.Routed);
+        foreach (var attachment in _attachments) await attachment.Recover(known, cancel);
+    }
+
+    /// <summary>This may wait for the silos or a plugin, so it must not occupy one of the few workers that start containers.</summary>
+    private async Task AwaitPrepared(Run run)
+    {
+        run.Prepared = Prepare(run.Spec!, run.Cancel.Token);
+        await Task.WhenAny(run.Prepared);
         Enqueue(run);
+    }
+
+    private async Task<ContainerSpec> Prepare(ContainerSpec spec, CancellationToken cancel)
+    {
+        foreach (var attachment in _attachments)
+        {
+            if (attachment.Concerns(spec)) spec = await attachment.Attach(spec, cancel);
+        }
+
+        return routes?.Concerns(spec) == true ? await routes.Prepare(spec, cancel) : spec;
     }
 
     private void Enqueue(Run run)
@@ -198,7 +215,7 @@ internal sealed partial class ContainerRunsService(
                 Link(run, socket.Link(run.Sandbox!.Directory));
             }
 
-            var spec = run.Routed is { } routed ? await routed : run.Spec;
+            var spec = run.Prepared is { } prepared ? await prepared : run.Spec;
             spec = spec.SecretsOf is { } task ? secrets!.Prepare(spec, task) : spec;
             spec = run.Claims.IsEmpty ? spec : spec with
             {
@@ -273,14 +290,15 @@ internal sealed partial class ContainerRunsService(
     private string? DetectAbsence(SandboxPath sandbox) => external is null ? null : ExecutorAbsence.Detect(
         external.ExecutorPath, external.StartsExecutor, OutputFileStore.Tail(sandbox.Errors, 0, ExecutorAbsence.ErrorBytesMax));
 
-    private Task End(Run run, ContainerTermination end, string? errors)
+    private async Task End(Run run, ContainerTermination end, string? errors)
     {
+        foreach (var attachment in _attachments) await attachment.Detach(run.Id);
         _runs.TryRemove(run.Id, out _);
         run.Running.TrySetResult(null);
         volumes.Detach(run.Id);
         var written = _events.Ended(run.Id, end, errors);
         run.Dispose();
-        return written;
+        await written;
     }
 
     /// <summary>One change is under way at a time, then the newest that came meanwhile.</summary>
@@ -315,7 +333,7 @@ internal sealed partial class ContainerRunsService(
 
         public ContainerSpec? Spec { get; init; }
 
-        public Task<ContainerSpec>? Routed { get; set; }
+        public Task<ContainerSpec>? Prepared { get; set; }
 
         public ImmutableArray<VolumeClaim> Claims { get; init; } = [];
 

@@ -85,6 +85,7 @@ internal sealed partial class RecoveryService(
 
         var found = await containerizer.Recover([.. anew.Leftovers.Select(SpecOf)], cancel);
         await End(found.Values, cancel);
+        await containers.RecoverAttachments(new HashSet<ContainerId>(), cancel);
         volumes.Recover([]);
         if (anew.Rebooted?.Info.Id is { } former)
         {
@@ -110,6 +111,7 @@ internal sealed partial class RecoveryService(
 
         var found = await containerizer.Recover(known, cancel);
         await End(over.Leftovers.Select(run => found.GetValueOrDefault(run.Container)).OfType<IContainer>(), cancel);
+        await containers.RecoverAttachments(found.Keys.Except(over.Leftovers.Select(run => run.Container)).ToHashSet(), cancel);
         Keep(over);
         volumes.Recover([.. VolumesInUse(over, found)]);
         Restore(over, found);
