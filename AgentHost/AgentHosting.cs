@@ -16,6 +16,7 @@ using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.AgentHost.Joining;
 using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Machines;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
@@ -122,6 +123,7 @@ internal static class AgentHosting
             .AddSingleton<OperatorReads>()
             .AddSingleton<ExecLauncher>().AddSingleton<ExecSessions>().AddSingleton<ExecAuthorizer>()
             .AddSingleton<SessionRunner>().AddSingleton<ExecEndpoint>()
+            .AddNestedContainers()
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
             .AddRouter(flags, workDirectory)

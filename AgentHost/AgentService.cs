@@ -152,6 +152,7 @@ internal sealed partial class AgentService(
             Operations = new AgentOperations(identity.Info.Resources, volumes, time),
             EnforcesLimits = true,
             TakesSecrets = true,
+            NestsContainers = true,
             TimelineOf = (framework, task) => executors.Read(machine =>
                 Http.TaskCommandEndpoint.FindTask(new(machine, ViewRights.All), framework, task)?.Timeline.Events ?? []),
         };

@@ -29,7 +29,10 @@ internal static class ContainerizerCommand
                 case ["check"]:
                     return await new MachineCheck(settings, ProgramFile.Find(), output).Run();
                 case ["features"]:
-                    await output.WriteLineAsync("exec\naddresses");
+                    await output.WriteLineAsync("exec\naddresses\nprune");
+                    return 0;
+                case ["prune"]:
+                    new ImagePuller(settings, errors).PruneAllBut(Environment.GetEnvironmentVariable);
                     return 0;
                 case ["exec", var id]:
                     return await ExecCalls.Exec(settings, id, errors);
@@ -100,6 +103,7 @@ internal static class ContainerizerCommand
         and speaks the external containerizer protocol of Mesos 0.19 with it: records on standard input and output,
         each a length of 4 bytes in host byte order and a protobuf message. Errors go to standard error.
         For mesos exec and health checks, the agent also calls features, exec ID, network ID and addresses ID.
+        For PRUNE_IMAGES, it calls prune.
 
           check      checks which backends work on this machine
           --help     prints this text

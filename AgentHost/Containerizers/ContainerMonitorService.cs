@@ -67,7 +67,7 @@ internal sealed partial class ContainerMonitorService(TimeSpan interval, TimePro
     private async Task<ImmutableArray<ContainerUsage>> Ask()
     {
         var asked = _containers.Values.Select(one => Ask(one.Spec, one.Container)).ToArray();
-        return [.. (await Task.WhenAll(asked)).OfType<ContainerUsage>()];
+        return Nested.NestedUsage.Fold([.. (await Task.WhenAll(asked)).OfType<ContainerUsage>()]);
     }
 
     private async Task<ContainerUsage?> Ask(ContainerSpec spec, IContainer container)

@@ -13,6 +13,12 @@ internal sealed record ContainerSpec
     /// <summary>The executor's container, if this one is nested in it.</summary>
     public ContainerId? Parent { get; init; }
 
+    /// <summary>Whether this nested container runs in its parent's cgroups, and has none of its own.</summary>
+    public bool SharesCgroups { get; init; }
+
+    /// <summary>The cgroups that such a container is launched in.</summary>
+    public ImmutableArray<Mesos.CgroupMembership> ParentCgroups { get; init; } = [];
+
     public required FrameworkId FrameworkId { get; init; }
 
     public required ExecutorId ExecutorId { get; init; }
@@ -79,4 +85,11 @@ internal sealed record ContainerSpec
 
     /// <summary>How long it goes on without an agent, if it outlives it.</summary>
     public TimeSpan RecoveryTimeout { get; init; }
+
+    /// <summary>Replaces the container of a command, also in what an external program is told.</summary>
+    public ContainerSpec With(ContainerInfo? container) => this with
+    {
+        Container = container,
+        External = External is { Task: { } task } request ? request with { Task = task with { Container = container } } : External,
+    };
 }

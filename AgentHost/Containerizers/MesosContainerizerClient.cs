@@ -30,7 +30,7 @@ internal sealed class MesosContainerizerClient(
         LaunchedTask? task = null;
         try
         {
-            foreach (var isolator in isolators.All) isolations.Add(isolator.Prepare(spec));
+            foreach (var isolator in isolators.Of(spec)) isolations.Add(isolator.Prepare(spec));
             await Fetch(spec, account, cancel);
             var launch = LaunchOf(spec, account, isolations);
             if (spec.Logs is { } logs) launch = WithRotation(launch, logs.For(spec.Environment), spec.RunsGroups);
@@ -57,7 +57,11 @@ internal sealed class MesosContainerizerClient(
             var task = await TaskLauncherClient.Attach(new RunDirectory(directory), cancel);
             await Task.WhenAny(task.Started, task.Exited);
             var pid = task.Started.IsCompletedSuccessfully ? await task.Started : 0;
-            ImmutableArray<IIsolation> isolations = [.. isolators.All.Select(isolator => isolator.Recover(spec))];
+            // A parent comes before its children.
+            var own = spec is { SharesCgroups: true, Parent: { } id } && containers.GetValueOrDefault(id) is MesosContainer parent
+                ? spec with { ParentCgroups = parent.Memberships }
+                : spec;
+            ImmutableArray<IIsolation> isolations = [.. isolators.Of(own).Select(isolator => isolator.Recover(own))];
             containers.Add(spec.Id, Monitored(spec, new MesosContainer(spec, pid, task, isolations, time) { Slice = slice }));
         }
 
@@ -93,6 +97,7 @@ internal sealed class MesosContainerizerClient(
         WorkingDirectory = spec.Directory,
         StdoutPath = SandboxPath.OutputName,
         StderrPath = SandboxPath.ErrorsName,
+        HasInput = spec.Container?.TtyInfo is not null,
         RunDirectory = spec is { Checkpoint: true, RunDirectory: { } run } ? new RunDirectory(run) : null,
         RecoveryTimeout = spec.RecoveryTimeout,
         Account = account,

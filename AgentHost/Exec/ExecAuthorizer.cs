@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Http.Access;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
 using MesosOrleans.Operators;
@@ -9,7 +10,8 @@ using MesosOrleans.Web;
 namespace MesosOrleans.AgentHost.Exec;
 
 /// <summary>Identifies the caller of an exec call, and asks the masters what the caller may do.</summary>
-internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders readers, IHttpCallers callers, ILogger<ExecAuthorizer> log)
+internal sealed partial class ExecAuthorizer(
+    AgentService agent, AgentReaders readers, IHttpCallers callers, ExecutorCallers executors, ILogger<ExecAuthorizer> log)
 {
     public const string Anonymous = "(anonymous)";
 
@@ -28,6 +30,15 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
     public async Task<(ExecQuestion Caller, ExecRights Rights)?> Authorize(
         HttpContext http, ExecActions action, NestedContainerId id, ExecQuestion about, ExecSession? session = null)
     {
+        if (executors.Find(http) is { } executor)
+        {
+            // The ticket keeps an anonymous caller from counting as the owner of the executor's session.
+            if (executors.Refusal(executor, action, id, about.User) is not { } reason)
+                return (about with { Ticket = Guid.NewGuid().ToString() }, new(null, action, ""));
+            await Refuse(http, executor.Principal, action, id, reason);
+            return null;
+        }
+
         var headers = http.Request.Headers;
         var hasSecret = readers.People is not null && BasicHeader.Read(headers.Authorization) is not null;
         var principal = hasSecret ? http.Principal() ?? await callers.Find(http) : null;
@@ -54,9 +65,7 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
             return (caller, rights);
         }
 
-        LogRefused(log, rights.Principal ?? Anonymous, action, id, rights.Refusal);
-        await ApiCall.Refuse(
-            http, StatusCodes.Status403Forbidden, $"Principal {rights.Principal ?? Anonymous} is refused: {rights.Refusal}");
+        await Refuse(http, rights.Principal ?? Anonymous, action, id, rights.Refusal);
         return null;
     }
 
@@ -73,6 +82,12 @@ internal sealed partial class ExecAuthorizer(AgentService agent, AgentReaders re
                 return;
             }
         }
+    }
+
+    private Task Refuse(HttpContext http, string principal, ExecActions action, NestedContainerId id, string reason)
+    {
+        LogRefused(log, principal, action, id, reason);
+        return ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"Principal {principal} is refused: {reason}");
     }
 
     private string? ValidateCaller(HttpContext http, ExecQuestion caller) =>

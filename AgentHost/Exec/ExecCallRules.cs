@@ -8,11 +8,14 @@ internal static class ExecCallRules
 {
     private const int IdLengthMax = 242;
 
+    public static string? ValidateName(string id) =>
+        id.Length is 0 or > IdLengthMax || id.Any(c => char.IsControl(c) || c is '.' or ' ' or '/' or '\\')
+            ? $"'container_id.value' needs 1 to {IdLengthMax} characters, and no period, space, slash or control character"
+            : null;
+
     public static string? Validate(LaunchSessionCall call)
     {
-        var id = call.ContainerId.Value;
-        if (id.Length is 0 or > IdLengthMax || id.Any(c => char.IsControl(c) || c is '.' or ' ' or '/' or '\\'))
-            return $"'container_id.value' needs 1 to {IdLengthMax} characters, and no period, space, slash or control character";
+        if (ValidateName(call.ContainerId.Value) is { } problem) return problem;
         if (call.ContainerId.Parent is null) return "Expecting 'launch_nested_container_session.container_id.parent' to be present";
         if (call.Command is not { Value.Length: > 0 } command) return "Expecting 'command.value' to be present";
         if (!command.Uris.IsEmpty) return "A session cannot fetch 'command.uris'";

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.Exec;
 using MesosOrleans.Launcher;
 using MesosOrleans.Operators;
@@ -17,7 +18,8 @@ namespace MesosOrleans.AgentHost.Exec;
 /// <summary>The calls of the agent API that concern exec sessions (Mesos 1.11, <c>src/slave/http.cpp</c>).</summary>
 internal sealed class ExecEndpoint(
     ExecSessions sessions, SessionRunner runner, ExecAuthorizer authorizer, ExecutorService executors, ContainerRunsService containers,
-    ContainerSettings settings, AgentService agent, IHostApplicationLifetime lifetime, TimeProvider time)
+    ContainerSettings settings, AgentService agent, IHostApplicationLifetime lifetime, TimeProvider time, NestedEndpoint nested,
+    ContainerStreams streams)
 {
     /// <summary>Whether the request streams input. Its body must be read as it arrives, and has no size limit.</summary>
     public static bool IsStreamed(HttpContext http) => HttpMethods.IsPost(http.Request.Method)
@@ -25,7 +27,7 @@ internal sealed class ExecEndpoint(
 
     public Task ServeInput(HttpContext http) => Serve(http, cancel => AttachInput(http, cancel));
 
-    /// <summary>Returns null for a call that is not about a session.</summary>
+    /// <summary>Returns null for a call that is not about a session or a nested container.</summary>
     public Task? TryServe(HttpContext http, AgentCall call)
     {
         Func<CancellationToken, Task>? serve = call.Type switch
@@ -43,9 +45,11 @@ internal sealed class ExecEndpoint(
             AgentCallType.KillContainer when call.KillContainer is { ContainerId.Parent: not null } kill => _ => Kill(http, kill),
             AgentCallType.KillNestedContainer when call.KillNestedContainer is { ContainerId.Parent: not null } kill =>
                 _ => Kill(http, kill),
+            AgentCallType.LaunchContainer or AgentCallType.LaunchNestedContainer => cancel => nested.TryServe(http, call, cancel)!,
             _ => null,
         };
-        return serve is null ? null : Serve(http, serve);
+        var isMalformed = http.Request.Headers.ContainsKey(ExecWire.MessageType);
+        return serve is null ? null : Serve(http, cancel => (isMalformed ? null : nested.TryServe(http, call, cancel)) ?? serve(cancel));
     }
 
     private async Task Serve(HttpContext http, Func<CancellationToken, Task> serve)
@@ -65,7 +69,8 @@ internal sealed class ExecEndpoint(
 
     private async Task AttachOutput(HttpContext http, NestedContainerId id, CancellationToken cancel)
     {
-        if (await SessionOutput.Negotiate(http) is { } output && await Find(http, ExecActions.AttachOutput, id) is { } session)
+        if (await SessionOutput.Negotiate(http) is { } output && !await streams.TryServeOutput(http, id, output, cancel)
+            && await Find(http, ExecActions.AttachOutput, id) is { } session)
             await output.Serve(session, settings.HeartbeatInterval, time, cancel);
     }
 
@@ -90,7 +95,7 @@ internal sealed class ExecEndpoint(
                 await ApiCall.Refuse(http, Status415UnsupportedMediaType, "Only ATTACH_CONTAINER_INPUT takes application/recordio");
             else if (calls.Current.AttachContainerInput is not { Type: AttachInputType.ContainerId, ContainerId: { } id })
                 await ApiCall.Refuse(http, Status400BadRequest, "Expecting 'attach_container_input.type' to be CONTAINER_ID");
-            else if (await Find(http, ExecActions.AttachInput, id) is { } session)
+            else if (!await streams.TryServeInput(http, id, calls, stop) && await Find(http, ExecActions.AttachInput, id) is { } session)
                 await Feed(http, session, calls, stop);
         }
         catch (Exception e) when (e is MessageException or JsonException)
@@ -185,10 +190,7 @@ internal sealed class ExecEndpoint(
         if (sessions.Find(id) is { } session)
             return await authorizer.Authorize(http, action, id, session.Owner, session) is null ? null : session;
 
-        // Mesos's client recognizes a task without a terminal by these words.
-        await (action is ExecActions.AttachInput or ExecActions.AttachOutput && FindTaskContainer(id) is not null
-            ? ApiCall.Refuse(http, Status500InternalServerError, "I/O switchboard server was disabled for this container")
-            : ApiCall.Refuse(http, Status404NotFound, $"Container {id} cannot be found"));
+        await ApiCall.Refuse(http, Status404NotFound, $"Container {id} cannot be found");
         return null;
     }
 

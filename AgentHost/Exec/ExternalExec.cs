@@ -69,6 +69,15 @@ internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient
         }
     }
 
+    /// <summary>Removes the pulled images that no container uses, except the named ones.</summary>
+    public async Task PruneImages(IEnumerable<string> excluded, CancellationToken cancel)
+    {
+        if (!await Has("prune", cancel)) throw new ContainerizerException("The agent's external containerizer has no 'prune' call");
+        var kept = excluded.Index().ToDictionary(one => $"MESOS_KEPT_IMAGE_{one.Index}", one => one.Item);
+        var (exit, _, errors) = await Call("prune", cancel, kept);
+        if (exit.ExitCode != 0) throw new ContainerizerException($"The images cannot be pruned: {errors.Trim()}");
+    }
+
     private async Task<bool> Has(string feature, CancellationToken cancel)
     {
         lock (_gate)
@@ -94,10 +103,14 @@ internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient
         }
     }
 
-    private async Task<(TaskExit Exit, string Output, string Errors)> Call(string call, CancellationToken cancel)
+    private async Task<(TaskExit Exit, string Output, string Errors)> Call(
+        string call, CancellationToken cancel, Dictionary<string, string>? variables = null)
     {
+        var launch = LaunchOf(call);
+        if (variables is not null)
+            launch = launch with { Environment = variables.UnionBy(launch.Environment, one => one.Key).ToDictionary() };
         var (output, errors) = (new StringBuilder(), new StringBuilder());
-        await using var process = await ExecProcess.Start(launcher, LaunchOf(call));
+        await using var process = await ExecProcess.Start(launcher, launch);
         process.CloseInput();
         return (await process.CopyOutput(Take, cancel), output.ToString(), errors.ToString());
 

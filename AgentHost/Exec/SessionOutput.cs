@@ -37,7 +37,20 @@ internal sealed class SessionOutput(HttpContext http, MessageFormat format, bool
     public async Task Serve(ExecSession session, TimeSpan heartbeat, TimeProvider time, CancellationToken cancel)
     {
         session.Readers[this] = true;
-        _ = session.Closed.Task.ContinueWith(_ => _records.Writer.TryComplete(), TaskScheduler.Default);
+        try
+        {
+            await Serve(session.Closed.Task, heartbeat, time, cancel);
+        }
+        finally
+        {
+            session.Readers.TryRemove(this, out _);
+        }
+    }
+
+    /// <summary>Streams what is sent, until <paramref name="closed"/> completes or the connection closes.</summary>
+    public async Task Serve(Task closed, TimeSpan heartbeat, TimeProvider time, CancellationToken cancel)
+    {
+        _ = closed.ContinueWith(_ => _records.Writer.TryComplete(), TaskScheduler.Default);
         try
         {
             if (http.Features.Get<IHttpMinResponseDataRateFeature>() is { } rate) rate.MinDataRate = null;
@@ -55,7 +68,6 @@ internal sealed class SessionOutput(HttpContext http, MessageFormat format, bool
         finally
         {
             _records.Writer.TryComplete();
-            session.Readers.TryRemove(this, out _);
         }
     }
 }

@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Exec;
 using MesosOrleans.Operators;
@@ -13,7 +14,7 @@ namespace MesosOrleans.AgentHost.Exec;
 /// <summary>Serves <c>LAUNCH_NESTED_CONTAINER_SESSION</c>. The command lives no longer than this request or its task.</summary>
 internal sealed partial class SessionRunner(
     ExecSessions sessions, ExecAuthorizer authorizer, ExecLauncher launcher, ExecutorService executors, ContainerRunsService containers,
-    ContainerSettings settings, TimeProvider time, ILogger<SessionRunner> log)
+    ContainerSettings settings, TimeProvider time, ILogger<SessionRunner> log, NestedTable nested, AgentService agent)
 {
     public async Task Launch(HttpContext http, LaunchSessionCall call, CancellationToken cancel)
     {
@@ -25,8 +26,8 @@ internal sealed partial class SessionRunner(
             return;
         }
 
-        var target = executors.Read(machine => machine.Table.Find(id.Parent!.Value) is { } executor ? TargetOf(executor, call) : null);
-        if (target is null || await containers.WhenRunning(id.Parent!.Value).WaitAsync(cancel) is not { } parent)
+        var target = executors.Read(machine => TargetOf(machine, call));
+        if (target is null || await containers.WhenRunning(target.Container).WaitAsync(cancel) is not { } parent)
         {
             await Refuse(http, $"Parent container {id.Parent} does not exist, or runs no task");
             return;
@@ -95,23 +96,42 @@ internal sealed partial class SessionRunner(
         await serving;
     }
 
-    // The tasks of a group share a container, so the command's MESOS_TASK_ID chooses among them.
-    private Target? TargetOf(AgentExecutor executor, LaunchSessionCall call)
+    // If the parent is an executor, the command's MESOS_TASK_ID chooses among its tasks.
+    private Target? TargetOf(AgentMachine machine, LaunchSessionCall call)
     {
-        var named = call.Command!.Environment.Where(variable => variable.Name == "MESOS_TASK_ID").Select(variable => variable.Value)
-            .LastOrDefault();
-        var task = named is null ? executor.Launched.Values.FirstOrDefault() : executor.Launched.GetValueOrDefault(new TaskId(named));
-        return task is null ? null : new Target($"{executor.Framework.Id}/{task.Id}", ExecAuthorizer.About(executor), new ExecSpec
+        var parent = NestedRules.IdOf(call.ContainerId.Parent!);
+        var child = nested.Find(parent);
+        if (machine.Table.Find(child?.Parent ?? parent) is not { } executor) return null;
+        var named = child?.Record.Task
+            ?? call.Command!.Environment.Where(variable => variable.Name == "MESOS_TASK_ID").Select(one => one.Value).LastOrDefault();
+        var task = child is { Record.Task: null } ? StandIn(child)
+            : (named is null ? executor.Launched.Values.FirstOrDefault() : executor.Launched.GetValueOrDefault(new TaskId(named)))?.Info;
+        if (task is null) return null;
+        var (place, about) = (settings.PlaceOf(executor, task, child?.Id), ExecAuthorizer.About(executor));
+        if (task.Isolation == GroupIsolation.Container)
+            about = about with { User = Authentication.WorkOwner.Of(executor.Framework.Info, task.Command!.User, null).User };
+        return new Target($"{executor.Framework.Id}/{task.TaskId}", place.Container, about, new ExecSpec
         {
-            Command = call.Command,
-            Sandbox = executor.Sandbox.Directory,
-            Place = executor.Info.Type is ExecutorType.Default ? GroupPlace.Of(task.Id) : ".",
-            Environment = TaskEnvironment.OfCheck(settings, executor, task.Info),
-            User = settings.UserOf(executor),
-            ContainerInfo = executor.IsCommand ? task.Info.Container : executor.Info.Container,
+            Command = call.Command!,
+            Sandbox = place.Sandbox,
+            Place = place.Directory,
+            Environment = place.Environment,
+            User = place.User,
+            ContainerInfo = place.Info,
             Terminal = call.Container?.TtyInfo,
         });
     }
+
+    /// <summary>The agent does not keep the variables of a nested container that is no task.</summary>
+    private TaskInfo StandIn(NestedContainer child) => new()
+    {
+        Name = child.Record.Name,
+        TaskId = new(child.Record.Name),
+        SlaveId = agent.Identity.Info.Id!.Value,
+        Resources = default,
+        Command = new() { Value = "", User = child.Record.User },
+        Isolation = GroupIsolation.Container,
+    };
 
     private static Task Refuse(HttpContext http, string reason) => ApiCall.Refuse(http, StatusCodes.Status400BadRequest, reason);
 
@@ -122,5 +142,5 @@ internal sealed partial class SessionRunner(
     [LoggerMessage(6353, LogLevel.Information, "Exec {Session} ended: {Outcome}")]
     private static partial void LogEnded(ILogger log, NestedContainerId session, string outcome);
 
-    private sealed record Target(string Name, ExecQuestion About, ExecSpec Spec);
+    private sealed record Target(string Name, ContainerId Container, ExecQuestion About, ExecSpec Spec);
 }

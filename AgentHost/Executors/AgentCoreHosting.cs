@@ -57,7 +57,12 @@ internal static class AgentCoreHosting
     private static AgentRules RulesOf(FlagValues flags, string workDirectory, string? ip, ContainerizerPlan plan) => new()
     {
         WorkDirectory = workDirectory,
-        DefaultExecutor = new() { Value = ContainerizerHosting.ExecutorPath, Shell = false, Arguments = ["mesos-executor", "--group"] },
+        DefaultExecutor = new()
+        {
+            Value = ContainerizerHosting.ExecutorPath,
+            Shell = false,
+            Arguments = ["mesos-executor", "--group", NestedRules.ExecutorArgument],
+        },
         Networks = ip is null ? [] : [new NetworkInfo { IpAddresses = [NetworkAddress.Of(ip)] }],
         Checkpoint = flags.Get(AgentFlags.Checkpoint),
         Limits = new TaskLimitPolicy(

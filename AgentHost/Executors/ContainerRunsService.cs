@@ -39,7 +39,8 @@ internal interface IContainerEvents
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
     VolumeAttachments volumes, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null,
-    Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null) : IDisposable
+    Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null, Nested.NestedTable? nested = null)
+    : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
     private const int ErrorBytesMax = 1024;
@@ -83,9 +84,11 @@ internal sealed partial class ContainerRunsService(
         _workers = Task.WhenAll(Enumerable.Range(0, containerizer.ParallelLaunches).Select(_ => Task.Run(Work)));
     }
 
-    public void Start(SandboxPath sandbox, ContainerSpec spec, ImmutableArray<VolumeUse> uses)
+    /// <summary>A nested container has <paramref name="events"/> of its own.</summary>
+    public void Start(SandboxPath sandbox, ContainerSpec spec, ImmutableArray<VolumeUse> uses, IContainerEvents? events = null)
     {
-        var run = new Run(spec.Id) { Sandbox = sandbox, Spec = spec, Claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses) };
+        var claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses);
+        var run = new Run(spec.Id, events ?? _events) { Sandbox = sandbox, Spec = spec, Claims = claims };
         _runs.TryAdd(spec.Id, run);
         if (routes?.Concerns(spec) == true || Array.Exists(_attachments, one => one.Concerns(spec))) _ = Task.Run(() => AwaitPrepared(run));
         else Enqueue(run);
@@ -157,9 +160,9 @@ internal sealed partial class ContainerRunsService(
         _ = _events.Ended(id, new ContainerTermination(IsLimitation: true, message, TaskExit.Lost(message)), null);
 
     /// <summary>Watches one that a former process of the agent has started.</summary>
-    public void Attach(IContainer container, SandboxPath sandbox)
+    public void Attach(IContainer container, SandboxPath sandbox, IContainerEvents? events = null)
     {
-        var run = new Run(container.Id) { Sandbox = sandbox };
+        var run = new Run(container.Id, events ?? _events) { Sandbox = sandbox };
         run.Begun(container);
         _runs.TryAdd(container.Id, run);
         Link(run, socket.LinkAgain(sandbox.Directory));
@@ -208,13 +211,15 @@ internal sealed partial class ContainerRunsService(
         try
         {
             either.Token.ThrowIfCancellationRequested();
-            _events.Starting(run.Id);
-            SandboxStore.Create(run.Sandbox!);
-            if (run.Spec!.External is not null || run.Spec.Environment.ContainsKey(ExecutorSocketStore.Variable))
+            run.Events.Starting(run.Id);
+            SandboxStore.Create(run.Sandbox!, isLatest: run.Spec!.Parent is null);
+            if (run.Spec.Parent is null
+                && (run.Spec.External is not null || run.Spec.Environment.ContainsKey(ExecutorSocketStore.Variable)))
             {
                 Link(run, socket.Link(run.Sandbox!.Directory));
             }
 
+            if (run.Spec.Container?.TtyInfo is not null) SandboxStore.CreateInput(run.Sandbox!);
             var spec = run.Prepared is { } prepared ? await prepared : run.Spec;
             spec = spec.SecretsOf is { } task ? secrets!.Prepare(spec, task) : spec;
             spec = run.Claims.IsEmpty ? spec : spec with
@@ -224,7 +229,7 @@ internal sealed partial class ContainerRunsService(
             var container = await Launch(spec, either.Token);
             if (run.Begun(container))
             {
-                _events.Started(container);
+                run.Events.Started(container);
             }
 
             _ = Watch(run, container);
@@ -292,11 +297,12 @@ internal sealed partial class ContainerRunsService(
 
     private async Task End(Run run, ContainerTermination end, string? errors)
     {
+        if (nested is not null) await nested.EndChildren(run.Id);
         foreach (var attachment in _attachments) await attachment.Detach(run.Id);
         _runs.TryRemove(run.Id, out _);
         run.Running.TrySetResult(null);
         volumes.Detach(run.Id);
-        var written = _events.Ended(run.Id, end, errors);
+        var written = run.Events.Ended(run.Id, end, errors);
         run.Dispose();
         await written;
     }
@@ -308,6 +314,7 @@ internal sealed partial class ContainerRunsService(
         {
             try
             {
+                (resources, limits) = NestedBudget.OfParent(resources, limits, nested?.SharesOf(run.Id) ?? []);
                 await run.Container!.Update(resources, limits, _closing.Token);
             }
             catch (Exception e) when (e is ContainerizerException or OperationCanceledException)
@@ -318,7 +325,7 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>One container from the order to start it to its end.</summary>
-    private sealed class Run(ContainerId id) : IDisposable
+    private sealed class Run(ContainerId id, IContainerEvents events) : IDisposable
     {
         private readonly Lock _gate = new();
         private bool _isKilled;
@@ -328,6 +335,8 @@ internal sealed partial class ContainerRunsService(
         private bool _hasEnded;
 
         public ContainerId Id => id;
+
+        public IContainerEvents Events => events;
 
         public SandboxPath? Sandbox { get; init; }
 

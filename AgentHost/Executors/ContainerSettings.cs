@@ -98,6 +98,53 @@ internal sealed record ContainerSettings
         };
     }
 
+    /// <summary>A nested container starts like a command task. The caller sizes it, and gives it a run directory.</summary>
+    public ContainerSpec NestedSpecOf(AgentExecutor executor, TaskInfo task, ContainerId id)
+    {
+        var (framework, command) = (executor.Framework.Info, task.Command!);
+        var sandbox = (executor.Sandbox with { Container = id }).Directory;
+        return new ContainerSpec
+        {
+            Id = id,
+            Parent = executor.Container,
+            FrameworkId = executor.Framework.Id,
+            ExecutorId = executor.Id,
+            Command = command.Value,
+            Arguments = command.Shell ? null : command.Arguments,
+            Uris = command.Uris,
+            Directory = sandbox,
+            Environment = TaskEnvironment.OfNested(this, executor, task, sandbox),
+            User = TaskUser.Of(framework, command, SwitchUser, AgentUser),
+            Resources = task.Resources,
+            Container = task.Container,
+            CommandContainer = command.Container,
+            External = HasExternal ? NestedExternalOf(executor, task, id, sandbox) : null,
+            Logs = Logs,
+            Uses = Routing.RouteLabels.UsesOf(framework, task),
+            SecretsOf = task.Secrets is null ? null : task,
+            Checkpoint = Checkpoint && framework.Checkpoint,
+            RecoveryTimeout = RecoveryTimeout,
+        };
+    }
+
+    /// <summary>Where a check or an exec session runs, if it is to find what the task finds.</summary>
+    public TaskPlace PlaceOf(AgentExecutor executor, TaskInfo task, ContainerId? nested = null)
+    {
+        var container = nested ?? executor.ContainerOf(task);
+        if (task.Isolation == GroupIsolation.Container)
+        {
+            var sandbox = (executor.Sandbox with { Container = container }).Directory;
+            var variables = TaskEnvironment.OfNested(this, executor, task, sandbox);
+            foreach (var (name, value) in Leases?.Find(container.Value)?.Variables ?? []) variables.TryAdd(name, value);
+            var user = TaskUser.Of(executor.Framework.Info, task.Command!, SwitchUser, AgentUser);
+            return new(container, sandbox, ".", variables, user, task.Container);
+        }
+
+        return new(
+            container, executor.Sandbox.Directory, executor.Info.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : ".",
+            TaskEnvironment.OfCheck(this, executor, task), UserOf(executor), executor.IsCommand ? task.Container : executor.Info.Container);
+    }
+
     /// <summary>Null for the agent's own user.</summary>
     public string? UserOf(AgentExecutor executor) => TaskUser.Of(executor.Framework.Info, executor.Info.Command, SwitchUser, AgentUser);
 
@@ -110,6 +157,24 @@ internal sealed record ContainerSettings
         Environment = TaskEnvironment.OfProgram(this with { ExecutorEnvironment = null }, executor, task)
             .ToImmutableSortedDictionary(StringComparer.Ordinal),
     };
+
+    // The program gets neither the parent's token nor its ID, or an executor that it starts would subscribe in the parent's place.
+    private ExternalRequest NestedExternalOf(AgentExecutor executor, TaskInfo task, ContainerId id, string sandbox)
+    {
+        var command = Vault.Resolve(task, task.Command!);
+        var own = TaskEnvironment.OfNesting(executor, task).Select(one => new EnvironmentVariable(one.Key, one.Value));
+        command = command with { Environment = [.. own, .. command.Environment] };
+        task = task with { Executor = null, Command = command };
+        return new()
+        {
+            Task = task,
+            Executor = WithExecutorEnvironment(CommandExecutor.Of(executor.Framework.Id, task) with { ExecutorId = new(id.Value) }),
+            SlaveId = task.SlaveId,
+            SlavePid = AgentPid,
+            Environment = TaskEnvironment.OfNestedAgent(this with { ExecutorEnvironment = null }, executor, task, sandbox)
+                .ToImmutableSortedDictionary(StringComparer.Ordinal).SetItem("MESOS_EXECUTOR_ID", id.Value),
+        };
+    }
 
     // A containerizer program needs the agent's own variables, such as DOCKER_HOST, so those for the executor travel in its command.
     private ExecutorInfo WithExecutorEnvironment(ExecutorInfo info)
@@ -127,21 +192,22 @@ internal sealed record ContainerSettings
     public HealthTarget TargetOf(AgentExecutor executor, AgentTask task, bool isJudged)
     {
         var times = isJudged ? task.Health! : task.CheckTimes!;
+        var place = PlaceOf(executor, task.Info);
         return new HealthTarget
         {
             Check = Vault.Resolve(task.Info, isJudged ? HealthCheckKind.Of(task.Info)! : task.Info.Check!.AsHealthCheck()),
-            Container = executor.Container,
-            ContainerInfo = executor.IsCommand ? task.Info.Container : executor.Info.Container,
+            Container = place.Container,
+            ContainerInfo = place.Info,
             Hosts = task.Info.HealthCheck?.HostPort is null
                 ? [.. executor.ContainerStatus.NetworkInfos.SelectMany(one => one.IpAddresses).Select(one => one.IpAddress!)]
                 : AgentHosts,
             FirstAt = times.FirstAt,
             Interval = times.Interval,
             Limit = times.Limit,
-            Directory = executor.Sandbox.Directory,
-            Place = executor.Info.Type is ExecutorType.Default ? GroupPlace.Of(task.Id) : ".",
-            Environment = TaskEnvironment.OfCheck(this, executor, task.Info),
-            User = UserOf(executor),
+            Directory = place.Sandbox,
+            Place = place.Directory,
+            Environment = place.Environment,
+            User = place.User,
         };
     }
 

@@ -150,7 +150,7 @@ internal sealed partial class EffectsService(
             send.Connection.Send(send.Event switch
             {
                 ExecutorEvent.Launch { Task.Secrets: not null } launch => new ExecutorEvent.Launch(settings.Vault.Resolve(launch.Task)),
-                ExecutorEvent.LaunchGroup group => new ExecutorEvent.LaunchGroup([.. group.Tasks.Select(settings.Vault.Resolve)]),
+                ExecutorEvent.LaunchGroup group => new ExecutorEvent.LaunchGroup([.. group.Tasks.Select(task => Sent(task, group))]),
                 var other => other,
             });
         }
@@ -160,6 +160,13 @@ internal sealed partial class EffectsService(
             LogSecretLost(log, e.Message);
             send.Connection.Close();
         }
+    }
+
+    /// <summary>The secrets of a task with a nested container go to that container alone.</summary>
+    private TaskInfo Sent(TaskInfo task, ExecutorEvent.LaunchGroup group)
+    {
+        task = task.Isolation == GroupIsolation.Container ? task with { Command = null } : settings.Vault.Resolve(task);
+        return task.Executor?.Type is ExecutorType.Default ? GroupTasks.ForExecutor(task, group.Tasks.Length) : task;
     }
 
     private HealthTarget TargetOf(AgentAction.Check check)

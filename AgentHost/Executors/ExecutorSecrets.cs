@@ -16,7 +16,7 @@ internal sealed class ExecutorSecrets(byte[] key, bool areRequired)
     /// <summary>What tells an executor of its own.</summary>
     public const string Variable = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
-    public const int KeyLength = 32;
+    public const int KeyLength = 32, TokenLength = 43;
 
     public bool AreRequired => areRequired;
 

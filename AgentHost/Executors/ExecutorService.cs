@@ -224,7 +224,9 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
             // Until recovery has ended, the table lacks tasks that run.
             if (_vault is not { IsEmpty: false } || _slave is null) return;
             _vault.Sweep(_machine.Table.LiveExecutors.Where(executor => executor.State != ExecutorState.Terminated)
-                .SelectMany(executor => executor.Queued.Values.Concat(executor.Launched.Values).Select(task => $"{task.Info.Secrets?.Id}")
+                .SelectMany(executor => executor.Queued.Values.Concat(executor.Launched.Values).Select(task => task.Info)
+                    .Where(task => task.Secrets is not null)
+                    .SelectMany(task => new[] { $"{task.Secrets!.Id}", NestedRules.IdOf(executor.Container, task.TaskId).Value })
                     .Append(executor.Container.Value)).ToHashSet());
         }
     }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Protocol;
@@ -24,7 +25,7 @@ internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId
 internal sealed partial class RecoveryService(
     CheckpointStore checkpoints, IContainerizer containerizer, ContainerRunsService containers, ContainerSettings settings,
     ExecutorService executors, IGarbageCollector collector, RecoverySettings recovery, ILogger<RecoveryService> log,
-    VolumeAttachments volumes, AgentRules rules)
+    VolumeAttachments volumes, AgentRules rules, NestedContainers? nested = null)
 {
     // Of a run that is only to end nothing else is known.
     private static readonly ExecutorInfo Nobody = new() { ExecutorId = new ExecutorId(""), Command = new CommandInfo { Value = "" } };
@@ -83,8 +84,10 @@ internal sealed partial class RecoveryService(
             LogAnew(log, reason, anew.Leftovers.Length);
         }
 
-        var found = await containerizer.Recover([.. anew.Leftovers.Select(SpecOf)], cancel);
+        var known = anew.Leftovers.Select(SpecOf).ToList();
+        var found = await containerizer.Recover([.. known, .. NestedContainers.SpecsBelow(known)], cancel);
         await End(found.Values, cancel);
+        nested?.Restore([], found);
         await containers.RecoverAttachments(new HashSet<ContainerId>(), cancel);
         volumes.Recover([]);
         if (anew.Rebooted?.Info.Id is { } former)
@@ -109,11 +112,21 @@ internal sealed partial class RecoveryService(
             known.AddRange(framework.Executors.Select(executor => SpecOf(over.Slave.Id!.Value, framework.Info.Id!.Value, executor)));
         }
 
-        var found = await containerizer.Recover(known, cancel);
-        await End(over.Leftovers.Select(run => found.GetValueOrDefault(run.Container)).OfType<IContainer>(), cancel);
-        await containers.RecoverAttachments(found.Keys.Except(over.Leftovers.Select(run => run.Container)).ToHashSet(), cancel);
+        var children = NestedContainers.SpecsBelow(known).ToList();
+        var found = await containerizer.Recover([.. known, .. children], cancel);
+        var kept = known.Select(spec => spec.Id).Intersect(found.Keys).Except(over.Leftovers.Select(run => run.Container)).ToHashSet();
+        kept.UnionWith([.. children.Where(child => kept.Contains(child.Parent!.Value)).Select(child => child.Id).Intersect(found.Keys)]);
+        await End(found.Where(one => !kept.Contains(one.Key)).Select(one => one.Value), cancel);
+        found = found.Where(one => kept.Contains(one.Key)).ToDictionary();
+        await containers.RecoverAttachments(kept, cancel);
         Keep(over);
         volumes.Recover([.. VolumesInUse(over, found)]);
+        nested?.Restore(
+            from framework in over.Frameworks
+            from executor in framework.Executors
+            where found.ContainsKey(executor.Container)
+            select (SandboxOf(over.Slave.Id!.Value, framework.Info.Id!.Value, executor), executor.RunDirectory),
+            found);
         Restore(over, found);
         foreach (var run in over.Leftovers)
         {
@@ -131,8 +144,17 @@ internal sealed partial class RecoveryService(
         where found.ContainsKey(executor.Container)
         let layout = new VolumeLayout(settings.WorkDirectory)
         let live = executor.Tasks.Where(task => !task.IsDone && !task.Updates.Any(update => update.Status.State.IsTerminal()))
-        from use in live.SelectMany(task => layout.UsesOf(task.Info)).Concat(layout.UsesOf(executor.Info))
-        select (SandboxOf(over.Slave.Id!.Value, framework.Info.Id!.Value, executor), use);
+        let sandbox = SandboxOf(over.Slave.Id!.Value, framework.Info.Id!.Value, executor)
+        let ofNested =
+            from task in live
+            where task.Info.Isolation == GroupIsolation.Container
+            let id = NestedRules.IdOf(executor.Container, task.Info.TaskId)
+            where found.ContainsKey(id)
+            from use in layout.NestedUsesOf(task.Info)
+            select (sandbox with { Container = id }, use)
+        from held in live.SelectMany(task => layout.UsesOf(task.Info)).Concat(layout.UsesOf(executor.Info))
+            .Select(use => (sandbox, use)).Concat(ofNested)
+        select held;
 
     /// <summary>What the machine is about to know it gives to the collector itself, when it has ended.</summary>
     private void Keep(RecoveryPlan.TakeOver over)

@@ -97,6 +97,14 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     /// <summary>True while tasks may come.</summary>
     public bool TakesTasks => State is ExecutorState.Registering or ExecutorState.Running;
 
+    /// <summary>The container in which a task's processes run.</summary>
+    public ContainerId ContainerOf(TaskInfo task) =>
+        task.Isolation == GroupIsolation.None ? Container : NestedRules.IdOf(Container, task.TaskId);
+
+    /// <summary>A status names the container whose sandbox the task has.</summary>
+    public ContainerStatus StatusOf(TaskInfo? task) =>
+        task?.Isolation == GroupIsolation.Container ? ContainerStatus with { ContainerId = ContainerOf(task) } : ContainerStatus;
+
     /// <summary>Its container runs.</summary>
     /// <param name="pid">Null: that is not known.</param>
     public void Runs(int? pid) => ContainerStatus = ContainerStatus with { ExecutorPid = (uint?)pid };

@@ -20,7 +20,7 @@ namespace MesosOrleans.AgentHost.Executors;
 /// </summary>
 internal sealed class AgentMachine
 {
-    private const string NothingFound = "The task's container was not found after the agent restarted";
+    public const string NothingFound = "The task's container was not found after the agent restarted";
 
     private readonly AgentRules _rules;
     private readonly ExecutorDeadlines _deadlines = new();
@@ -51,7 +51,10 @@ internal sealed class AgentMachine
     /// <summary>Tasks that fit come together: one, or those of a group, which one executor gets at once.</summary>
     public void Launch(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
     {
-        if (_rules.Limits.Validate(tasks) is { } refusal)
+        var running = tasks[0].Executor is { } asked ? Table.Find(info.Id!.Value, asked.ExecutorId)?.Info : null;
+        if (tasks[0].Executor?.Type is ExecutorType.Default)
+            tasks = NestedRules.Isolate(tasks, info.User, running, _rules.Limits.HasCgroups);
+        if ((_rules.Limits.Validate(tasks) ?? NestedRules.Validate(tasks, running)) is { } refusal)
         {
             RefuseAll(info, tasks, refusal, now, effects);
             return;
@@ -80,6 +83,13 @@ internal sealed class AgentMachine
         {
             holder.Deliver(effects);
         }
+    }
+
+    /// <summary>A nested container has come or gone, so its parent's own share has changed.</summary>
+    public void Resize(ContainerId parent, AgentEffects effects)
+    {
+        if (Table.Find(parent) is { TakesTasks: true } executor)
+            effects.Actions.Add(new AgentAction.Resize(parent, executor.Resources, _rules.LimitsOf(executor)));
     }
 
     /// <summary>The tasks' volumes are in the sandbox, unless there is a failure.</summary>

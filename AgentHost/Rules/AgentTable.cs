@@ -67,8 +67,10 @@ internal sealed class AgentTable(AgentRules rules, Func<ContainerId> newContaine
     /// <summary>Creates the executor that a task needs, with a new container.</summary>
     public AgentExecutor Add(AgentFramework framework, TaskInfo task, AgentEffects effects)
     {
+        // The masters have authorized only the tasks' users. The framework's may be root, and the executor's container is the caller's.
+        var user = GroupTasks.IsOtherUser(task.Command, framework.Info.User) ? task.Command!.User : null;
         var info = task.Executor is { Type: ExecutorType.Default } own
-            ? own with { Command = rules.DefaultExecutor }
+            ? own with { Command = rules.DefaultExecutor with { User = user } }
             : task.Executor ?? CommandExecutor.Of(framework.Id, task);
         var executor = Add(task.SlaveId, framework, info with { FrameworkId = framework.Id }, task.Executor is null, newContainer());
         if (rules.Checkpoints(framework))

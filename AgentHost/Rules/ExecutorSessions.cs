@@ -199,7 +199,8 @@ internal sealed class ExecutorSessions(AgentRules rules, AgentTable table, TaskU
 
     private static StatusUpdate Completed(AgentExecutor executor, StatusUpdate update)
     {
-        var slave = executor.Launched.GetValueOrDefault(update.Status.TaskId)?.Info.SlaveId ?? update.SlaveId;
+        var task = executor.Launched.GetValueOrDefault(update.Status.TaskId)?.Info;
+        var slave = task?.SlaveId ?? update.SlaveId;
         return update with
         {
             FrameworkId = executor.Framework.Id,
@@ -212,7 +213,7 @@ internal sealed class ExecutorSessions(AgentRules rules, AgentTable table, TaskU
                 ExecutorId = executor.Id,
                 ContainerStatus = update.Status.ContainerStatus is { NetworkInfos: { IsEmpty: false } said }
                     ? executor.ContainerStatus with { NetworkInfos = said }
-                    : executor.ContainerStatus,
+                    : executor.StatusOf(task),
             },
         };
     }

@@ -168,7 +168,7 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
                 Timestamp = seconds,
                 Source = executor is { IsCommand: true } && reason is null ? TaskStatusSource.Executor : TaskStatusSource.Slave,
                 Reason = reason,
-                ContainerStatus = executor?.ContainerStatus,
+                ContainerStatus = executor?.StatusOf(task),
                 Limitation = reason switch
                 {
                     TaskStatusReason.ContainerLimitationMemory => LimitationOf(task, "mem"),

@@ -11,11 +11,12 @@ internal static partial class SandboxStore
     private static readonly string[] Levels = ["slaves", "frameworks", "executors", "runs"];
 
     /// <summary>Makes the directory, which is its owner's alone, and points the link at it.</summary>
-    public static void Create(SandboxPath sandbox)
+    public static void Create(SandboxPath sandbox, bool isLatest = true)
     {
         // What it is in is for all: each user has to get through to his own.
         Directory.CreateDirectory(sandbox.Runs);
         Directory.CreateDirectory(sandbox.Directory, OwnersOnly);
+        if (!isLatest) return;
         try
         {
             File.CreateSymbolicLink(sandbox.Latest, sandbox.Container.Value);
@@ -30,6 +31,12 @@ internal static partial class SandboxStore
                 throw new IOException($"{next} cannot be renamed: {Marshal.GetLastPInvokeErrorMessage()}");
             }
         }
+    }
+
+    public static void CreateInput(SandboxPath sandbox)
+    {
+        using var directory = FileTrees.DirectoryHandle.Open(sandbox.Directory);
+        directory.CreatePipe(FileTrees.RawName.Of(Launcher.InputPipe.Name));
     }
 
     /// <summary>

@@ -53,7 +53,8 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
         return spec with { Container = container, External = request };
     }
 
-    private static void Link(string directory, string path, string target, UserAccount? user)
+    /// <summary>Call this only for a sandbox that no task has had yet.</summary>
+    public static void Link(string directory, string path, string target, UserAccount? user)
     {
         foreach (var name in path.Split('/')[..^1])
         {

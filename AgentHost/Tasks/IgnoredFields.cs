@@ -19,10 +19,17 @@ internal static class IgnoredFields
         }
 
         AddCommand(fields, "command", task.Command);
-        if (task.Executor is null && LosesName(plan, task.Command, task.Container)) fields.Add("command.arguments[0]");
+        if (LosesName(plan, task.Command, task.Container)) fields.Add("command.arguments[0]");
         AddCommand(fields, "health_check.command", HealthCheckKind.Of(task)?.Command, isCheck: true);
         AddCommand(fields, "check.command.command", task.Check?.Command?.Command, isCheck: true);
-        AddContainer(fields, "container", task.Container, task.Executor is null && HasImage(plan, task.Command, task.Container));
+        AddContainer(fields, "container", task.Container, HasImage(plan, task.Command, task.Container));
+        if (task.Executor is not null && task.Container?.LinuxInfo?.ShareCgroups is { } shares)
+        {
+            const string Field = "container.linux_info.share_cgroups";
+            fields.Remove(Field);
+            if (shares && HasImage(plan, task.Command, task.Container)) fields.Add(Field);
+        }
+
         return fields;
     }
 

@@ -55,6 +55,44 @@ internal static class TaskEnvironment
         return variables;
     }
 
+    /// <summary>All variables of a nested container. It gets none of those with which an executor speaks to the agent.</summary>
+    public static Dictionary<string, string> OfNested(ContainerSettings settings, AgentExecutor executor, TaskInfo task, string sandbox)
+    {
+        var variables = OfNestedAgent(settings, executor, task, sandbox);
+        if (settings.ExecutorEnvironment is null
+            && TaskUser.Of(executor.Framework.Info, task.Command!, settings.SwitchUser, settings.AgentUser) is not null)
+        {
+            LoginVariables.Remove(variables);
+        }
+
+        foreach (var variable in settings.Vault.Resolve(task, task.Command!).Environment) variables[variable.Name] = variable.Reveal();
+        return variables;
+    }
+
+    /// <summary>The same without the command's own variables.</summary>
+    public static Dictionary<string, string> OfNestedAgent(
+        ContainerSettings settings, AgentExecutor executor, TaskInfo task, string sandbox)
+    {
+        var variables = OfAgent(settings, executor, task, isExecutor: false);
+        foreach (var (name, value) in OfNesting(executor, task)) variables[name] = value;
+        variables["MESOS_DIRECTORY"] = variables["MESOS_SANDBOX"] = sandbox;
+        return variables;
+    }
+
+    /// <summary>What a nested container learns of its task and its parent.</summary>
+    public static Dictionary<string, string> OfNesting(AgentExecutor executor, TaskInfo task)
+    {
+        var variables = new Dictionary<string, string>
+        {
+            ["MESOS_EXECUTOR_ID"] = executor.Id.Value,
+            ["MESOS_TASK_ID"] = task.TaskId.Value,
+            ["MESOS_ALLOCATION_ROLE"] = task.Role ?? executor.Framework.Info.Role,
+        };
+        if (executor.ContainerStatus.NetworkInfos.SelectMany(one => one.IpAddresses).FirstOrDefault()?.IpAddress is { } ip)
+            variables["MESOS_CONTAINER_IP"] = ip;
+        return variables;
+    }
+
     /// <summary>What a command finds that checks a task: the same as the task.</summary>
     public static Dictionary<string, string> OfCheck(ContainerSettings settings, AgentExecutor executor, TaskInfo task)
     {

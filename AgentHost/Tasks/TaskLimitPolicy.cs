@@ -12,6 +12,8 @@ namespace MesosOrleans.AgentHost.Tasks;
 /// <param name="Plan">Tells which tasks those are; null if all are.</param>
 internal sealed record TaskLimitPolicy(ResourceLimits Ceiling, ImmutableArray<string> Isolators, ContainerizerPlan? Plan = null)
 {
+    public bool HasCgroups => Isolators.Contains("cgroups/cpu") || Isolators.Contains("cgroups/mem");
+
     /// <summary>Why a task, or a whole group, fails; null if it may start.</summary>
     public string? Validate(ReadOnlySpan<TaskInfo> tasks)
     {
@@ -50,7 +52,8 @@ internal sealed record TaskLimitPolicy(ResourceLimits Ceiling, ImmutableArray<st
     private double Most(TaskInfo task, string name) =>
         Math.Max(Ceiling[name] ?? double.PositiveInfinity, ResourceLimits.Request(task.Resources, name));
 
-    private bool IsExternal(TaskInfo task) => ContainerizerPlan.External == (task.Executor is { } executor
-        ? Plan?.Choose(executor.Command.Container, executor.Container, out _)
-        : Plan?.Choose(task.Command?.Container, task.Container, out _));
+    private bool IsExternal(TaskInfo task) =>
+        ContainerizerPlan.External == (task is { Executor: { } executor, Isolation: not GroupIsolation.Container }
+            ? Plan?.Choose(executor.Command.Container, executor.Container, out _)
+            : Plan?.Choose(task.Command?.Container, task.Container, out _));
 }

@@ -29,6 +29,19 @@ internal static partial class Mounts
             .Any(line => line.Split(' ')[MountPointColumn] == escaped);
     }
 
+    /// <summary>Shows a directory at a new path.</summary>
+    public static void BindAt(string source, string target, bool isReadOnly)
+    {
+        if (isReadOnly)
+        {
+            BindReadOnly(source, target);
+        }
+        else if (mount(source, Directory.CreateDirectory(target).FullName, 0, Bind, 0) != 0)
+        {
+            throw new IOException($"this volume needs an agent that may mount ({Marshal.GetLastPInvokeErrorMessage()}); run it as root");
+        }
+    }
+
     /// <summary>Shows a directory read-only at a new path.</summary>
     public static void BindReadOnly(string source, string target)
     {

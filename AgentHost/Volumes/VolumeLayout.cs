@@ -24,9 +24,12 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
     public ImmutableArray<VolumeUse> UsesOf(ExecutorInfo executor) => UsesOf(executor.Resources, null, "");
 
     /// <summary>The volumes of a task. The default executor gives each task a directory of its own.</summary>
-    public ImmutableArray<VolumeUse> UsesOf(TaskInfo task) => !task.Resources.HasDetails
+    public ImmutableArray<VolumeUse> UsesOf(TaskInfo task) => !task.Resources.HasDetails || task.Isolation == GroupIsolation.Container
         ? []
         : UsesOf(task.Resources, task.TaskId, task.Executor?.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : "");
+
+    /// <summary>The volumes of a task with a nested container, which appear in that container's sandbox.</summary>
+    public ImmutableArray<VolumeUse> NestedUsesOf(TaskInfo task) => UsesOf(task.Resources, task.TaskId, "");
 
     private ImmutableArray<VolumeUse> UsesOf(Resources resources, TaskId? task, string below)
     {

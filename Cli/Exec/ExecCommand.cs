@@ -68,7 +68,7 @@ internal static class ExecCommand
             http.DefaultRequestHeaders.Add("Authorization", BearerHeader.Write(pass));
         if (master.Credential is not null)
             http.DefaultRequestHeaders.Add(ExecWire.TicketHeader, await master.ExecTicket(target.Slave, cancel));
-        var id = new NestedContainerId(Guid.NewGuid().ToString()) { Parent = new ContainerId(parent) };
+        var id = new NestedContainerId(Guid.NewGuid().ToString()) { Parent = new(parent) };
         return new ExecClient(http, new Uri($"{master.Scheme}://{target.Address}/api/v1"), id);
     }
 

@@ -62,6 +62,19 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
         }
     }
 
+    /// <summary>Removes all unused images but those in <c>MESOS_KEPT_IMAGE_0</c> and so on.</summary>
+    public void PruneAllBut(Func<string, string?> variable)
+    {
+        if (settings.ChosenBackend == BackendKind.Docker)
+            throw new ContainerizerException("the Docker engine keeps its own images: use 'docker image prune'");
+        var kept = Enumerable.Range(0, int.MaxValue).Select(index => variable($"MESOS_KEPT_IMAGE_{index}"))
+            .TakeWhile(text => text is not null).Select(text => ImageName.Parse(text!)).Where(name => name is { Path: null })
+            .Select(name => Sha256(RemoteImage.Of(name!, settings.DefaultRegistry).Reference)).ToList();
+        if (!Directory.Exists(_folder)) return;
+        using var store = Open();
+        store.Prune(headroom: 1, kept.Select(store.Resolve).OfType<string>().ToHashSet());
+    }
+
     private PulledImageStore Open()
     {
         // Whoever owns a directory above the store could replace the store.

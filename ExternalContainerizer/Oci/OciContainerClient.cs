@@ -35,7 +35,9 @@ internal sealed class OciContainerClient(RuntimeClient runtime, string workDirec
 
     private void Run(IReadOnlyList<string> words)
     {
-        var input = ChildProgram.Open("/dev/null", toAppend: false);
+        var input = plan.HasInput && InputPipe.OpenToRead(plan.Directory) is >= 0 and var pipe
+            ? pipe
+            : ChildProgram.Open("/dev/null", toAppend: false);
         var output = ChildProgram.Open(Path.Combine(plan.Directory, plan.Stdout), toAppend: true);
         var errors = ChildProgram.Open(Path.Combine(plan.Directory, plan.Stderr), toAppend: true);
         try

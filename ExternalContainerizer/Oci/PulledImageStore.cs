@@ -103,7 +103,7 @@ internal sealed class PulledImageStore : IDisposable
 
     /// <summary>Removes what killed pulls left, then unused images, least recently used first, until the fraction is free.</summary>
     /// <returns>True if an image was removed.</returns>
-    public bool Prune(double headroom)
+    public bool Prune(double headroom, IReadOnlySet<string>? kept = null)
     {
         foreach (var entry in Directory.GetFileSystemEntries(_staging)) IfUnlocked(entry, _ => Delete(entry));
         var disk = new DriveInfo(_folder);
@@ -113,7 +113,7 @@ internal sealed class PulledImageStore : IDisposable
             if (disk.AvailableFreeSpace >= headroom * disk.TotalSize) break;
             IfUnlocked(image, id =>
             {
-                if (!Contains(id) || Users(image).Any(Directory.Exists)) return;
+                if (!Contains(id) || kept?.Contains(id) == true || Users(image).Any(Directory.Exists)) return;
                 var trash = StagingPath(id);
                 Directory.Move(image, trash);
                 Delete(trash);

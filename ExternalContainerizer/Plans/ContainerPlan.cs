@@ -19,6 +19,9 @@ internal sealed record ContainerPlan
 
     public string Stderr { get; init; } = "stderr";
 
+    /// <summary>Whether the agent has made an input pipe in the sandbox. Only the OCI backend connects it.</summary>
+    public bool HasInput { get; init; }
+
     public required ImageName Image { get; init; }
 
     /// <summary>True to fetch the image even if it is there.</summary>

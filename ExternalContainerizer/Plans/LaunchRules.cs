@@ -47,7 +47,8 @@ internal static class LaunchRules
             Network = launch.TaskInfo is null ? "host" : null,
             OwnPorts = PortsOf(resources),
             Volumes = [new VolumeMount(launch.Directory, ContainerPlan.Sandbox)],
-            OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id)),
+            OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id))
+                .AddRange(OwnedVolumes(container, Path.Combine(VolumeLink.SharedRoot(settings.WorkDirectory), id))),
             Limits = ContainerLimits.Of(resources, settings.CpuQuota).WithBurst(ResourceLimits.Of(launch.Limits)),
             Labels = ContainerLabels.Of(launch, settings.WorkDirectory),
         };
@@ -147,6 +148,7 @@ internal static class LaunchRules
         plan = plan with
         {
             ForcePull = container.Mesos?.Image?.Cached == false,
+            HasInput = container.TtyInfo is not null,
             Hostname = container.Hostname ?? plan.Hostname,
             Rlimits = [.. Rlimit.Of(container).UnionBy(plan.Rlimits, limit => limit.Name)],
             ShmBytes = container.LinuxInfo?.ShmSize is > 0 and var megabytes ? (long)megabytes << 20 : plan.ShmBytes,

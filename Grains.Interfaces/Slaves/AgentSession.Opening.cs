@@ -67,6 +67,7 @@ public sealed partial class AgentSession
         }
 
         registration = registration with { IsAfterReboot = _isAfterReboot, EnforcesLimits = EnforcesLimits, TakesSecrets = TakesSecrets };
+        registration = registration with { NestsContainers = NestsContainers };
         try
         {
             var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);

@@ -85,6 +85,8 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
 
     internal bool TakesSecrets { get; init; }
 
+    internal bool NestsContainers { get; init; }
+
     internal Func<FrameworkId, TaskId, ImmutableArray<TaskEvent>>? TimelineOf { get; init; }
 
     /// <summary>With these, the agent takes reservations and volumes.</summary>

@@ -151,6 +151,10 @@ public sealed record AgentRegistration
     [Id(74)]
     internal bool TakesSecrets { get; init; }
 
+    /// <summary>Any other agent would run a task of a group without its own image, user and volumes.</summary>
+    [Id(76)]
+    internal bool NestsContainers { get; init; }
+
     /// <summary>The resources of <see cref="Info"/> with the stored reservations and volumes; null if there are none.</summary>
     [Id(31)]
     public Values.Resources? Total { get; init; }

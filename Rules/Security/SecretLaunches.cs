@@ -16,14 +16,14 @@ internal static class SecretLaunches
             var task = tasks[i];
             if (task.Secrets is null && !TaskSecrets.AreUsedBy(task)) continue;
             if (!agentTakesThem || catalog is null) return "The task needs a stored secret, which this agent cannot take; upgrade it";
-            if (task.Executor is not null && TaskSecrets.Any(task.Container))
+            if (task.Executor is { Type: not ExecutorType.Default } && TaskSecrets.Any(task.Container))
             {
                 return "The task shares its executor's container, so put the secret volume or registry login into that container";
             }
 
             var (items, problem) = catalog.Resolve(
                 task.Role ?? "*", WorkOwner.IsShared(framework), TaskSecrets.InVariables(task),
-                TaskSecrets.In(task.Executor?.Container ?? task.Container));
+                TaskSecrets.In(task.Executor?.Container).Concat(TaskSecrets.In(task.Container)));
             if (problem is not null) return problem;
             (changed ??= tasks.ToArray())[i] = task with { Secrets = new(newId(), items) };
         }

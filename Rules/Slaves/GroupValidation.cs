@@ -4,8 +4,7 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Slaves;
 
 /// <summary>
-/// The checks of a task group, which is launched as a whole or not at all (Mesos 1.1 <c>src/master/validation.cpp</c>, task::group). Tasks under the agent's own executor are commands without a container of their own: they share that of
-/// the executor, its user too.
+/// The checks of a task group, which is launched as a whole or not at all (Mesos 1.11 <c>src/master/validation.cpp</c>, task::group).
 /// </summary>
 public static class GroupValidation
 {
@@ -18,9 +17,12 @@ public static class GroupValidation
     public static string? Judge(FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, Resources left, SlaveInfo slave, ExecutorInfo? running)
     {
         var executor = tasks[0].Executor!;
+
+        // A restarted agent reports the default executor with the command that it has filled in.
+        if (running is { Type: ExecutorType.Default }) running = running with { Command = CommandInfo.None };
         foreach (var task in tasks)
         {
-            if ((Objection(framework, task, executor) ?? LaunchValidation.Judge(new LaunchRequest(framework, task, left, slave, running))) is { } refusal)
+            if ((Objection(task, executor) ?? LaunchValidation.Judge(new LaunchRequest(framework, task, left, slave, running))) is { } refusal)
             {
                 return $"Task '{task.TaskId}' is invalid: {refusal}";
             }
@@ -29,8 +31,21 @@ public static class GroupValidation
             running ??= executor;
         }
 
-        return Objection(executor);
+        return Objection(executor) ?? ValidateRoles(tasks);
     }
+
+    /// <summary>For an agent that would run every task of a group as a plain process of the executor.</summary>
+    internal static string? RefuseNested(FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks) =>
+        tasks[0].Executor is { Type: ExecutorType.Default }
+        && Array.Find(tasks.ToArray(), task => GroupTasks.NeedsContainer(task, framework.User)) is { } nested
+            ? $"Task '{nested.TaskId}' needs a container of its own, which agent {nested.SlaveId} cannot nest: upgrade the agent"
+            : null;
+
+    private static string? ValidateRoles(ReadOnlySpan<TaskInfo> tasks) =>
+        Array.TrueForAll(tasks.ToArray(), task => PodLabels.RoleOf(task) is PodRole.Init or PodRole.Sidecar)
+        && tasks[0].Executor is { Type: ExecutorType.Default }
+            ? $"The group has only init tasks and sidecars: give one task {PodLabels.Key}=main"
+            : null;
 
     private static string? Objection(ExecutorInfo executor) => executor switch
     {
@@ -42,15 +57,15 @@ public static class GroupValidation
         _ => null,
     };
 
-    private static string? Objection(FrameworkInfo framework, TaskInfo task, ExecutorInfo executor) => task switch
+    private static string? Objection(TaskInfo task, ExecutorInfo executor) => task switch
     {
         { Container.Type: ContainerType.Docker } => "Docker ContainerInfo is not supported on the task",
         { Container.NetworkInfos.IsEmpty: false } => "NetworkInfos must not be set on the task",
         _ when ExecutorCompatibility.Difference(executor, task.Executor!) is not null => $"The `ExecutorInfo` of task '{task.TaskId}' is different from executor '{executor.ExecutorId}'",
         _ when executor.Type is not ExecutorType.Default => null,
         { Command: null } => "Task has no command, which a 'DEFAULT' executor could run",
-        { Command.User: { Length: > 0 } user } when user != framework.User => $"Tasks of a 'DEFAULT' executor run as the framework's user '{framework.User}', and this one asks for '{user}'",
-        { Container: { Volumes.IsEmpty: false } or { Mesos.Image: not null } or { RlimitInfo.IsEmpty: false } } => "Tasks of a 'DEFAULT' executor share its container: no image, volumes or limits of their own",
-        _ => ContainerSupport.Validate(task.Container),
+        _ when task.Labels.Any(label => label.Key == PodLabels.Key) && PodLabels.RoleOf(task) is null =>
+            $"The label {PodLabels.Key} must be main, init or sidecar",
+        _ => ContainerSupport.ValidateNested(task.Container),
     };
 }

@@ -76,6 +76,7 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
         refusal ??= !slave.TakesSecrets && Routing.RouteLabels.UsesOf(framework, first) is [_, ..]
             ? "The task uses another service, and this agent has no router; upgrade it"
             : null;
+        refusal ??= slave.NestsContainers ? null : GroupValidation.RefuseNested(framework, tasks);
         refusal ??= Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, slave.TakesSecrets, newUuid);
         if (refusal is not null)
         {

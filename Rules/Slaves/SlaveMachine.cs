@@ -81,6 +81,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     internal bool TakesSecrets { get; private set; }
 
+    internal bool NestsContainers { get; private set; }
+
     internal ForeignWork? Foreign { get; private set; }
 
     internal SlaveWork Work => field ??= new(Id, _ledger, newUuid);
@@ -107,6 +109,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Foreign = ForeignWork.Of(registration.Frameworks);
 
         (_enforcesLimits, TakesSecrets) = (registration.EnforcesLimits, registration.TakesSecrets);
+        NestsContainers = registration.NestsContainers;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
         Work.Restore(registration, effects);

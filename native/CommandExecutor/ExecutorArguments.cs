@@ -12,7 +12,7 @@ internal sealed record ExecutorArguments(IReadOnlyList<string>? Words, bool IsGr
         The executor of a command task: it subscribes at the agent that its environment names, runs the command of its task with /bin/sh, and tells how that
         fares. A containerizer program starts it inside or beside a container.
 
-          --group             runs the tasks of groups, and kills the others of a group in which one fails
+          --group [--nested]  runs the tasks of groups, and kills the others of a group in which one fails
           --override WORD...  runs these words in place of the task's command, without a shell; what follows belongs to them
           --exec FILE ARG...  only executes FILE, with the first ARG as its name
           --help              shows this
@@ -26,7 +26,7 @@ internal sealed record ExecutorArguments(IReadOnlyList<string>? Words, bool IsGr
         {
             case []:
                 return new ExecutorArguments(Words: null);
-            case ["--group"]:
+            case ["--group"] or ["--group", "--nested"]:
                 return new ExecutorArguments(Words: null, IsGroup: true);
             case ["--help"]:
                 return null;

@@ -47,7 +47,8 @@ internal static class Program
             environment = environment with { Directory = sandbox, AgentSocket = environment.AgentSocket ?? "executor.sock" };
             await using var executor = MesosExecutor.Start(new ExecutorOptions { Environment = environment });
             if (!arguments.IsGroup) return await Run(executor, arguments) ? null : executor.Failure ?? Unreported;
-            await new GroupExecutor(executor).Run();
+            using var agent = new ExecutorClient(environment);
+            await new GroupExecutor(executor, agent).Run();
             return executor.Failure;
         }
         catch (NotAnExecutorException e)

@@ -13,7 +13,8 @@ internal static unsafe class Command
     {
         if (arguments.IsExec) return Start(arguments, environment, 0, 1, 2, out errno, out failure);
         failure = "";
-        var stdin = OpenFor("/dev/null", 0, ref failure);
+        var stdin = arguments.HasInput ? InputPipe.OpenToRead(".") : OpenFor("/dev/null", 0, ref failure);
+        if (stdin < 0 && arguments.HasInput) failure = "cannot open " + InputPipe.Name;
         var stdout = OpenFor(arguments.Stdout, Native.WriteOnly | Native.Create | Native.Append | Native.NoFollow, ref failure);
         var stderr = OpenFor(arguments.Stderr, Native.WriteOnly | Native.Create | Native.Append | Native.NoFollow, ref failure);
         if (failure.Length > 0)

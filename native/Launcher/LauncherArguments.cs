@@ -5,7 +5,7 @@ namespace MesosOrleans.Launcher;
 /// <summary>What the agent asks for. Times are in milliseconds.</summary>
 internal sealed class LauncherArguments
 {
-    public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--grace=MS] "
+    public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--input] [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
         + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay] [--oom-score=N]] "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
@@ -14,6 +14,10 @@ internal sealed class LauncherArguments
     public int ControlFd { get; private set; } = -1;
     public string Stdout { get; private set; } = "";
     public string Stderr { get; private set; } = "";
+
+    /// <summary>Whether the command reads the <see cref="InputPipe"/> in the working directory.</summary>
+    public bool HasInput { get; private set; }
+
     public int Grace { get; private set; } = 3000;
     public int RecoveryTimeout { get; private set; } = -1;
 
@@ -105,6 +109,7 @@ internal sealed class LauncherArguments
             case "--oom-score": OomScore = value; return value.Length > 0;
             case "--terminal": Terminal = value; return value.Length > 0;
             case "--directory": Directory = value; return value.Length > 0;
+            case "--input": HasInput = true; return equals < 0;
             case "--stdout": Stdout = value; return value.Length > 0;
             case "--stderr": Stderr = value; return value.Length > 0;
             case "--run-directory": RunDirectory = value; return value.Length > 0;

@@ -36,6 +36,19 @@ public sealed class ImageProviderTests(TestRegistry registry) : IClassFixture<Te
         Assert.True(Directory.Exists(folder.Path + "/store/pulled-v1"));
         await Eventually.Holds("no container is left", () => Directory.GetDirectories(folder.Path + "/agent/containerizer/bundles") is []);
 
+        Assert.Single(await Prune("""[{"type": "DOCKER", "docker": {"name": "app:1"}}]"""));
+        Assert.Empty(await Prune("[]"));
+
+        async Task<string[]> Prune(string excluded)
+        {
+            using var http = new HttpClient { BaseAddress = new Uri((await agent.Line("agent ready: ")).Trim()) };
+            using var call = new StringContent(
+                $$"""{"type": "PRUNE_IMAGES", "prune_images": {"excluded_images": {{excluded}} } }""", null, "application/json");
+            using var answer = await http.PostAsync(new Uri("/api/v1", UriKind.Relative), call);
+            Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+            return Directory.GetDirectories(folder.Path + "/store/pulled-v1/images");
+        }
+
         string EndOf(string id) => framework.StatusesOf(id).Where(s => s.State.IsTerminal()).Select(s => $"{s.State} {s.Message}").First();
     }
 

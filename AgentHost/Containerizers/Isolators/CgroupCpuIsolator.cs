@@ -11,6 +11,8 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
 
     private readonly ParentRequest _parent = ParentRequest.OfCpu(layout);
 
+    public bool MakesCgroups => true;
+
     /// <inheritdoc/>
     /// <remarks>Needs cpus among the resources (rule 16.8).</remarks>
     public IIsolation Prepare(ContainerSpec spec)

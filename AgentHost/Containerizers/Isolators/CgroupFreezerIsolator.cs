@@ -13,6 +13,8 @@ internal sealed class CgroupFreezerIsolator(CgroupLayout layout) : IIsolator
 
     public static readonly IReadOnlyList<string> Controllers = [Controller];
 
+    public bool MakesCgroups => true;
+
     public IIsolation Prepare(ContainerSpec spec)
     {
         var isolation = new Isolation(layout, spec.Id);

@@ -13,6 +13,8 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
 
     private readonly ParentRequest? _parent = ParentRequest.OfMemory(layout);
 
+    public bool MakesCgroups => true;
+
     /// <inheritdoc/>
     /// <remarks>Needs mem among the resources (rule 16.8).</remarks>
     public IIsolation Prepare(ContainerSpec spec)

@@ -7,6 +7,9 @@ namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 /// <summary>One kind of isolation, as <c>--isolation</c> names it (rule 16.12).</summary>
 internal interface IIsolator
 {
+    /// <summary>A container that shares its parent's cgroups goes without such an isolator.</summary>
+    bool MakesCgroups => false;
+
     /// <summary>Makes what a container needs before its launcher starts.</summary>
     /// <exception cref="IsolatorException">It cannot; nothing is left of it.</exception>
     IIsolation Prepare(ContainerSpec spec);

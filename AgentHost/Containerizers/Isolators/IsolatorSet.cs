@@ -10,6 +10,10 @@ internal sealed record IsolatorSet(ImmutableArray<IIsolator> All) : IDisposable
     public static ImmutableArray<string> NamesOf(IEnumerable<string> isolation) =>
         [.. isolation.SelectMany(name => MesosIsolator.Find(name)?.Ours ?? [name]).Distinct(StringComparer.Ordinal)];
 
+    /// <summary>The isolators of one container.</summary>
+    public ImmutableArray<IIsolator> Of(ContainerSpec spec) =>
+        spec.SharesCgroups ? [.. All.Where(one => !one.MakesCgroups), new ParentCgroupsIsolator()] : All;
+
     /// <summary>Removes what they keep for containers to come.</summary>
     public void Dispose()
     {

@@ -13,6 +13,8 @@ internal sealed class SlaveSubsystemsIsolator(CgroupLayout layout, ImmutableArra
     private readonly Isolation _same = new(new LaunchIsolation(
         [.. controllers.Select(controller => new CgroupMembership(layout.HomeOf(controller), layout.HomeOf(controller)))], false, []));
 
+    public bool MakesCgroups => true;
+
     public IIsolation Prepare(ContainerSpec spec) => _same;
 
     public IIsolation Recover(ContainerSpec spec) => _same;

@@ -11,6 +11,7 @@ internal static class LaunchArguments
         yield return $"--control-fd={controlFd}";
         yield return $"--stdout={spec.StdoutPath}";
         yield return $"--stderr={spec.StderrPath}";
+        if (spec.HasInput) yield return "--input";
         yield return $"--grace={Milliseconds(spec.Grace)}";
         if (spec.RunDirectory is { } run)
         {

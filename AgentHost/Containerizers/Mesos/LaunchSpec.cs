@@ -22,6 +22,9 @@ internal sealed record LaunchSpec
 
     public required string StderrPath { get; init; }
 
+    /// <summary>Whether the command reads the input pipe in its working directory.</summary>
+    public bool HasInput { get; init; }
+
     /// <summary>Null if the two files grow without limit.</summary>
     public Launcher.LogRotation? Rotation { get; init; }
 

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.Authentication;
 using MesosOrleans.Http;
 using MesosOrleans.Web;
@@ -23,7 +24,7 @@ internal sealed record AgentReaders(bool IsOn, CredentialsStore? People, Func<Cr
 /// <summary>Who asks an agent: by a secret (Basic) somebody of its own list, or by a pass of a silo (Bearer) somebody who may read.</summary>
 internal sealed partial class AgentCallersService(
     AgentReaders readers, AgentService agent, ExecutorService executors, LimitInstruments instruments, TimeProvider time,
-    ILogger<AgentCallersService> log) : IHttpCallers
+    ILogger<AgentCallersService> log, ExecutorCallers executorCallers) : IHttpCallers
 {
     private readonly ShownSecrets _shown = new(readers.Find, time);
 
@@ -48,6 +49,11 @@ internal sealed partial class AgentCallersService(
             return null;
         }
 
+        if (executorCallers.Find(http) is { } executor)
+        {
+            return executor.Principal;
+        }
+
         if (BearerHeader.Read(header) is not { } pass || readers.Own is not { } own || agent.Identity.Info.Id is not { } slave || AgentPass.Read(pass, own(), slave, time.GetUtcNow()) is not { } reader)
         {
             return null;
@@ -69,6 +75,11 @@ internal sealed partial class AgentCallersService(
                 : "a login of --metrics_credentials reads only metrics";
         }
 
+        if (ExecutorCallers.IsExecutor(http))
+        {
+            return access is HttpAccess.Read && http.Request.Path == AgentRoutes.Api ? null : ExecutorCallers.OnlyChildren;
+        }
+
         if (access is HttpAccess.Read)
         {
             return null;
@@ -80,6 +91,12 @@ internal sealed partial class AgentCallersService(
 
     public Task Challenge(HttpContext http)
     {
+        // Until it has recovered, the agent cannot tell whose token this is.
+        if (agent.RecoveryTime is null && BearerHeader.Read(http.Request.Headers.Authorization) is { Length: ExecutorSecrets.TokenLength })
+        {
+            return ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable, "Agent has not finished recovery");
+        }
+
         http.Response.Headers.WWWAuthenticate = "Basic realm=\"mesos-slave\"";
         return TypedResults.Text(
             "Authentication required. Use Basic authentication with a login from this agent's --metrics_credentials (for metrics) "

@@ -5,6 +5,8 @@ namespace MesosOrleans.AgentHost.Http.Access;
 /// <summary>Who may ask which endpoint of an agent, once <c>--authenticate_http</c> is given. An endpoint that is not here is for nobody then.</summary>
 internal static class AgentRoutes
 {
+    public const string Api = "/slave(1)/api/v1";
+
     public static RouteRules Rules { get; } = new(new Dictionary<string, HttpAccess>
     {
         ["/slave(1)/health"] = HttpAccess.Open,
@@ -30,7 +32,7 @@ internal static class AgentRoutes
         ["/__processes__"] = HttpAccess.Read,
         ["/help/{**subject}"] = HttpAccess.Read,
         // Each call has a rule of its own besides.
-        ["/slave(1)/api/v1"] = HttpAccess.Read,
+        [Api] = HttpAccess.Read,
         ["/{*path:nonfile}"] = HttpAccess.Read,
 
         ["/logging/toggle"] = HttpAccess.Change,

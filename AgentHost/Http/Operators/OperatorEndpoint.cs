@@ -34,6 +34,10 @@ internal static class OperatorEndpoint
             {
                 await serving;
             }
+            else if (Nested.ExecutorCallers.IsExecutor(http))
+            {
+                await ApiCall.Refuse(http, StatusCodes.Status403Forbidden, $"The call is refused: {Nested.ExecutorCallers.OnlyChildren}");
+            }
             else if (await ApiCall.Accepted(http) is { } format
                 && await door.Admits(http, AgentCallRules.AccessTo(call.Type!.Value)))
             {
@@ -42,6 +46,7 @@ internal static class OperatorEndpoint
                     { OfProcess: { } type } => process.Answer(http, type, call, format),
                     { Type: AgentCallType.KillContainer } => End(http, callers, containers, call.KillContainer!),
                     { Type: AgentCallType.KillNestedContainer } => End(http, callers, containers, call.KillNestedContainer!),
+                    { Type: AgentCallType.PruneImages } => ImagePruning.Serve(http, call.PruneImages),
                     _ => Read(http, reads, call.Type!.Value, format),
                 });
             }

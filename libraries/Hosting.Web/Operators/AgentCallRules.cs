@@ -34,7 +34,7 @@ internal static class AgentCallRules
     /// <summary>As of the endpoint that does the same. What ends somebody's tasks wants a principal always.</summary>
     public static HttpAccess AccessTo(AgentCallType type) => type switch
     {
-        AgentCallType.SetLoggingLevel => HttpAccess.Change,
+        AgentCallType.SetLoggingLevel or AgentCallType.PruneImages => HttpAccess.Change,
         AgentCallType.KillContainer or AgentCallType.KillNestedContainer => HttpAccess.Known,
         _ => HttpAccess.Read,
     };

@@ -42,7 +42,8 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
 
     private int Descriptor => (int)_handle.DangerousGetHandle();
 
-    private string ProcPath => $"/proc/self/fd/{Descriptor}";
+    /// <summary>A path that leads to this very directory for as long as it is open.</summary>
+    public string ProcPath => $"/proc/self/fd/{Descriptor}";
 
     // O_DIRECTORY is the bit below O_NOFOLLOW on both x64 and ARM.
     private static int OnlyDirectory => Native.NoFollow >> 1;

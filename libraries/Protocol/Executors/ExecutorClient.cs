@@ -52,6 +52,18 @@ internal sealed class ExecutorClient : IDisposable
             throw new CallRefusedException(response.StatusCode, await response.Content.ReadAsStringAsync(cancel));
     }
 
+    /// <summary>Makes a call of the agent API, which knows the executor by the same token.</summary>
+    /// <exception cref="HttpRequestException">No agent answers.</exception>
+    public async Task<(HttpStatusCode Status, byte[] Body)> Call(Operators.AgentCall call, CancellationToken cancel)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(_address, "/api/v1"));
+        request.Content = new ByteArrayContent(Operators.AgentCallCodec.Instance.ToProtobuf(call, Dialect.V1));
+        request.Content.Headers.ContentType = new MediaTypeHeaderValue(MessageFormat.Protobuf.ContentType());
+        request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(MessageFormat.Protobuf.ContentType()));
+        using var response = await _http.SendAsync(request, cancel);
+        return (response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancel));
+    }
+
     /// <summary>Subscribes, and hands out what the agent says until the stream ends.</summary>
     /// <exception cref="CallRefusedException">The agent does not take the subscription.</exception>
     /// <exception cref="HttpRequestException">No agent answers.</exception>

@@ -82,6 +82,10 @@ public sealed record TaskInfo
 
     [Id(111)]
     internal SecretDelivery? Secrets { get; init; }
+
+    /// <summary>The agent sets this for a task of the default executor, and keeps it in its checkpoint.</summary>
+    [Id(112)]
+    internal GroupIsolation Isolation { get; init; }
 }
 
 /// <summary>A limit of a task: an entry of the map that <see cref="TaskInfo.Limits"/> is on the wire.</summary>

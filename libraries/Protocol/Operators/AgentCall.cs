@@ -22,7 +22,7 @@ internal sealed record AgentCall : IProcessCall
     public ReadFileCall? ReadFile { get; init; }
 
     [Id(6)]
-    public BarePart? LaunchNestedContainer { get; init; }
+    public LaunchSessionCall? LaunchNestedContainer { get; init; }
 
     [Id(7)]
     public NamedContainerCall? WaitNestedContainer { get; init; }
@@ -43,7 +43,7 @@ internal sealed record AgentCall : IProcessCall
     public NamedContainerCall? AttachContainerOutput { get; init; }
 
     [Id(13)]
-    public BarePart? LaunchContainer { get; init; }
+    public LaunchContainerCall? LaunchContainer { get; init; }
 
     [Id(14)]
     public NamedContainerCall? WaitContainer { get; init; }
@@ -62,6 +62,9 @@ internal sealed record AgentCall : IProcessCall
 
     [Id(19)]
     public BarePart? RemoveResourceProviderConfig { get; init; }
+
+    [Id(21)]
+    public PruneImagesCall? PruneImages { get; init; }
 
     [Id(22)]
     public BarePart? MarkResourceProviderGone { get; init; }

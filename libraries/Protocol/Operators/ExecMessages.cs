@@ -4,9 +4,19 @@ using MesosOrleans.Wire;
 
 namespace MesosOrleans.Operators;
 
-/// <summary>A ContainerID that may have a parent. Only exec sessions have one.</summary>
+/// <summary>A ContainerID that may have a parent, as nested containers and exec sessions do.</summary>
 [Message]
 internal sealed record NestedContainerId([property: Id(1)] string Value)
+{
+    [Id(2)]
+    public ParentContainerId? Parent { get; init; }
+
+    public override string ToString() => Parent is { } parent ? $"{parent}.{Value}" : Value;
+}
+
+/// <summary>Only a session in a nested container has a parent with a parent.</summary>
+[Message]
+internal sealed record ParentContainerId([property: Id(1)] string Value)
 {
     [Id(2)]
     public ContainerId? Parent { get; init; }
@@ -136,6 +146,16 @@ internal sealed record ContainerEndPart
     /// <summary>As <c>waitpid</c> gives it; null if the status was lost.</summary>
     [Id(1)]
     public int? ExitStatus { get; init; }
+
+    /// <summary>Set with <see cref="Reason"/> if the agent has ended the container.</summary>
+    [Id(2)]
+    public TaskState? State { get; init; }
+
+    [Id(3)]
+    public TaskStatusReason? Reason { get; init; }
+
+    [Id(4)]
+    public TaskResourceLimitation? Limitation { get; init; }
 
     [Id(5)]
     public string? Message { get; init; }

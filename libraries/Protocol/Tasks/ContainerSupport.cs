@@ -43,6 +43,27 @@ internal static class ContainerSupport
         _ => container.Volumes.Select(ValidateVolume).FirstOrDefault(refusal => refusal is not null),
     };
 
+    /// <summary>As <see cref="Validate"/>, for a container that is nested in an executor's.</summary>
+    public static string? ValidateNested(ContainerInfo? container) => container switch
+    {
+        null => null,
+        { Type: ContainerType.Docker } or { Docker: not null } => Refusal("type DOCKER in a nested container", "use mesos.image"),
+        { NetworkInfos.IsEmpty: false } => Refusal("network_infos in a nested container", "put the network on the executor"),
+        _ => ValidateSecrets(container) ?? Validate(container with
+        {
+            Volumes =
+            [
+                .. container.Volumes.Where(volume => volume.Source?.File is null).Select(volume => ParentPathOf(volume) is { } path
+                    ? volume with { Source = volume.Source! with { SandboxPath = new() { Path = path } } }
+                    : volume),
+            ],
+        }),
+    };
+
+    /// <summary>The volume's path in the parent's sandbox, or null for another kind of volume.</summary>
+    public static string? ParentPathOf(Volume volume) =>
+        volume.Source?.SandboxPath is { Type: SandboxPathType.Parent } source ? source.Path : null;
+
     private static string? ValidateVolume(Volume volume) => volume switch
     {
         { Image: not null } => Refusal("volumes.image", UsePath),
@@ -50,7 +71,8 @@ internal static class ContainerSupport
             volume.SourcePath is null ? null : Refusal("volumes.source.docker_volume beside a path", "give one of them"),
         { Source.HostPath.MountPropagation.Mode: MountPropagationMode.Bidirectional } =>
             Refusal("volumes.source.host_path.mount_propagation BIDIRECTIONAL", "make the mounts on the host"),
-        { Source.SandboxPath.Type: SandboxPathType.Parent } => Refusal("volumes.source.sandbox_path.type PARENT", "use SELF"),
+        { Source.SandboxPath.Type: SandboxPathType.Parent } =>
+            Refusal("volumes.source.sandbox_path.type PARENT", "use SELF, or make this a task of a group"),
         { Source.SandboxPath.Path: var path } when path.StartsWith('/') || path.Split('/').Contains("..") =>
             Refusal($"volumes.source.sandbox_path.path '{path}'", "give a relative path inside the sandbox"),
         { Source.Type: not null, SourcePath: null } => Refusal("volumes.source without host_path or sandbox_path", "give one of them"),

@@ -8,4 +8,7 @@ internal static class VolumeLink
 
     /// <summary>Has a directory of links for each container.</summary>
     public static string Root(string workDirectory) => Path.Combine(workDirectory, "volumes", "links");
+
+    /// <summary>Holds the mounts through which nested containers share directories with their parents.</summary>
+    public static string SharedRoot(string workDirectory) => Path.Combine(workDirectory, "volumes", "shared");
 }

@@ -109,7 +109,7 @@ public sealed class OperatorCallTests(SharedCluster shared)
     [Fact]
     public async Task A_call_that_is_not_known_is_refused_by_its_name()
     {
-        Assert.Equal((HttpStatusCode.NotImplemented, "This agent does not know the call PRUNE_IMAGES"), await OperatorApi.Post(Agent, OperatorApi.Call("PRUNE_IMAGES", "")));
+        Assert.Equal((HttpStatusCode.NotImplemented, "This agent does not know the call MARK_RESOURCE_PROVIDER_GONE"), await OperatorApi.Post(Agent, OperatorApi.Call("MARK_RESOURCE_PROVIDER_GONE", "")));
     }
 
     [Fact]

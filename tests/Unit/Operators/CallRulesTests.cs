@@ -52,7 +52,7 @@ public sealed class CallRulesTests
                 + "StopMaintenance SetQuota RemoveQuota Teardown MarkAgentGone GrowVolume ShrinkVolume UpdateQuota DrainAgent "
                 + "DeactivateAgent ReactivateAgent",
             string.Join(' ', Enum.GetValues<MasterCallType>().Where(type => MasterCallRules.AccessTo(type) == HttpAccess.Known)));
-        Assert.Equal([AgentCallType.SetLoggingLevel], Enum.GetValues<AgentCallType>().Where(type => AgentCallRules.AccessTo(type) == HttpAccess.Change));
+        Assert.Equal([AgentCallType.SetLoggingLevel, AgentCallType.PruneImages], Enum.GetValues<AgentCallType>().Where(type => AgentCallRules.AccessTo(type) == HttpAccess.Change));
         Assert.Equal([AgentCallType.KillNestedContainer, AgentCallType.KillContainer], Enum.GetValues<AgentCallType>().Where(type => AgentCallRules.AccessTo(type) == HttpAccess.Known));
         Assert.DoesNotContain(Enum.GetValues<MasterCallType>(), type => MasterCallRules.AccessTo(type) == HttpAccess.Open);
     }

@@ -62,12 +62,23 @@ public sealed class TaskGroupTests
         { "Task 'a' is invalid: Docker ContainerInfo is not supported on the task", InGroup("a") with { Container = new ContainerInfo { Type = ContainerType.Docker } } },
         { "Task 'a' is invalid: NetworkInfos must not be set on the task", InGroup("a") with { Container = new ContainerInfo { Type = ContainerType.Mesos, NetworkInfos = [new NetworkInfo()] } } },
         { "Task 'a' is invalid: Task has no command, which a 'DEFAULT' executor could run", InGroup("a") with { Command = null } },
-        { "Task 'a' is invalid: Tasks of a 'DEFAULT' executor run as the framework's user '', and this one asks for 'eve'", InGroup("a") with { Command = new CommandInfo { Value = "x", User = "eve" } } },
+        { "Task 'a' is invalid: The label MESOS_POD_ROLE must be main, init or sidecar", InGroup("a") with { Labels = [new(PodLabels.Key, "first")] } },
+        { "The group has only init tasks and sidecars: give one task MESOS_POD_ROLE=main", InGroup("a") with { Labels = [PodLabels.Of(PodRole.Init)] } },
     };
 
     [Theory, MemberData(nameof(Refused))]
     public void It_is_refused_in_the_words_of_Mesos(string refusal, TaskInfo task) =>
         Assert.Equal(refusal, GroupValidation.Judge(ASlave.Framework(ASlave.Ann) with { User = "" }, [task], Resources.Parse("cpus:4;mem:256"), ASlave.Info(), null));
+
+    [Fact]
+    public void An_older_agent_gets_no_task_that_needs_a_nested_container()
+    {
+        var framework = ASlave.Framework(ASlave.Ann);
+        var other = InGroup("b") with { Command = new CommandInfo { Value = "x", User = "eve" } };
+
+        Assert.Null(GroupValidation.RefuseNested(framework, [InGroup("a")]));
+        Assert.Matches("Task 'b' needs a container.*upgrade", GroupValidation.RefuseNested(framework, [InGroup("a"), other]));
+    }
 
     [Fact]
     public void Outside_of_a_group_the_agents_own_executor_is_for_nobody()

@@ -1,0 +1,113 @@
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Secrets;
+using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.FileTrees;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Nested;
+
+/// <summary>
+/// Gives a nested container directories of its parent's sandbox. Running tasks can change that sandbox, so the agent opens each directory
+/// without following a link, and mounts what it has opened at <c>volumes/shared/CONTAINER/N</c>. No sandbox holds a mount, so deleting one
+/// never reaches a persistent volume (invariant 9).
+/// </summary>
+internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<ParentVolumes> log)
+{
+    // The parent's sandbox keeps other users out, and the tasks within may each have another user.
+    private const UnixFileMode ForAll = (UnixFileMode)0b111_111_111;
+
+    private readonly string _root = VolumeLink.SharedRoot(settings.WorkDirectory);
+
+    /// <summary>Call this while the container's sandbox is new. Returns its container without PARENT volumes.</summary>
+    public ContainerInfo? Attach(NestedPlan plan, string parentSandbox)
+    {
+        var (spec, user) = (plan.Spec, ContainerUserClient.Account(plan.Spec.User));
+        if (spec.Container is not { } container) return null;
+        var isShared = container.Volumes.ToLookup(volume => ContainerSupport.ParentPathOf(volume) is not null);
+        if (!isShared[true].Any()) return container;
+        var links = isShared[true].Concat(isShared[false].Where(volume => volume.Source?.File is not null))
+            .Select(volume => volume.ContainerPath).Concat(plan.Volumes.Select(use => use.Place)).Where(path => !path.StartsWith('/'));
+        if (!plan.HasImage && NestedRules.ValidateLinks([.. links]) is { } problem) throw new ContainerizerException(problem);
+
+        List<Volume> volumes = [.. isShared[false]];
+        var folder = Path.Combine(_root, spec.Id.Value);
+        foreach (var (index, volume) in isShared[true].Index())
+        {
+            var path = string.Join('/', ContainerSupport.ParentPathOf(volume)!.Split('/').Where(name => name is not ("" or ".")));
+            var persistent = plan.ParentVolumes.FirstOrDefault(use => $"{path}/".StartsWith($"{use.Place}/", StringComparison.Ordinal));
+            var isReadOnly = volume.Mode == VolumeMode.Ro || persistent?.IsReadOnly == true;
+            var isLink = !plan.HasImage && !volume.ContainerPath.StartsWith('/');
+            using var source = Open(parentSandbox, path, persistent, ContainerUserClient.Account(plan.ParentUser));
+
+            // A link is enough if it leads only where the user may go anyway, so an agent without root can run such a pod.
+            var target = Path.Combine(parentSandbox, path);
+            if (!isLink || isReadOnly || spec.User != plan.ParentUser)
+            {
+                Directory.CreateDirectory(_root);
+                Directory.CreateDirectory(folder, SecretVault.Private);
+                var takesOwnership = persistent is { IsShared: false } && !isReadOnly && plan.ParentUser is null;
+                Mounts.BindAt(source.ProcPath, target = $"{folder}/{index}{(takesOwnership ? VolumeLink.OwnerSuffix : "")}", isReadOnly);
+            }
+
+            var mode = isReadOnly && plan.HasImage ? VolumeMode.Ro : VolumeMode.Rw;
+            if (isLink) SecretFiles.Link(spec.Directory, volume.ContainerPath, target, user);
+            else volumes.Add(new Volume { ContainerPath = volume.ContainerPath, HostPath = target, Mode = mode });
+        }
+
+        if (user is not null && Directory.Exists(folder)) UserAccountClient.Give(folder, user);
+        return container with { Volumes = [.. volumes], Raw = [] };
+    }
+
+    public void Detach(ContainerId container)
+    {
+        var folder = Path.Combine(_root, container.Value);
+        try
+        {
+            if (!Directory.Exists(folder)) return;
+            foreach (var path in Directory.GetFileSystemEntries(folder).OrderByDescending(path => Mounts.IsMountPoint(path)))
+                Mounts.Remove(path);
+            Directory.Delete(folder);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogLeft(log, folder, e.Message);
+        }
+    }
+
+    public void DetachAllBut(IReadOnlySet<ContainerId> live)
+    {
+        var all = (Directory.Exists(_root) ? Directory.GetDirectories(_root) : []).Select(path => new ContainerId(Path.GetFileName(path)));
+        foreach (var container in all.Where(one => !live.Contains(one))) Detach(container);
+    }
+
+    /// <summary>Puts a link to a nested container's sandbox at <c>DIRECTORY/NAME</c> in its parent's, if that place is free.</summary>
+    public static void LinkSandbox(string parentSandbox, string place, SandboxPath child, UserAccount? owner)
+    {
+        using var sandbox = DirectoryHandle.Open(parentSandbox);
+        var (folder, name) = (RawName.Of(Path.GetDirectoryName(place)!), RawName.Of(Path.GetFileName(place)));
+        if (sandbox.TryCreateDirectory(folder) && owner is not null) sandbox.SetOwner(folder, owner.UserId, owner.GroupId);
+        using var links = sandbox.OpenDirectory(folder);
+        if (links?.TryUnlink(name) == true) links.CreateLink(name, RawName.Of($"../../{child.Container}"));
+    }
+
+    private static DirectoryHandle Open(string parentSandbox, string path, VolumeUse? persistent, UserAccount? owner)
+    {
+        var current = DirectoryHandle.Open(persistent?.Directory ?? parentSandbox);
+        foreach (var name in path[(persistent?.Place.Length ?? 0)..].Split('/', StringSplitOptions.RemoveEmptyEntries).Select(RawName.Of))
+        {
+            using var above = current;
+            var isNew = above.TryCreateDirectory(name);
+            current = above.OpenDirectory(name) ?? throw new ContainerizerException(
+                $"the PARENT volume '{path}' leads through '{name}', which is a link or a file: choose another path");
+            if (isNew && owner is not null) current.SetOwner(RawName.Of("."), owner.UserId, owner.GroupId);
+            if (isNew && persistent is null) current.SetMode(ForAll);
+        }
+
+        return current;
+    }
+
+    [LoggerMessage(7601, LogLevel.Warning, "The shared volumes in {Directory} cannot be removed: {Reason}")]
+    private static partial void LogLeft(ILogger log, string directory, string reason);
+}
