@@ -25,6 +25,9 @@ internal enum ExecActions
     Wait = 8,
     Kill = 16,
     Remove = 32,
+
+    /// <summary>A container that outlives the call needs this beside <see cref="Launch"/>.</summary>
+    LaunchContainer = 64,
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ExecQuestion")]

@@ -48,6 +48,9 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
     public static readonly AclAction DestroyVolumes = new("destroy_volumes", Principals, "creator_principals");
     public static readonly AclAction ResizeVolumes = new("resize_volumes", Principals, "roles");
 
+    public static readonly AclAction LaunchNestedAsUser = new("launch_nested_containers_as_user", Principals, "users") { IsOptIn = true };
+    public static readonly AclAction LaunchNestedUnderUser =
+        new("launch_nested_containers_under_parent_with_user", Principals, "users") { IsOptIn = true };
     public static readonly AclAction LaunchSessionsAsUser = new("launch_nested_container_sessions_as_user", Principals, "users");
     public static readonly AclAction LaunchSessionsUnderUser =
         new("launch_nested_container_sessions_under_parent_with_user", Principals, "users");
@@ -87,6 +90,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         GetSchedules, UpdateSchedules, GetMaintenanceStatuses, StartMaintenances, StopMaintenances,
         LaunchSessionsAsUser, LaunchSessionsUnderUser, AttachInput, AttachOutput, WaitNested, KillNested, RemoveNested,
         ReserveResources, UnreserveResources, CreateVolumes, DestroyVolumes, ResizeVolumes, ManageAccess,
+        LaunchNestedAsUser, LaunchNestedUnderUser,
     ];
 
     /// <summary>The actions by which <see cref="ViewFilter"/> filters the cluster's state.</summary>
@@ -99,7 +103,7 @@ public sealed record AclAction(string Name, ImmutableArray<string> Subjects, str
         "set_quotas", "remove_quotas",
 
         // In Mesos too, only an agent's own --acls decide these.
-        "launch_nested_containers_as_user", "launch_nested_containers_under_parent_with_user", "view_containers",
+        "view_containers",
         "launch_standalone_containers", "kill_standalone_containers", "wait_standalone_containers", "remove_standalone_containers",
         "view_standalone_containers", "modify_resource_provider_configs", "mark_resource_providers_gone", "view_resource_providers",
         "prune_images",

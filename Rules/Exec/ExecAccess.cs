@@ -16,6 +16,7 @@ internal sealed record ExecAccess(
         (ExecActions.Launch, AclAction.LaunchSessionsAsUser), (ExecActions.Launch, AclAction.LaunchSessionsUnderUser),
         (ExecActions.AttachInput, AclAction.AttachInput), (ExecActions.AttachOutput, AclAction.AttachOutput),
         (ExecActions.Wait, AclAction.WaitNested), (ExecActions.Kill, AclAction.KillNested), (ExecActions.Remove, AclAction.RemoveNested),
+        (ExecActions.LaunchContainer, AclAction.LaunchNestedAsUser), (ExecActions.LaunchContainer, AclAction.LaunchNestedUnderUser),
     ];
 
     public ExecRights Decide(string? principal, string user, IEnumerable<string> roles)

@@ -1,9 +1,7 @@
-using System.Runtime.InteropServices;
-
 namespace MesosOrleans.Launcher;
 
 /// <summary>The named pipe in a sandbox from which a container with <c>tty_info</c> reads its standard input.</summary>
-internal static partial class InputPipe
+internal static class InputPipe
 {
     public const string Name = ".stdin.pipe";
 
@@ -19,11 +17,8 @@ internal static partial class InputPipe
     private static int Open(string sandbox, int flags)
     {
         var fd = Native.Open(sandbox + "/" + Name, flags | Native.NoFollow);
-        if (fd < 0 || fcntl(fd, GetPipeSize, 0) > 0) return fd;
+        if (fd < 0 || Descriptors.fcntl(fd, GetPipeSize, 0) > 0) return fd;
         Native.close(fd);
         return -1;
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int fcntl(int fd, int command, int argument);
 }

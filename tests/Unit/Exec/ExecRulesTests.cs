@@ -17,6 +17,8 @@ public sealed class ExecRulesTests
     [InlineData("register_frameworks", "roles", null)]
     [InlineData("launch_nested_container_sessions_as_user", "users", "Launch")]
     [InlineData("launch_nested_container_sessions_under_parent_with_user", "users", "Launch")]
+    [InlineData("launch_nested_containers_as_user", "users", "LaunchContainer")]
+    [InlineData("launch_nested_containers_under_parent_with_user", "users", "LaunchContainer")]
     [InlineData("attach_containers_input", "users", "AttachInput")]
     [InlineData("attach_containers_output", "users", "AttachOutput")]
     [InlineData("wait_nested_containers", "users", "Wait")]

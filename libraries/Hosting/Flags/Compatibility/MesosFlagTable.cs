@@ -71,7 +71,7 @@ internal static class MesosFlagTable
             "executors find the agent's socket in MESOS_EXECUTOR_SOCKET"),
         .. Accepted(Agent, "executor_reregistration_retry_interval http_command_executor?",
             "the built-in executors use HTTP, and reconnect by themselves"),
-        .. Accepted(Agent, "gc_non_executor_container_sandboxes?", "the sandboxes of a task group are deleted with that of its executor"),
+        .. Accepted(Agent, "gc_non_executor_container_sandboxes?", "the sandboxes of nested containers are always collected"),
         .. Accepted(Agent, "jwt_secret_key|executor_secret_key", "the agent makes its own key for executor tokens"),
         .. Accepted(Agent, "network_cni_metrics? network_cni_root_dir_persist?", "CNI networks are not supported"),
         .. Accepted(Agent, "oversubscribed_resources_interval qos_correction_interval_min revocable_cpu_low_priority?",
