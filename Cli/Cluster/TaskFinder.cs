@@ -34,10 +34,14 @@ internal static class TaskFinder
     /// <summary>The same, but null if no task matches.</summary>
     public static FoundTask? OneOrNone(StateDocument state, string text, string? framework)
     {
+        if (PodTasks.Split(state, text) is (var copy, { } container))
+            return OneOrNone(state, copy, framework) is { } pod ? PodTasks.Of(state, pod, container)[0] : null;
+
         var (owner, id) = Split(text, framework);
         var tasks = All(state, owner);
         var found = Some(tasks.Where(one => one.Task.Id == id)) ?? ByNumber(state, text, framework) ?? ByName(state, text, framework)
             ?? (owner == framework ? null : ByName(state, id, owner)) ?? PartialId.Matches(tasks, one => one.Task.Id, id);
+        found = Some(found.Where(PodTasks.StandsAlone)) ?? found;
         var live = found.Where(one => one.IsLive).ToList();
         found = live.Count > 0 ? live : found;
         return found switch
@@ -72,7 +76,7 @@ internal static class TaskFinder
     private static List<FoundTask>? ByName(StateDocument state, string text, string? framework)
     {
         var (all, name) = (All(state, framework), text.TrimStart('/'));
-        var works = all.ToLookup(WorkNames.Of);
+        var works = all.Where(PodTasks.StandsAlone).ToLookup(WorkNames.Of);
         var known = works.Select(work => work.Key).OfType<string>().ToList();
         known = framework is null || known.Count > 0 ? [.. known.Union(state.WorkNames)] : known;
         var others = works[null].Where(one => one.Task.Name == text);
@@ -91,6 +95,7 @@ internal static class TaskFinder
         var (name, suffix) = text.Split('#') is [var before, var number] ? (before, "#" + number) : (text, "");
         return ByName(state, name, framework)?.Select(WorkNames.Of).Distinct().ToList() is [{ } work]
             ? [.. All(state, framework)
+                .Where(PodTasks.StandsAlone)
                 .Where(one => WorkNames.Of(one) == work && TaskNames.Of(one.Task.Id, "").EndsWith(suffix, StringComparison.Ordinal))]
             : [];
     }

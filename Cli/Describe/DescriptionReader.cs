@@ -125,7 +125,8 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
     };
 
     private static IEnumerable<TaskEntry> Entries(JsonElement framework, string list) =>
-        Cells.Items(framework, list).Select(task => new TaskEntry { Id = IdOf(task), Name = Cells.Of(task, "name") });
+        Cells.Items(framework, list)
+            .Select(task => new TaskEntry { Id = IdOf(task), Name = Cells.Of(task, "name"), ExecutorId = Cells.Of(task, "executor_id") });
 
     private static string IdOf(JsonElement row) => Cells.Of(row, "id");
 

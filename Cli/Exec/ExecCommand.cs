@@ -22,7 +22,10 @@ internal static class ExecCommand
 
     public static readonly FlagSet Set = new(
         "mesos exec", "Runs a command inside a running task, and exits with its code. TASK is a name, a partial ID, or FRAMEWORK/TASK.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Interactive, Tty, Tasks.TaskFlags.Environment], Positional);
+        [
+            ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, PodTasks.Container, Interactive, Tty,
+            Tasks.TaskFlags.Environment,
+        ], Positional);
 
     public static async Task<int> Run(string[] args)
     {
@@ -39,7 +42,9 @@ internal static class ExecCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         using var http = master.AgentClient(Timeout.InfiniteTimeSpan);
-        var target = await SandboxTarget.Find(master, task, values.Get(SandboxTarget.Framework), "", interrupt.Token);
+        var state = await WorkNames.ReadState(master, [task], interrupt.Token);
+        var found = TaskFinder.One(state, task, values.Get(SandboxTarget.Framework));
+        var target = SandboxTarget.Of(state, values.Get(PodTasks.Container) is { } name ? PodTasks.Of(state, found, name)[0] : found, "");
         var client = await Connect(master, http, target, interrupt.Token);
         List<EnvironmentVariable> variables = [new("MESOS_TASK_ID", target.Found.Task.Id)];
         if (hasTerminal) variables.Add(new("TERM", Environment.GetEnvironmentVariable("TERM") ?? "xterm"));

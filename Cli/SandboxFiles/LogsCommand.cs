@@ -21,7 +21,7 @@ internal static class LogsCommand
 
     public static readonly FlagSet Set = new(
         "mesos logs", "Prints the output of a service's copies, a job's last run, or a task such as web#2, a partial ID or FRAMEWORK/TASK.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, Follow, Stderr, Previous], "TASK");
+        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, PodTasks.Container, Follow, Stderr, Previous], "TASK");
 
     public static async Task<int> Run(string[] args)
     {
@@ -34,13 +34,17 @@ internal static class LogsCommand
         await using var output = Console.OpenStandardOutput();
         var (framework, file) = (values.Get(SandboxTarget.Framework), values.Get(Stderr) ? "stderr" : "stdout");
         var state = await WorkNames.ReadState(master, [task], interrupt.Token);
+        (task, var container) = values.Get(PodTasks.Container) is { } chosen ? (task, chosen) : PodTasks.Split(state, task);
         var work = TaskFinder.All(state, framework).Any(one => one.Task.Id == task) ? [] : TaskFinder.OfWork(state, task, framework);
         var ordered = work.OrderBy(one => TaskNames.Parse(one.Task.Id)?.Number).ToList();
         var service = work is [var first, ..] && !task.Contains('#')
             ? await ServiceLogs.Find(master, WorkNames.Of(first)!, interrupt.Token) : null;
+        var merges = container is null && work.Exists(PodTasks.IsInPod);
+        if (container is not null && work is [.., var newest]) PodTasks.Of(state, work.FindLast(one => one.IsLive) ?? newest, container);
         if (service is not null && !values.Get(Previous) && (values.Get(Follow) || work.Count(one => one.IsLive) > 1))
         {
-            var logs = new ServiceLogs(master, slaves, file, output, isPrefixed: Math.Max(service.Wanted, service.Tasks.Length) > 1);
+            var isPrefixed = merges || Math.Max(service.Wanted, service.Tasks.Length) > 1;
+            var logs = new ServiceLogs(master, slaves, file, output, isPrefixed, container);
 
             // Released scripts follow the only copy of a service by this name, and wait for the command to end.
             var endsWithCopy = Console.IsOutputRedirected && service.Wanted <= 1 && !task.Contains('/');
@@ -49,13 +53,22 @@ internal static class LogsCommand
                 : ExitCodes.Failed;
         }
 
+        var everyTask = work.SelectMany(one => PodTasks.Of(state, one, null)).ToList();
         var found = values.Get(Previous)
-            ? work.Find(one => one.Task.Id == service?.LastTaskFailure?.TaskId) ?? work.FindLast(one => one.Task.State == "TASK_FAILED")
+            ? everyTask.Find(one => one.Task.Id == service?.LastTaskFailure?.TaskId)
+                ?? everyTask.FindLast(one => one.Task.State == "TASK_FAILED")
                 ?? throw new CliException($"the masters remember no failed copy or run of '{task}'; leave out --previous")
             : service is null && ordered.Where(one => TaskNames.Parse(one.Task.Id)!.Value.IsRun).ToList() is [.., var last] runs
                 ? runs.FindLast(one => one.IsLive) ?? last
                 : TaskFinder.One(state, task, framework);
-        var sandbox = SandboxTarget.Of(state, found, "");
+        if (merges && !values.Get(Previous) && PodTasks.IsInPod(found))
+        {
+            var logs = new ServiceLogs(master, slaves, file, output, isPrefixed: true, container);
+            if (values.Get(Follow)) await logs.FollowCopy(state, found, interrupt.Token);
+            return values.Get(Follow) || await logs.Print(state, [found], interrupt.Token) ? ExitCodes.Ok : ExitCodes.Failed;
+        }
+
+        var sandbox = SandboxTarget.Of(state, container is null ? found : PodTasks.Of(state, found, container)[0], "");
         var log = sandbox with { Path = $"{await FindDirectory(slaves, sandbox, interrupt.Token)}/{file}" };
         await (values.Get(Follow)
             ? new FollowedFile(slaves, log, output).Follow(new TaskEndWatch(master, log.Found, interrupt.Token).HasEnded, interrupt.Token)
@@ -66,7 +79,7 @@ internal static class LogsCommand
     // A task of a group has its own directory. The tasks of other executors share the executor's logs.
     private static async Task<string> FindDirectory(SlaveHttp slaves, SandboxTarget sandbox, CancellationToken cancel)
     {
-        if (sandbox.Found.Task.ExecutorId.Length == 0) return sandbox.Path;
+        if (sandbox.Found.Task.ExecutorId.Length == 0 || PodTasks.IsInPod(sandbox.Found)) return sandbox.Path;
         var own = $"{sandbox.Path}/{GroupPlace.Of(new TaskId(sandbox.Found.Task.Id))}";
         try
         {

@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
@@ -54,6 +55,7 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
             found.Task.State == "TASK_UNREACHABLE" ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
             : $"agent {found.Task.SlaveId} has left the cluster, so its sandboxes cannot be read");
+        file = PodTasks.IsInPod(found) ? $"{GroupPlace.Of(new TaskId(found.Task.Id))}/{file.TrimStart('/')}" : file;
         var path = Sandboxes.PathOf(new SlaveId(slave.Id), new FrameworkId(found.Framework.Id), new TaskId(found.ExecutorId), file.TrimStart('/'));
         return new SandboxTarget(found, slave.Id, slave.Address, path.TrimEnd('/'));
     }

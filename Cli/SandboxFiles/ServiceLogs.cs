@@ -9,7 +9,7 @@ using MesosOrleans.Terminal;
 namespace MesosOrleans.Cli.SandboxFiles;
 
 /// <summary>Prints the logs of a service's copies line by line, and follows them through updates and outages.</summary>
-internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string file, Stream output, bool isPrefixed)
+internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string file, Stream output, bool isPrefixed, string? container)
 {
     /// <summary>A longer line is cut, so that a copy without newlines cannot fill the memory.</summary>
     private const int MaxLine = 64 << 10;
@@ -23,7 +23,7 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
     public async Task<bool> Print(StateDocument state, IEnumerable<FoundTask> copies, CancellationToken cancel)
     {
         var isWhole = true;
-        foreach (var copy in copies) isWhole &= await Copy(state, copy, cancel);
+        foreach (var copy in copies.SelectMany(one => Chosen(state, one))) isWhole &= await Copy(state, copy, cancel);
         return isWhole;
     }
 
@@ -40,14 +40,14 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
             if (service is { Deployments: [], Tasks: [var only] }) watched = only.Id;
 
             // A copy can start and crash between two looks.
-            var wanted = _live.Append(service.LastTaskFailure?.TaskId).OfType<string>().ToHashSet();
+            var wanted = _live.Append(service.LastTaskFailure?.TaskId).OfType<string>().Select(TaskNames.CopyOf).ToHashSet();
             foreach (var old in isFirst ? wanted.Except(_live) : []) readers[old] = Task.CompletedTask;
             if (!wanted.All(readers.ContainsKey)
                 && await Task.WhenAny(master.State(cancel)) is { IsCompletedSuccessfully: true, Result: var state })
             {
                 foreach (var copy in TaskFinder.All(state, null)
                     .Where(one => wanted.Contains(one.Task.Id) && !readers.ContainsKey(one.Task.Id)))
-                    readers[copy.Task.Id] = Copy(state, copy, cancel);
+                    readers[copy.Task.Id] = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, cancel)));
             }
 
             await Task.Delay(Pause * 2, cancel);
@@ -55,6 +55,17 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
 
         _live = [];
         await Task.WhenAll(readers.Values);
+    }
+
+    /// <summary>Follows all containers of one copy of a pod until it has ended.</summary>
+    public async Task FollowCopy(StateDocument state, FoundTask copy, CancellationToken cancel)
+    {
+        _live = [copy.Task.Id];
+        var reading = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, cancel)));
+        while (await Find(master, WorkNames.Of(copy)!, cancel) is { } service && service.Tasks.Any(task => task.Id == copy.Task.Id))
+            await Task.Delay(Pause * 2, cancel);
+        _live = [];
+        await reading;
     }
 
     public static async Task<ServiceAnswer?> Find(MasterHttp master, string name, CancellationToken cancel)
@@ -69,13 +80,17 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
         }
     }
 
+    /// <summary>During an update, some copies may lack the chosen container.</summary>
+    private IEnumerable<FoundTask> Chosen(StateDocument state, FoundTask copy) =>
+        PodTasks.Of(state, copy, null).Where(one => container is null || (PodTasks.IsInPod(one) && one.Task.Name == container));
+
     private async Task<bool> Copy(StateDocument state, FoundTask copy, CancellationToken cancel)
     {
         var (name, rest, reader, hasFailed) =
-            (TerminalText.Escape(TaskNames.Of(copy.Task.Id, "")), Array.Empty<byte>(), (LogReader?)null, false);
+            (TerminalText.Escape(PodTasks.NameOf(copy)), Array.Empty<byte>(), (LogReader?)null, false);
         for (var isLast = false; !isLast; await Task.Delay(isLast ? TimeSpan.Zero : Pause, cancel))
         {
-            isLast = !_live.Contains(copy.Task.Id);
+            isLast = !_live.Contains(TaskNames.CopyOf(copy.Task.Id));
             try
             {
                 var log = SandboxTarget.Of(state, copy, file);

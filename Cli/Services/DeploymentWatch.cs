@@ -17,7 +17,7 @@ internal static class DeploymentWatch
         }
 
         var (deployment, failure) = await FollowWithRollback(session, id);
-        var changed = deployment.Read<DeploymentAnswer>().AffectedApps;
+        var changed = deployment.Read<DeploymentAnswer>().AffectedServices();
         List<SiloAnswer> services = [];
         foreach (var name in named.Union(changed))
         {
@@ -68,7 +68,7 @@ internal static class DeploymentWatch
         var outcome = $"deployment {ServiceText.Outcome(deployment)}";
         if (deployment.State is "succeeded" or "running")
         {
-            if (deployment.AffectedApps is not [])
+            if (deployment.AffectedServices() is not [])
             {
                 ServiceSession.Report(outcome);
             }
@@ -92,7 +92,7 @@ internal static class DeploymentWatch
         {
             var answer = await session.Get($"deployments/{id}");
             var deployment = answer.Read<DeploymentAnswer>();
-            var unfinished = deployment.State == "failed" ? deployment.AffectedApps
+            var unfinished = deployment.State == "failed" ? deployment.AffectedServices()
                 : (deployment.Progress ?? []).Where(one => polls % PollsPerDiagnosis == 0 && one.Healthy < one.Wanted)
                     .Select(one => one.Id);
             foreach (var service in unfinished.Take(MaxDiagnosed)) await session.ReportProblems("service", service);

@@ -63,9 +63,13 @@ internal static class ServiceCommands
     private static async Task Versions(ServiceSession session)
     {
         List<SiloAnswer> versions = [];
-        foreach (var version in (await session.Read<VersionList>($"apps/{session.Name}/versions")).Versions)
+        var (route, times) = await OfAppOrPod(
+            session,
+            async () => ($"apps/{session.Name}/versions", (await session.Read<VersionList>($"apps/{session.Name}/versions")).Versions),
+            async () => ($"pods/{session.Name}::versions", await session.Read<DateTimeOffset[]>($"pods/{session.Name}::versions")));
+        foreach (var version in times)
         {
-            versions.Add(await session.Get($"apps/{session.Name}/versions/{ApiJson.FormatTime(version)}"));
+            versions.Add(await session.Get($"{route}/{ApiJson.FormatTime(version)}"));
         }
 
         session.Print(
@@ -92,11 +96,10 @@ internal static class ServiceCommands
 
     private static Task Scale(ServiceSession session) =>
         int.TryParse(session.Values.Positional[1], NumberStyles.None, CultureInfo.InvariantCulture, out var copies)
-            ? Deploy(session, HttpMethod.Patch, $"apps/{session.Name}?{Forced(session)}", new JsonObject { ["instances"] = copies })
+            ? DeployAppOrPod(session, HttpMethod.Patch, action: null, copies)
             : throw new CliException($"'{session.Values.Positional[1]}' is not a number of copies: expected 0 or more", ExitCodes.BadUsage);
 
-    private static Task Restart(ServiceSession session) =>
-        Deploy(session, HttpMethod.Post, $"apps/{session.Name}/restart?{Forced(session)}");
+    private static Task Restart(ServiceSession session) => DeployAppOrPod(session, HttpMethod.Post, "restart");
 
     private static Task Rollback(ServiceSession session) => Deploy(session, HttpMethod.Post,
         $"services/{session.Name}/rollback?{Forced(session)}"
@@ -144,9 +147,10 @@ internal static class ServiceCommands
     {
         // Cancelling a deployment would also take the deadline and the rollback from its other services.
         var ids = services.Select(service => service.Id).ToHashSet();
-        var isShared = (await session.Read<DeploymentAnswer[]>("deployments")).Select(deployment => deployment.AffectedApps)
+        var isShared = (await session.Read<DeploymentAnswer[]>("deployments")).Select(deployment => deployment.AffectedServices())
             .Any(affected => ids.Overlaps(affected) && !ids.IsSupersetOf(affected));
-        var route = $"{(isGroup ? "groups" : "apps")}/{session.Name}?{(isShared ? Forced(session) : "force=true")}";
+        var kind = isGroup ? "groups" : services[0].Containers is null ? "apps" : "pods";
+        var route = $"{kind}/{session.Name}?{(isShared ? Forced(session) : "force=true")}";
         var removal = session.Send(HttpMethod.Delete, route);
         if (!isGroup || services.Length == 0 || await UnlessForbidden(removal) is not null) return DeploymentOf(await removal);
         var deployment = DeploymentOf(await session.Send(HttpMethod.Delete, route + "&onlyOwn=true"));
@@ -168,7 +172,7 @@ internal static class ServiceCommands
 
     private static void ProtectVolumes(ServiceSession session, ServiceAnswer service)
     {
-        var volumes = service.Container?.Volumes ?? [];
+        var volumes = service.Container?.Volumes ?? service.Volumes ?? [];
         if (!session.Values.Get(DestroyVolumes) && volumes.Any(volume => volume.Persistent is not null))
         {
             throw new CliException($"removing {service.Id} would destroy its persistent volumes: confirm with --destroy_volumes, "
@@ -176,9 +180,35 @@ internal static class ServiceCommands
         }
     }
 
+    /// <summary>Asks the route of apps first, which is all that released silos have. A pod is not found there.</summary>
+    private static async Task<T> OfAppOrPod<T>(ServiceSession session, Func<Task<T>> ofApp, Func<Task<T>> ofPod)
+    {
+        try
+        {
+            return await ofApp();
+        }
+        catch (SiloException e) when (e.Status == System.Net.HttpStatusCode.NotFound)
+        {
+            if (await session.Find($"services/{session.Name}") is null) throw;
+            return await ofPod();
+        }
+    }
+
+    private static async Task DeployAppOrPod(ServiceSession session, HttpMethod method, string? action, int? copies = null)
+    {
+        var count = copies is null ? null : new JsonObject { ["instances"] = copies };
+        var answer = await OfAppOrPod(
+            session,
+            () => session.Send(method, $"apps/{DefinitionText.Join("/", session.Name, action)}?{Forced(session)}", count),
+            () => session.Send(
+                method, $"pods/{DefinitionText.Join("::", session.Name, action)}?{Forced(session)}",
+                count is null ? null : new JsonObject { ["scaling"] = count }));
+        await DeploymentWatch.Show(session, DeploymentOf(answer), [$"/{session.Name}"]);
+    }
+
     private static string DeploymentOf(SiloAnswer answer) =>
         answer.Read<ChangeAnswer>().DeploymentId ?? throw answer.Unexpected("no deployment ID");
 
-    private static async Task Deploy(ServiceSession session, HttpMethod method, string route, JsonNode? body = null) =>
-        await DeploymentWatch.Show(session, DeploymentOf(await session.Send(method, route, body)), [$"/{session.Name}"]);
+    private static async Task Deploy(ServiceSession session, HttpMethod method, string route) =>
+        await DeploymentWatch.Show(session, DeploymentOf(await session.Send(method, route)), [$"/{session.Name}"]);
 }

@@ -16,7 +16,7 @@ internal static class ServiceText
     public static string Table(IEnumerable<ServiceAnswer> services) => FittedTable.Of(
         ["SERVICE", "STATE", "HEALTHY", "CPUS", "MEM", "VERSION"],
         [
-            .. services.Select(one => new[]
+            .. services.Select(PodText.AsApp).Select(one => new[]
             {
                 Shown.Service(one.Id), State(one), $"{Serving(one).Count()}/{one.Wanted}", Cell(one.Cpus), Cell(one.Mem), Cell(one.Version),
             }),
@@ -30,7 +30,8 @@ internal static class ServiceText
         ("problem", service.Failure),
         ("waiting", service.Failure is null ? waitReason ?? service.HoldReason : null),
         .. (service.Addresses ?? []).Select(address => ("address", (string?)address.ToString())),
-        .. Task(service),
+        .. PodText.Containers(service),
+        .. Task(PodText.AsApp(service)),
         ("version", service.Version),
         ("old secrets", service.Tasks.SelectMany(task => task.OldSecrets ?? []).Distinct().ToList() is [_, ..] old
             ? string.Join(", ", old) + (service.Failure is null
@@ -43,9 +44,11 @@ internal static class ServiceText
         ("failed task", service.LastTaskFailure?.TaskId is { } failed ? Shown.TaskId(failed) : null),
     ]) + (Copies([service]) is { Length: > 0 } copies ? "\n" + copies : "");
 
-    public static string Copies(IEnumerable<ServiceAnswer> services)
+    public static string Copies(IEnumerable<ServiceAnswer> given)
     {
-        var table = new TextTable("ADDRESS", "STATE", "TASK", "COPY");
+        var services = given.ToList();
+        var hasPods = services.Any(service => service.Tasks.Any(task => task.Containers is not null));
+        var table = new TextTable(["ADDRESS", "STATE", "TASK", "COPY", .. hasPods ? ["CONTAINERS"] : Array.Empty<string>()]);
         foreach (var task in services.SelectMany(service => service.Tasks.OrderBy(task => task.Index)))
         {
             var state = task.Stopping is true ? "stopping"
@@ -56,8 +59,9 @@ internal static class ServiceText
                 : "running";
             state += task.OldSecrets is null ? "" : ",old-secret";
             var address = Join(":", task.Host, Join(",", task.Ports))!;
-            table.Add(
-                address, task.Outdated is true ? $"{state},old" : state, Shown.TaskId(task.Id), Shown.Task(task.Id, Cell(task.Index)));
+            string[] cells =
+                [address, task.Outdated is true ? $"{state},old" : state, Shown.TaskId(task.Id), Shown.Task(task.Id, Cell(task.Index))];
+            table.Add(hasPods ? [.. cells, PodText.States(task)] : cells);
         }
 
         return table.RowCount == 0 ? "" : table.Render();
@@ -66,9 +70,11 @@ internal static class ServiceText
     public static string Versions(IEnumerable<DefinitionAnswer> versions)
     {
         var table = new TextTable("VERSION", "COPIES", "IMAGE", "COMMAND");
-        foreach (var one in versions)
+        foreach (var one in versions.Select(PodText.AsApp))
         {
-            table.Add(Cell(one.Version), Cell(one.Instances), Image(one) ?? "-", Command(one) ?? "-");
+            table.Add(
+                Cell(one.Version), Cell(one.Instances), Image(one) ?? PodText.Images(one) ?? "-",
+                Command(one) ?? PodText.Names(one) ?? "-");
         }
 
         return table.Render();
@@ -109,7 +115,9 @@ internal static class ServiceText
 
     private static IEnumerable<TaskAnswer> Serving(ServiceAnswer service) => service.Tasks.Where(task =>
         task.State == "TASK_RUNNING" && task.Stopping is not true && task.Ready is not false
-        && (task.Healthy is true || service.HealthChecks is null or []));
+        && (task.Healthy is true || (service.HealthChecks is null or [] && service.Containers?.Any(HasCheck) is not true)));
+
+    private static bool HasCheck(PodContainerAnswer container) => container.HealthCheck is not null;
 
     private static string Health(ServiceAnswer service) => Serving(service).Count(task => task.Outdated is true) is > 0 and var old
         ? $"{Serving(service).Count() - old} of {service.Wanted} new copies healthy, and {old} old"
@@ -118,7 +126,7 @@ internal static class ServiceText
     private static string State(ServiceAnswer service) =>
         service.Failure is not null ? "failed"
         : service.Deployments is not [] ? "deploying"
-        : service.Instances == 0 ? "suspended"
+        : (service.Instances ?? service.Scaling?.Instances) == 0 ? "suspended"
         : IsComplete(service) ? "running"
         : Serving(service).Any() ? "degraded"
         : "down";

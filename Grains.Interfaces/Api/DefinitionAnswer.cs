@@ -11,7 +11,10 @@ internal abstract record TemplateAnswer(
     double? Disk = null, double? Gpus = null, string[][]? Constraints = null, ContainerAnswer? Container = null, string[]? Uses = null);
 
 /// <summary>Adds the settings that only a service has.</summary>
-internal record DefinitionAnswer(string? Version = null, int? Instances = null, JsonElement[]? HealthChecks = null) : TemplateAnswer;
+internal record DefinitionAnswer(
+    string? Version = null, int? Instances = null, JsonElement[]? HealthChecks = null, PodContainerAnswer[]? Containers = null,
+    ScalingAnswer? Scaling = null, SchedulingAnswer? Scheduling = null, ResourcesAnswer? ExecutorResources = null,
+    MountAnswer[]? Volumes = null) : TemplateAnswer;
 
 internal sealed record ContainerAnswer(ImageAnswer? Docker, MountAnswer[] Volumes);
 

@@ -8,11 +8,14 @@ internal sealed record DeploymentAnswer(
     string Id, DateTimeOffset Version, [property: JsonRequired] string[] AffectedApps, string[] AffectedPods, StepAnswer[] Steps,
     ActionAnswer[] CurrentActions, int CurrentStep, int TotalSteps,
     string? State = null, string? Message = null, bool? AwaitsPromotion = null, DateTimeOffset? Deadline = null,
-    DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null);
+    DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null)
+{
+    public string[] AffectedServices() => [.. AffectedApps, .. AffectedPods ?? []];
+}
 
 internal sealed record StepAnswer(ActionAnswer[] Actions);
 
-internal sealed record ActionAnswer(string Action, string App, ReadinessAnswer[]? ReadinessCheckResults = null);
+internal sealed record ActionAnswer(string Action, string? App, ReadinessAnswer[]? ReadinessCheckResults = null, string? Pod = null);
 
 internal sealed record ReadinessAnswer(string Name, string TaskId, bool Ready, ResponseAnswer? LastResponse = null);
 

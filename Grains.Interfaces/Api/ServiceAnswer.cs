@@ -20,7 +20,8 @@ internal sealed record TaskAnswer(
     string State, string Role, int[] ServicePorts, DateTimeOffset StagedAt, DateTimeOffset? StartedAt, HealthAnswer[]? HealthCheckResults,
     VolumeAnswer[] LocalVolumes,
     bool? Healthy = null, bool? Ready = null, bool? Outdated = null, bool? Stopping = null, string? Message = null, int? Index = null,
-    CheckAnswer? CheckResult = null, string[]? OldSecrets = null);
+    CheckAnswer? CheckResult = null, string[]? OldSecrets = null,
+    ContainerTaskAnswer[]? Containers = null);
 
 internal sealed record CheckAnswer(HttpCheckStatus? Http, TcpCheckStatus? Tcp, CommandCheckStatus? Command);
 

@@ -42,15 +42,15 @@ internal sealed class DefinitionLimits
 
     private static int MaxTextOf(string field) => field switch
     {
-        "cmd" or "args" or "env" or "labels" or "value" => MaxArgument,
+        "cmd" or "args" or "env" or "labels" or "value" or "shell" or "argv" or "environment" => MaxArgument,
         "id" or "dependencies" or "role" or "acceptedResourceRoles" or "user" or "name" or "portName" or "timeZone" => MaxName,
         _ => MaxText,
     };
 
     private static int MaxItemsOf(string field) => field switch
     {
-        "args" or "env" or "labels" => 4 * MaxItems,
-        "constraints" or "volumes" or "uses" or "publish" => 128,
+        "args" or "env" or "labels" or "argv" or "environment" => 4 * MaxItems,
+        "constraints" or "volumes" or "uses" or "publish" or "containers" or "volumeMounts" or "endpoints" => 128,
         "healthChecks" => 16,
         _ => MaxItems,
     };
@@ -69,7 +69,7 @@ internal sealed class DefinitionLimits
             && Holds(fields.Count, MaxItems, "fields") && HasShortKeys(fields))
         {
             var parts = fields.Where(field => !IsReport(field.Key)).Select(field => (Step: "/" + field.Key, field.Value))
-                .ToLookup(field => field.Step is "/apps" or "/groups" or "/jobs");
+                .ToLookup(field => field.Step is "/apps" or "/pods" or "/groups" or "/jobs");
             Each(parts[false], (step, value) => CheckValue(value, step[1..]));
             Holds(parts[false].Sum(field => field.Step.Length + BytesOf(field.Value)), MaxBytes, "bytes");
             Each(parts[true], (_, value) => CheckDefinitions(value));
@@ -84,7 +84,7 @@ internal sealed class DefinitionLimits
                 Each(items.Select((item, index) => ($"({index})", item)), (_, item) => CheckValue(item, field));
                 break;
             case JsonObject fields when Holds(fields.Count, MaxItemsOf(field), "entries") && HasShortKeys(fields):
-                var isMap = field is "env" or "labels";
+                var isMap = field is "env" or "environment" or "labels";
                 Each(fields.Select(one => ("/" + one.Key, one.Value)), (step, value) => CheckValue(value, isMap ? field : step[1..]));
                 break;
             case JsonValue:

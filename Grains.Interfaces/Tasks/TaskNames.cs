@@ -16,14 +16,22 @@ internal static partial class TaskNames
         : null;
 
     public static string Of(string taskId, string otherwise) =>
-        Parse(taskId) is var (work, number, _) ? work + (number is null ? "" : $"#{number}") : otherwise;
+        Parse(taskId) is var (work, number, _) ? work + (number is null ? "" : $"#{number}") + Suffix(taskId) : otherwise;
+
+    /// <summary>The ID of a pod's copy, which its first main container has. The IDs of the other containers add their names.</summary>
+    public static string CopyOf(string taskId) =>
+        Form().Match(taskId).Groups["container"] is { Success: true } name ? taskId[..(name.Index - 1)] : taskId;
+
+    public static string ExecutorOfPod(string copyId) => copyId + "._pod";
 
     // A time-based UUID (version 1) and a copy's (version 8) are unique at their start, and other kinds at their end.
     public static string ShortId(string id) =>
-        Uuid().Match(id) is { Success: true, Value: var uuid } ? uuid[14] is '1' or '8' ? uuid[..8] : uuid[^8..] : id;
+        Uuid().Match(id) is { Success: true, Value: var uuid } ? (uuid[14] is '1' or '8' ? uuid[..8] : uuid[^8..]) + Suffix(id) : id;
+
+    private static string Suffix(string taskId) => CopyOf(taskId).Length is var end && end < taskId.Length ? ":" + taskId[(end + 1)..] : "";
 
     [GeneratedRegex(@"^(?<work>.+)\.(instance-(.{14}8(?<high>[0-9a-f]{3})-8(?<low>[0-9a-f]{3}).{13}|[0-9a-f-]{36})\._app"
-        + @"|run-(?<run>[0-9]{1,18})-[0-9]+\._job)\.[0-9]+$")]
+        + @"|run-(?<run>[0-9]{1,18})-[0-9]+\._job)\.[0-9]+(\.(?<container>[a-z0-9-]+))?$")]
     private static partial Regex Form();
 
     [GeneratedRegex("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")]

@@ -71,4 +71,7 @@ internal sealed record DeploymentAction
     /// <summary>The service's version before the change.</summary>
     [Id(3)]
     public DateTimeOffset? From { get; init; }
+
+    [Id(4)]
+    public bool IsPod { get; init; }
 }

@@ -21,7 +21,7 @@ internal sealed record ServiceDefinition
     [Id(3)]
     public bool EveryAgent { get; init; }
 
-    /// <summary>At most one may be a command or have <see cref="ServiceHealthCheck.OnAgent"/>.</summary>
+    /// <summary>At most one for each container may be a command or have <see cref="ServiceHealthCheck.OnAgent"/>.</summary>
     [Id(4)]
     public ImmutableArray<ServiceHealthCheck> HealthChecks { get => field.IsDefault ? [] : field; init; }
 
@@ -82,6 +82,8 @@ internal sealed record ServiceDefinition
 
     [Id(21)]
     public ImmutableArray<Publication> Publish { get => field.IsDefault ? [] : field; init; }
+
+    public bool IsPod => Task.Pod is not null;
 }
 
 /// <summary>A check whose result is reported and never judged. With an index, each copy's own port replaces the check's.</summary>
@@ -177,6 +179,14 @@ internal sealed record ServiceHealthCheck
     /// <summary>This is only answered back, because every check passes over interim responses.</summary>
     [Id(13)]
     public bool IgnoreHttp1xx { get; init; }
+
+    /// <summary>The container of a pod that the agent checks.</summary>
+    [Id(14)]
+    public string? Container { get; init; }
+
+    /// <summary>A pod's command, which need not use a shell. <see cref="Command"/> then only describes it.</summary>
+    [Id(15)]
+    public CommandInfo? Exec { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ReadinessCheck")]

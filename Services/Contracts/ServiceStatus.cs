@@ -178,7 +178,18 @@ internal sealed record ServiceTask
     [Id(23)]
     public ImmutableArray<Tasks.TaskEvent> CheckEvents { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>Empty unless this is a copy of a pod.</summary>
+    [Id(24)]
+    public ImmutableArray<ContainerTask> Containers { get => field.IsDefault ? [] : field; init; }
+
     public string Id => $"{InstanceId}._app.{Incarnation}";
+
+    /// <summary>The task whose log and timeline explain a failure of the copy.</summary>
+    public string CauseId => Containers.FirstOrDefault(one => one.IsCause)?.TaskId ?? Id;
+
+    /// <summary>The IDs of the copy's tasks that the masters may still know, unless the copy has ended.</summary>
+    public IEnumerable<string> UnfinishedIds() =>
+        Containers.IsEmpty ? [Id] : Containers.Where(one => !one.State.IsTerminal()).Select(one => one.TaskId);
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.HealthResult")]

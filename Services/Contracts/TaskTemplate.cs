@@ -71,6 +71,13 @@ internal sealed record TaskTemplate
     /// <summary>The IDs of the services whose addresses the task gets.</summary>
     [Id(18)]
     public ImmutableArray<string> Uses { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Set for a pod, whose containers have the commands and images.</summary>
+    [Id(19)]
+    public PodTemplate? Pod { get; init; }
+
+    /// <summary>Every user that the work runs as. Null stands for the default user.</summary>
+    public IEnumerable<string?> Users() => (Pod?.Containers ?? []).Select(one => one.Task.User ?? User).Prepend(User).Distinct();
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServicePort")]

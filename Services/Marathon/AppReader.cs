@@ -9,7 +9,7 @@ internal static class AppReader
     /// <summary>Catches a slip of the keyboard before it fills the cluster.</summary>
     public const int MaxInstances = 100_000;
 
-    private static readonly string[] ReadOnlyFields =
+    public static readonly string[] ReadOnlyFields =
     [
         "version", "versionInfo", "tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy", "taskStats", "deployments",
         "lastTaskFailure", "readinessCheckResults", "wanted", "waiting", "delayedUntil", "stableVersion", "lastDeployment", "reserved",
@@ -20,16 +20,14 @@ internal static class AppReader
     public static double DefaultDeadline(ServiceDefinition app) => 600 + app.Update.MinHealthySeconds
         + app.HealthChecks.Select(check => Math.Max(check.GracePeriodSeconds, check.DelaySeconds + check.IntervalSeconds)).Append(0).Max();
 
+    public static ServiceDefinition ReadAppOrPod(JsonFields fields, bool isPod, string group = ServiceIds.Root) =>
+        isPod ? PodReader.Read(fields, group) : Read(fields, group);
+
     public static ServiceDefinition Read(JsonFields app, string group = ServiceIds.Root)
     {
         app.AllowReadOnly(ReadOnlyFields);
-        app.Unsupported("containers", "pods are not available; define an app for each container");
-        var id = ServiceIds.Resolve(app.RequiredText("id"), group);
-        if (ServiceIds.Validate(id) is { } error) app.Error("id", error);
-        app.Check(ServiceIds.IsBelow(id, group), "id", $"must be below the group '{group}'");
-        var isRoute = id.Split('/') is [_, _, .., "tasks" or "versions" or "restart"];
-        app.Check(!isRoute, "id", "must not end in /tasks, /versions or /restart, which are routes");
-
+        app.Unsupported("containers", "this is a pod, so send it to /v2/pods, or list it in a group's 'pods'");
+        var id = ReadId(app, group);
         var task = TaskReader.Read(app, isService: true);
         var volumes = ContainerReader.ReadPersistentVolumes(app);
         var defaults = new ServiceDefinition { Id = id, Task = task };
@@ -43,7 +41,7 @@ internal static class AppReader
             Volumes = volumes,
             Publish = RoutingFields.ReadPublish(app, task),
             Dependencies = ServiceIds.ReadDependencies(app, id),
-            Update = ReadUpdatePolicy(app, isResident: !volumes.IsEmpty),
+            Update = ReadUpdatePolicy(app.Object("upgradeStrategy"), app.Object("rollout"), isResident: !volumes.IsEmpty),
             BackoffSeconds = app.Number("backoffSeconds") ?? defaults.BackoffSeconds,
             BackoffFactor = app.Number("backoffFactor", 1) ?? defaults.BackoffFactor,
             MaxLaunchDelaySeconds = app.Number("maxLaunchDelaySeconds") ?? defaults.MaxLaunchDelaySeconds,
@@ -51,14 +49,28 @@ internal static class AppReader
             KillOldestFirst = app.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
             Verbatim = app.Bool("requirePorts") is true ? RequiresPorts : null,
         };
-        Validate(app, service);
+        Validate(app, service, "instances", "upgradeStrategy");
+        return WithDeadline(app, service);
+    }
+
+    public static ServiceDefinition WithDeadline(JsonFields app, ServiceDefinition service)
+    {
         var deadline = app.Object("rollout").Number("deadlineSeconds") ?? DefaultDeadline(service);
         return service with { Update = service.Update with { DeadlineSeconds = deadline > 0 ? deadline : null } };
     }
 
-    private static UpdatePolicy ReadUpdatePolicy(JsonFields app, bool isResident)
+    public static string ReadId(JsonFields app, string group)
     {
-        var (strategy, rollout) = (app.Object("upgradeStrategy"), app.Object("rollout"));
+        var id = ServiceIds.Resolve(app.RequiredText("id"), group);
+        if (ServiceIds.Validate(id) is { } error) app.Error("id", error);
+        app.Check(ServiceIds.IsBelow(id, group), "id", $"must be below the group '{group}'");
+        var isRoute = id.Split('/') is [_, _, .., "tasks" or "versions" or "restart"];
+        app.Check(!isRoute, "id", "must not end in /tasks, /versions or /restart, which are routes");
+        return id;
+    }
+
+    public static UpdatePolicy ReadUpdatePolicy(JsonFields strategy, JsonFields rollout, bool isResident)
+    {
         var policy = new UpdatePolicy
         {
             MinimumHealthCapacity = strategy.Number("minimumHealthCapacity", 0, 1) ?? (isResident ? 0.5 : 1),
@@ -76,7 +88,7 @@ internal static class AppReader
         return policy;
     }
 
-    private static UnreachableStrategy? ReadUnreachable(JsonFields app, bool isResident)
+    public static UnreachableStrategy? ReadUnreachable(JsonFields app, bool isResident)
     {
         var residency = app.Object("residency");
         app.Check(isResident || !app.Has("residency"), "residency", "needs a persistent volume");
@@ -92,15 +104,15 @@ internal static class AppReader
         return new UnreachableStrategy { InactiveAfterSeconds = inactive, ExpungeAfterSeconds = expunge };
     }
 
-    private static void Validate(JsonFields app, ServiceDefinition service)
+    public static void Validate(JsonFields app, ServiceDefinition service, string countField, string strategyField)
     {
-        app.Check(!service.EveryAgent || service.Instances <= 1, "instances", "must be 1 with everyAgent, or 0 to suspend the service");
+        app.Check(!service.EveryAgent || service.Instances <= 1, countField, "must be 1 with everyAgent, or 0 to suspend the service");
         if (!service.Task.Labels.Any(label => label is { Key: "MARATHON_SINGLE_INSTANCE_APP", Value: "true" })) return;
 
         const string Reason = "with the label MARATHON_SINGLE_INSTANCE_APP";
-        app.Check(service.Instances <= 1, "instances", $"must be 0 or 1 {Reason}");
+        app.Check(service.Instances <= 1, countField, $"must be 0 or 1 {Reason}");
         app.Check(!service.EveryAgent, "everyAgent", $"must be false {Reason}");
         app.Check(service.Update.Canaries == 0, "rollout/canaries", $"must be 0 {Reason}");
-        app.Check(service.Update is { MinimumHealthCapacity: 0, MaximumOverCapacity: 0 }, "upgradeStrategy", $"must be 0 and 0 {Reason}");
+        app.Check(service.Update is { MinimumHealthCapacity: 0, MaximumOverCapacity: 0 }, strategyField, $"must be 0 and 0 {Reason}");
     }
 }

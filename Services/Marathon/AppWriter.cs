@@ -12,10 +12,12 @@ internal static class AppWriter
         ("version", Time(app.Version)),
         ("versionInfo", Fields(("lastScalingAt", Time(app.LastScalingAt)), ("lastConfigChangeAt", Time(app.ConfigVersion)))));
 
-    /// <summary>Only the fields that a user sets.</summary>
+    /// <summary>Only the fields that a user sets. A pod has its own spelling.</summary>
     public static JsonObject WriteSettings(ServiceDefinition app, bool extras = true)
     {
-        var (json, update) = (TaskWriter.Write(app.Task, app.Volumes), app.Update);
+        if (app.IsPod) return PodWriter.WriteSettings(app);
+
+        var json = TaskWriter.Write(app.Task, app.Volumes);
         json.Insert(0, "id", app.Id);
         json.Insert(1, "instances", app.Instances);
         json.With(
@@ -25,15 +27,25 @@ internal static class AppWriter
             ("readinessChecks", app.ReadinessCheck is { } check ? new JsonArray(Write(check)) : []),
             ("check", app.Check is { } general ? Write(general.Info, general.PortIndex) : null),
             ("dependencies", app.Dependencies.ToJson(id => id)),
-            ("upgradeStrategy", Fields(
-                ("minimumHealthCapacity", update.MinimumHealthCapacity), ("maximumOverCapacity", update.MaximumOverCapacity))),
+            ("upgradeStrategy", Write(app.Update)),
             ("backoffSeconds", app.BackoffSeconds), ("backoffFactor", app.BackoffFactor),
             ("maxLaunchDelaySeconds", app.MaxLaunchDelaySeconds),
-            ("unreachableStrategy", app.Unreachable is { } wait
-                ? Fields(("inactiveAfterSeconds", wait.InactiveAfterSeconds), ("expungeAfterSeconds", wait.ExpungeAfterSeconds))
-                : "disabled"),
+            ("unreachableStrategy", Write(app.Unreachable)),
             ("killSelection", app.KillOldestFirst ? "OLDEST_FIRST" : "YOUNGEST_FIRST"));
-        return !extras ? json : json.With(
+        return extras ? WithExtras(json, app) : json;
+    }
+
+    public static JsonObject Write(UpdatePolicy update) =>
+        Fields(("minimumHealthCapacity", update.MinimumHealthCapacity), ("maximumOverCapacity", update.MaximumOverCapacity));
+
+    public static JsonNode Write(UnreachableStrategy? wait) => wait is null
+        ? "disabled"
+        : Fields(("inactiveAfterSeconds", wait.InactiveAfterSeconds), ("expungeAfterSeconds", wait.ExpungeAfterSeconds));
+
+    public static JsonObject WithExtras(JsonObject json, ServiceDefinition app)
+    {
+        var update = app.Update;
+        return json.With(
             ("everyAgent", app.EveryAgent), ("uses", RoutingFields.WriteUses(app.Task)), ("publish", RoutingFields.WritePublish(app)),
             ("rollout", Fields(
                 ("canaries", update.Canaries), ("autoPromote", update.AutoPromote), ("deadlineSeconds", update.DeadlineSeconds ?? 0),
@@ -61,7 +73,7 @@ internal static class AppWriter
             ("intervalSeconds", check.IntervalSeconds), ("timeoutSeconds", check.TimeoutSeconds), ("delaySeconds", check.DelaySeconds));
     }
 
-    private static JsonObject Write(ReadinessCheck check) => Fields(
+    public static JsonObject Write(ReadinessCheck check) => Fields(
         ("name", check.Name), ("protocol", check.Https ? "HTTPS" : "HTTP"), ("path", check.Path), ("portName", check.PortName),
         ("intervalSeconds", check.IntervalSeconds), ("timeoutSeconds", check.TimeoutSeconds),
         ("httpStatusCodesForReady", check.Statuses.ToJson(status => status)), ("preserveLastResponse", check.PreserveLastResponse));

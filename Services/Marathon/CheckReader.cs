@@ -9,7 +9,7 @@ internal static class CheckReader
     public const string AgentPrefix = "MESOS_";
 
     /// <summary>A day. Timers cannot wait arbitrarily long.</summary>
-    private const int MaxWaitSeconds = 86_400;
+    public const int MaxWaitSeconds = 86_400;
 
     public static ImmutableArray<ServiceHealthCheck> ReadHealth(JsonFields app, TaskTemplate task)
     {
@@ -49,7 +49,7 @@ internal static class CheckReader
         return new(info, isHttp || isTcp ? PortIndex(target, task) : null);
     }
 
-    private static CommandInfo ReadCommand(JsonFields exec)
+    public static CommandInfo ReadCommand(JsonFields exec)
     {
         var (shell, argv) = (exec.Object("command").NonEmptyText("shell"), exec.Object("command").Texts("argv"));
         exec.Check(shell is null != argv.IsEmpty, "command", "needs either shell or argv");
@@ -117,6 +117,6 @@ internal static class CheckReader
     }
 
     // Without the slash, a path such as "@other" would change the URL's host.
-    private static string? ReadPath(JsonFields check) =>
+    public static string? ReadPath(JsonFields check) =>
         check.NonEmptyText("path") is not { } path ? null : path.StartsWith('/') ? path : "/" + path;
 }

@@ -83,7 +83,7 @@ internal static class ContainerReader
     public static ImmutableArray<PersistentVolume> ReadPersistentVolumes(JsonFields app) =>
         [.. app.Object("container").Objects("volumes").Where(volume => volume.Has("persistent")).Select(ReadPersistentVolume)];
 
-    private static (DockerNetwork Mode, string? Name) ReadOneNetwork(JsonFields network)
+    public static (DockerNetwork Mode, string? Name) ReadOneNetwork(JsonFields network)
     {
         network.Unsupported("labels", "Docker networks take no labels from tasks");
         var mode = network.Choice("mode", "host", "container/bridge", "container");
@@ -128,13 +128,18 @@ internal static class ContainerReader
         volume.Check(
             !path.Contains('/') && path is not ("." or ".."), "containerPath",
             "must be a name without '/'; a second volume with that name as its hostPath can mount it elsewhere");
+        return ReadDisk(disk, path, ReadMode(volume));
+    }
+
+    public static PersistentVolume ReadDisk(JsonFields disk, string path, VolumeMode mode)
+    {
         disk.Unsupported("constraints", "choose a disk by type, size and maxSize");
         disk.Unsupported("profileName", "choose a disk by type, size and maxSize");
         disk.Check(disk.Has("size"), "size", "is required, in MB");
         var type = Enum.Parse<PersistentVolumeType>(disk.Choice("type", "root", "path", "mount") ?? "root", ignoreCase: true);
         disk.Check(type == PersistentVolumeType.Mount || !disk.Has("maxSize"), "maxSize", "is only for the type 'mount'");
         var size = disk.Integer("size", 1) ?? 1;
-        return new() { ContainerPath = path, Mode = ReadMode(volume), Type = type, Size = size, MaxSize = disk.Integer("maxSize", size) };
+        return new() { ContainerPath = path, Mode = mode, Type = type, Size = size, MaxSize = disk.Integer("maxSize", size) };
     }
 
     private static VolumeMode ReadMode(JsonFields volume) => volume.Choice("mode", "RW", "RO") == "RO" ? VolumeMode.Ro : VolumeMode.Rw;

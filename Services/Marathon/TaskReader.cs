@@ -26,11 +26,7 @@ internal static class TaskReader
         app.Check(cmd is null || args.IsEmpty, "args", "must not be given together with cmd");
         app.Check(cmd is not null || !args.IsEmpty || app.Object("container").Has("docker"), "cmd", "is required without args or an image");
 
-        // Marathon's role was a flag, so definitions often name it only among the accepted ones.
-        var accepted = app.Texts("acceptedResourceRoles");
-        var role = app.NonEmptyText("role") ?? accepted.FirstOrDefault(one => one != "*") ?? "*";
-        app.Check(accepted.All(one => one == "*" || one == role), "acceptedResourceRoles", $"may have only '*' and the role '{role}'");
-
+        var (role, accepted) = ReadRoles(app, app);
         var defaults = new TaskTemplate();
         var (cpus, mem) = (app.Number("cpus", 0.001) ?? defaults.Cpus, app.Number("mem") ?? defaults.Mem);
         var limits = app.Object("resourceLimits");
@@ -38,7 +34,7 @@ internal static class TaskReader
         {
             Cmd = cmd,
             Args = args,
-            Env = ReadEnvironment(app),
+            Env = ReadEnvironment(app, app, "env"),
             Secrets = SecretAliases.Read(app),
             Uses = RoutingFields.ReadUses(app),
             Labels = ReadLabels(app),
@@ -60,9 +56,18 @@ internal static class TaskReader
 
     public static ImmutableArray<Label> ReadLabels(JsonFields owner) => [.. owner.Map("labels").Select(l => new Label(l.Key, l.Value))];
 
-    private static ImmutableArray<EnvironmentVariable> ReadEnvironment(JsonFields app)
+    public static (string Role, ImmutableArray<string> Accepted) ReadRoles(JsonFields app, JsonFields owner)
     {
-        var env = app.Object("env");
+        // Marathon's role was a flag, so definitions often name it only among the accepted ones.
+        var accepted = owner.Texts("acceptedResourceRoles");
+        var role = app.NonEmptyText("role") ?? accepted.FirstOrDefault(one => one != "*") ?? "*";
+        owner.Check(accepted.All(one => one == "*" || one == role), "acceptedResourceRoles", $"may have only '*' and the role '{role}'");
+        return (role, accepted);
+    }
+
+    public static ImmutableArray<EnvironmentVariable> ReadEnvironment(JsonFields app, JsonFields owner, string field)
+    {
+        var env = owner.Object(field);
         foreach (var name in env.Names)
         {
             env.Check(!name.Contains('='), name, "must not have '=' in its name");
@@ -70,34 +75,36 @@ internal static class TaskReader
 
         return
         [
-            .. app.Map("env", allowsObjects: true).Select(one => env.Node(one.Key) is JsonObject
+            .. owner.Map(field, allowsObjects: true).Select(one => env.Node(one.Key) is JsonObject
                 ? new(one.Key, "") { Type = EnvironmentVariableType.Secret, Secret = SecretAliases.ReadUse(app, env.Object(one.Key)) }
                 : new EnvironmentVariable(one.Key, one.Value)),
         ];
     }
 
-    private static TaskLimit[] ReadLimit(JsonFields limits, string name, double request) =>
+    public static TaskLimit[] ReadLimit(JsonFields limits, string name, double request) =>
         (limits.Node(name)?.ToString() == "unlimited" ? double.PositiveInfinity : limits.Number(name, min: request)) is { } limit
             ? [new TaskLimit(name, new TaskLimitValue(limit))]
             : [];
+
+    public static CommandUri ReadUri(JsonFields one) => new()
+    {
+        Value = one.RequiredText("uri"),
+        Extract = one.Bool("extract") ?? true,
+        Executable = one.Bool("executable") is true ? true : null,
+        Cache = one.Bool("cache") is true ? true : null,
+        OutputFile = one.NonEmptyText("destPath") ?? one.NonEmptyText("outputFile"),
+    };
 
     private static ImmutableArray<CommandUri> ReadFetch(JsonFields app)
     {
         var uris = app.Texts("uris");
         app.Check(!uris.Any(string.IsNullOrWhiteSpace), "uris", "must not have an empty entry");
-        var fetch = app.Objects("fetch").Select(one => new CommandUri
-        {
-            Value = one.RequiredText("uri"),
-            Extract = one.Bool("extract") ?? true,
-            Executable = one.Bool("executable") is true ? true : null,
-            Cache = one.Bool("cache") is true ? true : null,
-            OutputFile = one.NonEmptyText("destPath") ?? one.NonEmptyText("outputFile"),
-        }).ToImmutableArray();
+        var fetch = app.Objects("fetch").Select(ReadUri).ToImmutableArray();
         app.Check(uris.IsEmpty || fetch.IsEmpty || uris.SequenceEqual(fetch.Select(f => f.Value)), "uris", "differs from fetch: give one");
         return fetch.IsEmpty ? [.. uris.Select(uri => new CommandUri { Value = uri })] : fetch;
     }
 
-    private static PlacementConstraint? ReadConstraint(JsonFields app, JsonNode? node, string name)
+    public static PlacementConstraint? ReadConstraint(JsonFields app, JsonNode? node, string name)
     {
         if (node is not JsonArray { Count: 2 or 3 } parts || parts[0]?.ToString() is not { Length: > 0 } field
             || parts.Any(part => part?.GetValueKind() is not (JsonValueKind.String or JsonValueKind.Number)))

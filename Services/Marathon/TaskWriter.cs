@@ -16,8 +16,8 @@ internal static class TaskWriter
             ("cmd", task.Cmd), ("args", task.Args.IsEmpty ? null : task.Args.ToJson(arg => arg)), ("user", task.User), ("role", task.Role),
             ("acceptedResourceRoles", task.AcceptedResourceRoles.IsEmpty ? null : task.AcceptedResourceRoles.ToJson(role => role)),
             ("cpus", task.Cpus), ("mem", task.Mem), ("disk", task.Disk), ("gpus", task.Gpus),
-            ("resourceLimits", task.Limits.IsEmpty ? null : Fields([.. task.Limits.Select(limit => (limit.Key, Write(limit.Value)))])),
-            ("env", Fields([.. task.Env.Select(v => (v.Name, SecretAliases.WriteUse(task, TaskSecrets.Of(v)) ?? (JsonNode?)v.Value))])),
+            ("resourceLimits", WriteLimits(task)),
+            ("env", WriteEnvironment(task, task.Env)),
             ("secrets", SecretAliases.Write(task)),
             ("labels", Write(task.Labels)),
             ("fetch", task.Fetch.ToJson(Write)),
@@ -28,6 +28,12 @@ internal static class TaskWriter
             ("requirePorts", isHost && task.Ports.Any(port => port.HostPort > 0)),
             ("taskKillGracePeriodSeconds", task.KillGracePeriodSeconds));
     }
+
+    public static JsonObject? WriteLimits(TaskTemplate task) =>
+        task.Limits.IsEmpty ? null : Fields([.. task.Limits.Select(limit => (limit.Key, Write(limit.Value)))]);
+
+    public static JsonObject WriteEnvironment(TaskTemplate task, IEnumerable<EnvironmentVariable> variables) =>
+        Fields([.. variables.Select(v => (v.Name, SecretAliases.WriteUse(task, TaskSecrets.Of(v)) ?? (JsonNode?)v.Value))]);
 
     private static JsonObject? Write(TaskTemplate task, ContainerInfo? container, IReadOnlyList<PersistentVolume> volumes)
     {
@@ -54,13 +60,13 @@ internal static class TaskWriter
         ("persistent", Fields(
             ("type", Lower(volume.Type)), ("size", volume.Size), ("maxSize", volume.MaxSize), ("constraints", new JsonArray()))));
 
-    private static JsonObject Write(CommandUri uri) => Fields(
+    public static JsonObject Write(CommandUri uri) => Fields(
         ("uri", uri.Value), ("extract", uri.Extract), ("executable", uri.Executable ?? false), ("cache", uri.Cache ?? false),
         ("destPath", uri.OutputFile));
 
     private static JsonNode? Write(TaskLimitValue limit) => double.IsFinite(limit.Value) ? limit.Value : "unlimited";
 
-    private static JsonObject Write(IEnumerable<Label> labels) => Fields([.. labels.Select(one => (one.Key, (JsonNode?)one.Value))]);
+    public static JsonObject Write(IEnumerable<Label> labels) => Fields([.. labels.Select(one => (one.Key, (JsonNode?)one.Value))]);
 
     private static JsonObject WriteMapping(ServicePort port) =>
         WritePort(port, "servicePort").With(("containerPort", port.ContainerPort), ("hostPort", port.HostPort));

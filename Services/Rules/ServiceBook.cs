@@ -80,7 +80,8 @@ internal sealed class ServiceBook : IWorkload
             .Concat(_table.InDoubt.Where(copy => copy is { HasVolumes: true, HasEnded: false }).Select(copy => copy.Task.Role));
 
     public IEnumerable<(TaskId Task, SlaveId Agent)> Tasks =>
-        _table.Copies.Values.Where(copy => !copy.HasEnded).Select(copy => (new TaskId(copy.Task.Id), new SlaveId(copy.Task.AgentId)));
+        _table.Copies.Values.Where(copy => !copy.HasEnded)
+            .SelectMany(copy => copy.Task.UnfinishedIds(), (copy, id) => (new TaskId(id), new SlaveId(copy.Task.AgentId)));
 
     public DateTimeOffset? NextWake => _table.NextWake;
 

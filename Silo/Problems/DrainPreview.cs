@@ -33,7 +33,7 @@ internal sealed class DrainPreview(
         var registry = await cluster.ReadRegistry(cancel) ?? throw new TimeoutException("the registrar does not answer");
         var frameworks =
             (await cluster.FirstPages(registry, cancel)).Select(page => page.Framework!.Info).ToDictionary(info => info.Id!.Value);
-        var copies = view.Services.SelectMany(one => one.Tasks.Concat(one.Stopping)).Select(copy => copy.Id).ToHashSet();
+        var copies = view.Services.SelectMany(one => one.Tasks.Concat(one.Stopping)).SelectMany(copy => copy.UnfinishedIds()).ToHashSet();
         foreach (var agent in await cluster.ReadSlaves(registry with { Slaves = [.. isNamed[true].Select(one => one.Info)] }, cancel))
         {
             var shown = viewer.HidesAny ? viewer.Apply(agent, frameworks).Tasks : agent.Tasks;

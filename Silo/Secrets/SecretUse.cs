@@ -34,7 +34,8 @@ internal sealed class SecretUse(SecretStore store, ServiceAccess access, Authori
         // A service whose secret is lost can still be suspended.
         if (!launches) return;
         var declared = task.Secrets.Select(one => new SecretReference(one.Value!));
-        if (catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(task.Env), declared).Problem is { } problem)
+        var variables = task.Env.AddRange((task.Pod?.Containers ?? []).SelectMany(container => container.Task.Env));
+        if (catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(variables), declared).Problem is { } problem)
         {
             throw MarathonException.Invalid(("/secrets", $"{id}: {problem}"));
         }

@@ -13,25 +13,31 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
     /// <summary>The scheduler's own user, as with Marathon and the SDK.</summary>
     public string DefaultUser { get; } = Environment.UserName is { Length: > 0 } user ? user : FrameworkValidation.Root;
 
-    public WorkOwner OwnerOf(TaskTemplate task) => new(string.IsNullOrEmpty(task.User) ? DefaultUser : task.User, task.Role);
+    public WorkOwner OwnerOf(TaskTemplate task) => OwnersOf(task).First();
+
+    /// <summary>The containers of a pod may have different users. A right to the pod needs that right to each of them.</summary>
+    public IEnumerable<WorkOwner> OwnersOf(TaskTemplate task) =>
+        task.Users().Select(user => new WorkOwner(string.IsNullOrEmpty(user) ? DefaultUser : user, task.Role));
 
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
-        Refusal(principal, acls.WorkOf(principal).ToChange(OwnerOf(task), hasVolumes));
+        Refusal(principal, Denial(principal, task, hasVolumes));
 
     /// <summary>Why the principal may change no service or job at all, or null.</summary>
     public string? ReaderRefusal(string? principal) => Refusal(principal, acls.WorkOf(principal).ToChangeAny());
 
     public bool Owns(string? principal, TaskTemplate? task) =>
-        (task is null ? acls.WorkOf(principal).ToChangeAll() : acls.WorkOf(principal).ToChange(OwnerOf(task))) is null;
+        (task is null ? acls.WorkOf(principal).ToChangeAll() : Denial(principal, task, hasVolumes: false)) is null;
 
-    public string? LaunchError(TaskTemplate task) => !settings.RootSubmissions && OwnerOf(task).User == FrameworkValidation.Root
+    public string? LaunchError(TaskTemplate task) =>
+        !settings.RootSubmissions && OwnersOf(task).Any(owner => owner.User == FrameworkValidation.Root)
         ? "Not authorized to launch as user 'root', because --root_submissions is off: set 'user'"
         : ValidateRole(task.Role);
 
     public string? ValidateRole(string role) => FrameworkValidation.JudgeRole(role, settings);
 
     /// <summary>The <c>view_*</c> action that hides such work, or null.</summary>
-    public string? HiddenBy(string? principal, TaskTemplate task) => acls.ViewOf(principal).Rights.HiddenBy(OwnerOf(task));
+    public string? HiddenBy(string? principal, TaskTemplate task) =>
+        OwnersOf(task).Select(acls.ViewOf(principal).Rights.HiddenBy).FirstOrDefault(action => action is not null);
 
     public bool Shows(string? principal, TaskTemplate task) => HiddenBy(principal, task) is null;
 
@@ -56,6 +62,9 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
             Deployments = [.. view.Deployments.Where(one => Shows(principal, one, ids.Contains))],
         };
     }
+
+    private AclDenial? Denial(string? principal, TaskTemplate task, bool hasVolumes) =>
+        OwnersOf(task).Select(owner => acls.WorkOf(principal).ToChange(owner, hasVolumes)).FirstOrDefault(denial => denial is not null);
 
     private string? Refusal(string? principal, AclDenial? denial) =>
         principal is null && (authentication.Frameworks || authentication.Http) ? "This cluster requires authentication: give a credential"

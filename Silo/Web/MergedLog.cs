@@ -1,4 +1,5 @@
 using System.Text;
+using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 
@@ -25,16 +26,24 @@ internal sealed class MergedLog(IGrainFactory grains, AgentFiles files, string? 
         var former = _copies;
         _copies = [.. service.Tasks.Concat(service.Stopping).Take(MaxCopies).Prepend(service.LastFailure?.Task).OfType<ServiceTask>()];
         var all = former.Concat(_copies).DistinctBy(copy => copy.Id).ToList();
-        foreach (var key in _offsets.Keys.Where(key => !all.Exists(copy => copy.Id == key.Task))) _offsets.Remove(key);
-        await Task.WhenAll(all.SelectMany(_ => Streams, (copy, file) => Read(framework, copy, file, cancel)));
+        foreach (var key in _offsets.Keys.Where(key => !all.Exists(copy => copy.Id == Tasks.TaskNames.CopyOf(key.Task))))
+            _offsets.Remove(key);
+        await Task.WhenAll(
+            from copy in all
+            from container in copy.Containers.DefaultIfEmpty()
+            from file in Streams
+            select Read(framework, copy, container, file, cancel));
     }
 
-    private async Task Read(string framework, ServiceTask copy, string file, CancellationToken cancel)
+    private async Task Read(string framework, ServiceTask copy, ContainerTask? container, string file, CancellationToken cancel)
     {
         if ((_agents[copy.AgentId] = _agents.GetValueOrDefault(copy.AgentId) ?? await grains.Registrar().Find(new(copy.AgentId)))
             is not { } agent) return;
+        var (task, name) = (container?.TaskId ?? copy.Id, container is null ? $"#{copy.Index}" : $"#{copy.Index}:{container.Name}");
+        var (executor, inside) =
+            container is null ? (copy.Id, file) : (Tasks.TaskNames.ExecutorOfPod(copy.Id), $"{GroupPlace.Of(new(task))}/{file}");
         var (path, offset) =
-            ($"{SandboxName.LatestRun(new(copy.AgentId), new(framework), copy.Id)}/{file}", _offsets.GetValueOrDefault((copy.Id, file)));
+            ($"{SandboxName.LatestRun(new(copy.AgentId), new(framework), executor)}/{inside}", _offsets.GetValueOrDefault((task, file)));
         try
         {
             // A smaller file has been rotated.
@@ -43,10 +52,10 @@ internal sealed class MergedLog(IGrainFactory grains, AgentFiles files, string? 
             if (from == size) return;
             var data = await files.Read(agent, principal, path, from, cancel);
             var length = Array.LastIndexOf(data, (byte)'\n') + 1;
-            _offsets[(copy.Id, file)] = from + length;
+            _offsets[(task, file)] = from + length;
             foreach (var (index, line) in Encoding.UTF8.GetString(data, 0, length).Split('\n').SkipLast(1).Index())
                 Lines.Enqueue(
-                    ($"#{copy.Index}", file == "stderr", index == 0 && from > offset ? "…" : line[..Math.Min(line.Length, MaxLineChars)]));
+                    (name, file == "stderr", index == 0 && from > offset ? "…" : line[..Math.Min(line.Length, MaxLineChars)]));
             while (Lines.Count > MaxLines) Lines.Dequeue();
         }
         catch (FileNotFoundException)

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MesosOrleans.Pages;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
@@ -23,13 +22,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
         var question = await dialogs.ShowAsync<ScaleDialog>($"Scale {shown.Id[1..]}", parameters, SchedulerRequests.Dialog);
         if (await question.Result is { Data: int count })
         {
-            await Change($"Scale {shown.Id[1..]} to {count}", shown.Id, current =>
-            {
-                var errors = new FieldErrors();
-                var scaled = AppReader.Read(new JsonFields(AppUpdate.Merge(current, new JsonObject { ["instances"] = count }), "", errors));
-                errors.ThrowIfAny();
-                return AppUpdate.Edit(current, scaled);
-            });
+            await Change($"Scale {shown.Id[1..]} to {count}", shown.Id, current => AppUpdate.Scale(current, count));
         }
     }
 

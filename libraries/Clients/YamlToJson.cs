@@ -16,14 +16,14 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     [
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
         "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone", "secret", "source",
-        "uses", "host", "agents",
+        "uses", "host", "agents", "environment", "mountPath", "endpoint",
     ];
 
     /// <summary>Collections that mean the same empty as absent. A template leaves them so when it has no items.</summary>
     private static readonly HashSet<string> MayBeBlank =
     [
         "env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters", "uses",
-        "publish", "jobs",
+        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts",
     ];
 
     private readonly List<ParsingEvent> _events = [];
@@ -166,7 +166,9 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                 throw file.Error(key.Start.Line, $"'{key.Value}' has no value: give one, write \"\" for empty text, or remove the line");
             }
 
-            var value = Value(ref at, TextFields.Contains(Counted(key).Value) || isText, depth + 1);
+            // The image of a pod's container is a mapping, whose forcePull is no text.
+            var isImage = key.Value == "image" && _events[at] is MappingStart;
+            var value = Value(ref at, (TextFields.Contains(Counted(key).Value) && !isImage) || isText, depth + 1);
             if (key is not { Value: "<<", Style: ScalarStyle.Plain })
             {
                 file.AddField(fields, key.Value, value, key.Start.Line);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Services;
 
@@ -25,10 +26,29 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
 
     public void Update(CopyState copy, TaskStatus status)
     {
+        if (copy.Task.Containers.IsEmpty)
+        {
+            UpdateWhole(copy, status, IsFailure(copy, status));
+            return;
+        }
+
+        // The failure counts at once, so that the replacement backs off although the other containers are still stopping.
+        var hadFailed = copy.Task.Containers.Any(one => one.IsCause);
+        table.Put(copy, PodStatusFold.Apply(copy, status, table.Now));
+        if (!hadFailed && copy.Task.Containers.FirstOrDefault(one => one.IsCause) is { } cause)
+        {
+            RecordFailure(copy, copy.Task with { State = cause.State, Message = PodStatusFold.Describe(cause) });
+        }
+
+        UpdateWhole(copy, PodStatusFold.StatusOf(copy.Task, status), isFailure: false);
+    }
+
+    private void UpdateWhole(CopyState copy, TaskStatus status, bool isFailure)
+    {
         // Unreachable without an agent is TASK_UNKNOWN.
         if (status.State.IsTerminal() || status is { State: TaskState.Unreachable, SlaveId: null })
         {
-            End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, status.Message, IsFailure(copy, status));
+            End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, status.Message, isFailure);
             return;
         }
 
@@ -98,7 +118,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
             if (copy.Record.IsWiped || (copy.Task.VolumeIds.IsEmpty && (copy.Record.IsStopping || IsExpunged(copy, since))))
             {
                 // If it comes back, it is killed as an unknown task.
-                table.Turn.Kills.Add(new(copy.Task.Id));
+                table.Turn.Kill(copy.Task, reason: null);
                 End(copy, TaskState.Lost, "The agent is unreachable.", isFailure: false);
             }
         }
@@ -144,7 +164,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         _withdrawn.Clear();
     }
 
-    private static bool IsFailure(CopyState copy, TaskStatus status) => !copy.Record.IsStopping && status switch
+    public static bool IsFailure(CopyState copy, TaskStatus status) => !copy.Record.IsStopping && status switch
     {
         { State: TaskState.Failed or TaskState.Finished } => true,
         { State: TaskState.Killed } => status.Healthy == false,
@@ -158,7 +178,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     private void PostponeKills(DateTimeOffset now)
     {
         var copies = _awaitingKill.Where(copy => copy is { HasEnded: false, WasKillPostponed: false }).ToDictionary(copy => copy.Task.Id);
-        table.Turn.Kills.RemoveAll(task => copies.ContainsKey(task.Value));
+        table.Turn.Kills.RemoveAll(task => copies.ContainsKey(TaskNames.CopyOf(task.Value)));
         foreach (var copy in copies.Values)
         {
             (copy.KillAt, copy.WasKillPostponed) = (null, true);
@@ -185,8 +205,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
         }
         else if (table.IsDue(copy.Service, copy.KillAt ?? table.Now))
         {
-            table.Turn.Kills.Add(new(copy.Task.Id));
-            table.Turn.KillReasons[new(copy.Task.Id)] = copy.StopReason;
+            table.Turn.Kill(copy.Task, copy.StopReason);
             copy.KillAt = table.Now + KillRetry + Seconds.Of(copy.Definition.Task.KillGracePeriodSeconds ?? 0);
             table.Wake(copy.Service, copy.KillAt.Value);
         }
@@ -195,10 +214,11 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     private void End(CopyState copy, TaskState state, string? message, bool isFailure)
     {
         var (service, task) = (copy.Service, copy.Task with { State = state, Message = message, Health = [], Healthy = null });
+        task = task with { Containers = PodStatusFold.Ended(task.Containers, state, table.Now) };
         if (copy is { Record.HealthySince: null, Task: { Healthy: not true } or { Ready: false } }) service.LastUnhealthy = copy.Shown;
 
         // The agent reports TASK_KILLING before it ends an unhealthy task.
-        if (isFailure || (state == TaskState.Failed && copy.Task.Healthy == false))
+        if (isFailure || (state == TaskState.Failed && copy.Task is { Healthy: false, Containers.IsEmpty: true }))
         {
             RecordFailure(copy, task);
         }

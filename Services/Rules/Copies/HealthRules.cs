@@ -13,14 +13,11 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
     /// <summary>The checks that are due. Each must be answered by <see cref="Probed"/> or <see cref="Skipped"/>.</summary>
     public List<Probe> Probes { get; } = [];
 
-    public static HealthCheck? AgentCheck(ServiceDefinition service, ServiceTask task)
-    {
-        if (service.HealthChecks.IsEmpty)
-        {
-            return null;
-        }
+    public static HealthCheck? AgentCheck(ServiceDefinition service, ServiceTask task) =>
+        service.HealthChecks.IsEmpty ? null : AgentCheck(service, task, service.HealthChecks[AgentCheckIndex(service)]);
 
-        var check = service.HealthChecks[AgentCheckIndex(service)];
+    public static HealthCheck AgentCheck(ServiceDefinition service, ServiceTask task, ServiceHealthCheck check)
+    {
         var port = (uint)(check.Port ?? PortAt(service, task, check.PortIndex ?? 0)?.Inside ?? 0);
         var common = new HealthCheck
         {
@@ -35,7 +32,8 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         var scheme = check.Protocol == ProbeProtocol.Https ? "https" : "http";
         return check.Protocol switch
         {
-            ProbeProtocol.Command => common with { Type = HealthCheckType.Command, Command = new() { Value = check.Command ?? "" } },
+            ProbeProtocol.Command =>
+                common with { Type = HealthCheckType.Command, Command = check.Exec ?? new() { Value = check.Command ?? "" } },
             ProbeProtocol.Tcp => common with { Type = HealthCheckType.Tcp, Tcp = new() { Port = port, Protocol = check.IpProtocol } },
             _ => common with
             {
@@ -45,9 +43,9 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         };
     }
 
-    public static CheckInfo? GeneralCheck(ServiceDefinition service, ServiceTask task)
+    public static CheckInfo? GeneralCheck(ServiceDefinition service, ServiceTask task, ServiceCheck? given)
     {
-        if (service.Check is not (var check, { } index)) return service.Check?.Info;
+        if (given is not (var check, { } index)) return given?.Info;
         var port = (uint)(PortAt(service, task, index)?.Inside ?? 0);
         return check.Http is { } http ? check with { Http = http with { Port = port } } : check with { Tcp = new() { Port = port } };
     }
@@ -59,12 +57,18 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
             return;
         }
 
-        var index = AgentCheckIndex(copy.Definition);
+        var container = copy.Task.Containers.FirstOrDefault(one => one.TaskId == status.TaskId.Value);
+        var index = container is null
+            ? AgentCheckIndex(copy.Definition)
+            : copy.Definition.HealthChecks.Select(check => check.Container).ToList().IndexOf(container.Name);
         var isFromMaster = status.IsReconciliation || status.Source == TaskStatusSource.Master;
-        if (isFromMaster ? ResultOf(copy, index)?.Alive != isAlive : status.Timestamp >= copy.Record.HealthTimestamp)
+        var reportedAt = container?.HealthTimestamp ?? copy.Record.HealthTimestamp;
+        if (index >= 0 && (isFromMaster ? ResultOf(copy, index)?.Alive != isAlive : status.Timestamp >= reportedAt))
         {
-            table.Put(copy, isFromMaster ? copy.Record : copy.Record with { HealthTimestamp = status.Timestamp });
-            Record(copy, index, isAlive ? null : status.Message ?? "The health check failed.");
+            table.Put(copy, isFromMaster ? copy.Record : Stamped(copy.Record, container, status.Timestamp));
+            var problem = status.Message ?? "The health check failed.";
+            Record(
+                copy, index, isAlive ? null : container is null ? problem : PodStatusFold.Describe(container with { Message = problem }));
         }
     }
 
@@ -76,7 +80,7 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         }
 
         var owner = service.Principal ?? "";
-        foreach (var (index, check) in service.HealthChecks.Index().Where(one => one.Index != AgentCheckIndex(service)))
+        foreach (var (index, check) in service.HealthChecks.Index().Where(one => !service.IsPod && one.Index != AgentCheckIndex(service)))
         {
             if (Begins(copy, index, started + Seconds.Of(FirstDelay(check))))
             {
@@ -204,6 +208,13 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
         service.Task.Ports.ElementAtOrDefault(index) is { } port
             ? new(port, port.HostPort is null ? null : task.Ports[service.Task.Ports.Take(index).Count(one => one.HostPort is not null)])
             : null;
+
+    private static CopyRecord Stamped(CopyRecord copy, ContainerTask? container, double time) => container is null
+        ? copy with { HealthTimestamp = time }
+        : copy with
+        {
+            Task = copy.Task with { Containers = copy.Task.Containers.Replace(container, container with { HealthTimestamp = time }) },
+        };
 
     private static HealthResult? ResultOf(CopyState copy, int check) => copy.Task.Health.FirstOrDefault(result => result.Check == check);
 

@@ -11,7 +11,19 @@ internal static class ServiceTaskBuilder
 
     private const int LabelMax = 512;
 
-    public static TaskInfo Build(ServiceDefinition service, ServiceTask copy, Placement placement, string defaultUser)
+    /// <summary>One task, or the task group of a pod.</summary>
+    public static List<TaskInfo> Build(ServiceDefinition service, ServiceTask copy, Placement placement, string defaultUser) =>
+        service.IsPod ? new PodTaskBuilder(service, copy, placement, defaultUser).Build()
+        :
+        [
+            BuildShared(service, copy, placement, defaultUser) with
+            {
+                HealthCheck = HealthRules.AgentCheck(service, copy),
+                Check = HealthRules.GeneralCheck(service, copy, service.Check),
+            },
+        ];
+
+    public static TaskInfo BuildShared(ServiceDefinition service, ServiceTask copy, Placement placement, string defaultUser)
     {
         var name = string.Join('.', Enumerable.Reverse(service.Id[1..].Split('/')));
         EnvironmentVariable[] variables = [new("MESOS_COPY_INDEX", $"{copy.Index}"), .. Variables(service)];
@@ -20,12 +32,10 @@ internal static class ServiceTaskBuilder
         return task with
         {
             Labels = RoutedTasks.Labels(DrainPolicy.TaskLabels(service), service.Task, service.Publish).Add(version),
-            HealthCheck = HealthRules.AgentCheck(service, copy),
-            Check = HealthRules.GeneralCheck(service, copy),
         };
     }
 
-    private static List<EnvironmentVariable> Variables(ServiceDefinition service)
+    public static List<EnvironmentVariable> Variables(ServiceDefinition service)
     {
         var task = service.Task;
         var labels = task.Labels.Where(label => label.Key.Length < LabelMax && !(label.Value?.Length >= LabelMax))
@@ -43,5 +53,5 @@ internal static class ServiceTaskBuilder
         return [.. all.Where(one => one.Value is not null).Select(one => new EnvironmentVariable("MARATHON_APP_" + one.Name, one.Value!))];
     }
 
-    private static string Number(double value) => value.ToString("0.0##", CultureInfo.InvariantCulture);
+    public static string Number(double value) => value.ToString("0.0##", CultureInfo.InvariantCulture);
 }

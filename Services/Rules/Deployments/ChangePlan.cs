@@ -88,6 +88,7 @@ internal sealed class ChangePlan
                     .. steps.SelectMany((step, index) => step.Select(edit => new DeploymentAction
                     {
                         ServiceId = edit.Id, Type = edit.Action!.Value, Step = index + 1, From = edit.Before?.Version,
+                        IsPod = (edit.After ?? edit.Before)?.IsPod ?? false,
                     })),
                 ],
             },
@@ -121,7 +122,9 @@ internal sealed class ChangePlan
         { After: { Update.Canaries: > 0 } and ({ EveryAgent: true } or { Volumes.IsEmpty: false }) } =>
             Refusals.Invalid("/rollout/canaries", $"{edit.Id} has no room for canaries, because it has volumes or runs on every agent."),
         { Before: { } before } when !DefinitionComparer.HasSameVolumes(before, edit.After) =>
-            Refusals.Invalid("/container/volumes", $"The persistent volumes of {edit.Id} cannot be changed. Make a new service."),
+            Refusals.Invalid(
+                edit.After.IsPod ? "/volumes" : "/container/volumes",
+                $"The persistent volumes of {edit.Id} cannot be changed. Make a new service."),
         { Before: { Volumes.IsEmpty: false } before } when before.Task.Role != edit.After.Task.Role =>
             Refusals.Invalid("/role", $"The role of {edit.Id} cannot be changed, because its volumes belong to '{before.Task.Role}'."),
         _ when edit.After.Task.Ports.Any(port => port.Port == 0) =>

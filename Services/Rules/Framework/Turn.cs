@@ -56,6 +56,16 @@ internal sealed class Turn(DateTimeOffset now, Random random)
         return new(bytes, bigEndian: true);
     }
 
+    /// <summary>Kills every task of a copy.</summary>
+    public void Kill(ServiceTask copy, string? reason)
+    {
+        foreach (var task in copy.UnfinishedIds().Select(id => new TaskId(id)))
+        {
+            Kills.Add(task);
+            KillReasons[task] = reason;
+        }
+    }
+
     public void Put<T>(RecordKind<T> kind, string key, T value)
         where T : class => Writes[(kind.Name, key)] = value;
 

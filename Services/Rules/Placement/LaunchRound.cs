@@ -195,7 +195,8 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             Ready = service.ReadinessCheck is null ? null : false,
             VolumeIds = VolumeMatcher.VolumeIds(service, instance),
         };
-        pool.Launch(ServiceTaskBuilder.Build(service, task, placement, defaultUser));
+        task = task with { Containers = PodTaskBuilder.ContainersOf(service.Task.Pod, task.Id) };
+        ServiceTaskBuilder.Build(service, task, placement, defaultUser).ForEach(pool.Launch);
         demand.Count--;
         demand.Numbers.Remove(number);
         demand.Peers.Add(pool.Place);

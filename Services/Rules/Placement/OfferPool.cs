@@ -40,7 +40,8 @@ internal sealed class OfferPool(Offer offer, Random random)
 
     public void Launch(TaskInfo task)
     {
-        Left -= task.Resources;
+        // The first task of a group also pays for the executor.
+        Left -= task.Group == task.TaskId ? task.Resources + task.Executor!.Resources : task.Resources;
         Launches.Add(task);
     }
 

@@ -74,7 +74,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
 
         Problem Make(string kind, string summary, Evidence why) => new(
             kind, name, summary, why.Text, $"mesos describe service {name}",
-            why.Copy is { } copy ? new(facts.Services.FrameworkId ?? "", copy.Id, copy.AgentId) : null);
+            why.Copy is { } copy ? new(facts.Services.FrameworkId ?? "", copy.CauseId, copy.AgentId) : null);
     }
 
     private Evidence? EvidenceOf(ServiceStatus service)

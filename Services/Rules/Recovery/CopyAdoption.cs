@@ -33,6 +33,8 @@ internal sealed class CopyAdoption(
 
     public void Adopt(TaskSummary task, SlaveView agent)
     {
+        var pod = task.State.IsTerminal() ? null : RecoveredPod.Of(task, agent);
+        task = pod is null ? task : pod.Whole with { State = task.State };
         if (task.State.IsTerminal() || task.TaskId.Value.Split("._app.") is not [var instance, var launch]
             || !int.TryParse(launch, CultureInfo.InvariantCulture, out var incarnation)
             || Label(task, DisruptionLabels.GroupKey) is not { } id
@@ -43,6 +45,7 @@ internal sealed class CopyAdoption(
 
         var stagedAt = task.Statuses is [var first, ..] ? DateTimeOffset.UnixEpoch.AddSeconds(first.Timestamp) : table.Now;
         var (rebuilt, former) = (Rebuild(id, task), table.Copies.GetValueOrDefault(instance)?.Record);
+        rebuilt = pod?.Complete(rebuilt) ?? rebuilt;
         if (table.Services.GetValueOrDefault(id) is null && WasDeleted(rebuilt))
         {
             return;
@@ -71,6 +74,7 @@ internal sealed class CopyAdoption(
                 StagedAt = stagedAt,
                 Ready = known?.ReadinessCheck is null ? null : false,
                 VolumeIds = VolumeMatcher.VolumeIds(rebuilt, instance),
+                Containers = [.. pod?.Containers() ?? []],
             },
             AgentIp = agent.Info.Ip,
             AgentPort = agent.Info.Port,

@@ -172,8 +172,8 @@ internal sealed class OrphanVolumes(
     {
         if (!copy.HasEnded)
         {
-            table.Turn.Kills.Add(new(copy.Task.Id));
-            copies.Update(copy, AgentReports.Replaced(new(copy.Task.Id), new(copy.Task.AgentId)));
+            table.Turn.Kill(copy.Task, reason: null);
+            copy.Task.UnfinishedIds().ToList().ForEach(id => copies.Update(copy, AgentReports.Replaced(new(id), new(copy.Task.AgentId))));
         }
 
         if (table.Copies.ContainsKey(copy.Task.InstanceId))

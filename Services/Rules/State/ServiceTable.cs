@@ -91,7 +91,8 @@ internal sealed class ServiceTable
     public ServiceState? Find(string id) => Services.GetValueOrDefault(id) is { Record.IsDeleted: false } service ? service : null;
 
     public CopyState? FindTask(string id) => id.LastIndexOf("._app.", StringComparison.Ordinal) is > 0 and var end
-        && Copies.GetValueOrDefault(id[..end]) is { } copy && copy.Task.Id == id ? copy : null;
+        && Copies.GetValueOrDefault(id[..end]) is { } copy
+        && (copy.Task.Id == id || copy.Task.Containers.Any(one => one.TaskId == id)) ? copy : null;
 
     public void Touch(ServiceState service)
     {

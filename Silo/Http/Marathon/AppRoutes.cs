@@ -10,7 +10,7 @@ namespace MesosOrleans.Silo.Http.Marathon;
 /// <summary><c>/v2/apps</c>.</summary>
 internal sealed class AppRoutes(MarathonRequest request)
 {
-    private readonly SchedulerClient _scheduler = new(request);
+    private readonly SchedulerClient _scheduler = new(request, isPod: false);
 
     private Embed Embedded => StatusWriter.ParseEmbed(request.Values("embed"));
 
@@ -35,8 +35,11 @@ internal sealed class AppRoutes(MarathonRequest request)
         _ => throw request.NoRoute(),
     };
 
-    /// <summary>Reads one app, or an array of them, into a change. <paramref name="url"/> is the ID that the URL names.</summary>
-    public async Task<ServiceChange> ReadChange(JsonNode? body, string? url, bool partial)
+    /// <summary>
+    /// Reads one definition, or an array of them, into a change. <paramref name="url"/> is the ID that the URL names. Without <paramref
+    /// name="isPod"/>, each definition shows its kind, and may replace a service of the other kind.
+    /// </summary>
+    public async Task<ServiceChange> ReadChange(JsonNode? body, string? url, bool partial, bool? isPod = false)
     {
         List<(JsonNode? Node, string Path)> items =
             url is null && body is JsonArray list ? [.. list.Select((node, index) => (node, $"/({index})"))] : [(body, "")];
@@ -50,18 +53,19 @@ internal sealed class AppRoutes(MarathonRequest request)
             given.Check(!edits.ContainsKey(id), "id", "is given twice");
             if (edits.ContainsKey(id)) continue;
             var stored = apps.GetValueOrDefault(id)?.Definition;
-            if (stored is null && request.Method == HttpMethods.Patch) throw MarathonException.NotFound("App", id);
+            if (stored is not { IsPod: false } && request.Method == HttpMethods.Patch) throw MarathonException.NotFound("App", id);
+            if (isPod is { } wanted) AppUpdate.DemandKind(stored, wanted);
             var named = url is null ? given.RequiredText("id") : given.NonEmptyText("id") ?? id;
             var isSame = ServiceIds.Resolve(named) == id || ServiceIds.Resolve(named, ServiceIds.Parent(id)) == id;
             given.Check(isSame, "id", $"is '{named}', but the URL names '{id}'");
 
-            var isMixed = stored is not null && AppUpdate.MixesVersions(stored, given);
+            var isMixed = stored is not null && !PodReader.IsPod(update) && AppUpdate.MixesVersions(stored, given);
             given.Check(!isMixed, "version", "must be given alone to go back to it: make the other changes afterwards");
             var whole = given.Names.Except(["id"]).SequenceEqual(["version"]) && given.Text("version") is { } version
-                ? AppWriter.WriteSettings(await _scheduler.Version(id, version))
+                ? AppWriter.WriteSettings(await new SchedulerClient(request, isPod).Version(id, version))
                 : partial && stored is not null ? AppUpdate.Merge(stored, update) : update.DeepClone().AsObject();
             var fields = new JsonFields(whole.With(("id", id)), path, errors);
-            edits[id] = AppUpdate.Edit(stored, AppReader.Read(fields));
+            edits[id] = AppUpdate.Edit(stored, AppReader.ReadAppOrPod(fields, isPod ?? PodReader.IsPod(whole)));
             size.Add(edits[id].Definition!);
             fields.RefuseUnknown();
         }
@@ -78,7 +82,7 @@ internal sealed class AppRoutes(MarathonRequest request)
     {
         var (id, cmd, embed, now) = (request.Value("id") ?? "", request.Value("cmd") ?? "", Embedded, request.Now);
         var selector = LabelSelector.Parse(string.Join(',', request.Values("label")));
-        var apps = (await _scheduler.Read()).Services.Where(status => status.Definition is var app
+        var apps = (await _scheduler.Read()).Services.Where(status => status.Definition is { IsPod: false } app
             && ServiceIds.IsBelow(app.Id, group) && app.Id.Contains(id, StringComparison.OrdinalIgnoreCase)
             && (app.Task.Cmd ?? "").Contains(cmd, StringComparison.OrdinalIgnoreCase) && selector(app.Task.Labels));
         return Json(Fields((request.Parts is [] ? "apps" : "*", apps.ToJson(app => StatusWriter.App(app, embed, now)))));

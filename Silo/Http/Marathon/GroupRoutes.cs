@@ -39,14 +39,17 @@ internal sealed class GroupRoutes(MarathonRequest request)
         var withApps = embeds.Any(name => name.StartsWith("group.apps", StringComparison.Ordinal));
         return (tree.Find(id) is null ? request.Parts : []) switch
         {
-            [.., "apps"] => Require(tree, parent).AppsBelow(parent).ToJson(app => StatusWriter.App(app, embed, now)),
+            [.., "apps"] => Require(tree, parent).AppsBelow(parent).Where(one => !one.Definition.IsPod)
+                .ToJson(app => StatusWriter.App(app, embed, now)),
             [.., "versions"] => new JsonArray(Time(Require(tree, parent).View.Version)),
             [.., "versions", var time] when ParseTime(time) == tree.View.Version => Write(ServiceIds.Parent(parent)),
             _ => Write(id),
         };
 
         JsonNode Write(string group) =>
-            Require(tree, group).Write(group, withApps ? app => StatusWriter.App(app, embed, now) : null, embeds.Contains("group.groups"));
+            Require(tree, group).Write(
+                group, withApps ? app => StatusWriter.App(app, embed, now) : null, embeds.Contains("group.groups"),
+                embeds.Contains("group.pods"));
     }
 
     private async Task<IResult> Delete(string id)

@@ -36,9 +36,9 @@ internal static class MarathonEndpoints
         app.MapV2("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapV2("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapV2("leader", "The address of the leading silo.", InfoRoutes.Leader);
-        // go-marathon takes any 5xx for an outage, and a 404 for a Marathon without pods.
-        app.MapV2("pods", "Pods are not supported.", request => throw new MarathonException(
-            request.Method == HttpMethods.Get ? 404 : 422, "Pods are not supported: define an app for each container"));
+        app.MapV2(
+            "pods", "Marathon's pods: GET and POST; of /ID also PUT, PATCH, DELETE, ::status, ::versions, ::instances and ::restart.",
+            request => new PodRoutes(request).Answer());
         app.Map("/v2/{resource}/{**rest}", http => Answer(http, NoRoute));
         app.Map("/ping", http => TypedResults.Text("pong").ExecuteAsync(http)).WithHelp("/ping", "Answers 'pong', as Marathon does.");
     }

@@ -1,3 +1,4 @@
+using MesosOrleans.Partitions;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Services;
@@ -9,7 +10,9 @@ namespace MesosOrleans.Silo.Http.Marathon;
 /// The service scheduler, as one request's principal may see it. Every read goes to the grain and nothing is cached, so no silo answers
 /// with a state that is older than an event.
 /// </summary>
-internal sealed class SchedulerClient(MarathonRequest request)
+/// <param name="request">The request.</param>
+/// <param name="isPod">Limits <see cref="App"/> and the versions to pods or to apps.</param>
+internal sealed class SchedulerClient(MarathonRequest request, bool? isPod = null)
 {
     /// <summary>How often a change is built again after another one came between its read and its write.</summary>
     private const int MaxAttempts = 10;
@@ -21,6 +24,8 @@ internal sealed class SchedulerClient(MarathonRequest request)
 
     private readonly IServicesGrain _grain = request.Service<IGrainFactory>().Services();
     private readonly ServiceAccess _access = request.Service<ServiceAccess>();
+
+    private string Kind => isPod is true ? "Pod" : "App";
 
     public async Task<T> Ask<T>(Func<IServicesGrain, Task<T>> read)
     {
@@ -70,14 +75,16 @@ internal sealed class SchedulerClient(MarathonRequest request)
         (await Read(ids.Take(2).ToList() is [var only] ? only : null)).Services.ToDictionary(app => app.Definition.Id);
 
     public async Task<ServiceStatus> App(string id) =>
-        (await Read(id)).Services.FirstOrDefault() ?? throw MarathonException.NotFound("App", id);
+        (await Read(id)).Services.FirstOrDefault(one => IsMeant(one.Definition)) ?? throw MarathonException.NotFound(Kind, id);
 
     public async Task<List<ServiceDefinition>> Versions(string id) => await Ask(grain => grain.Versions(id)) is [var newest, ..] all
-        && Shows(newest) ? [.. all.Where(Shows)] : throw MarathonException.NotFound("App", id);
+        && Shows(newest) && IsMeant(newest)
+            ? [.. all.Where(Shows).Where(IsMeant)]
+            : throw MarathonException.NotFound(Kind, id);
 
     public async Task<ServiceDefinition> Version(string id, string version) =>
         (await Versions(id)).Find(app => app.Version == ParseTime(version))
-        ?? throw new MarathonException(404, $"App '{id}' does not exist in version {version}");
+        ?? throw new MarathonException(404, $"{Kind} '{id}' does not exist in version {version}");
 
     public bool Shows(ServiceDefinition app) => _access.Shows(request.Principal, app);
 
@@ -113,6 +120,8 @@ internal sealed class SchedulerClient(MarathonRequest request)
         return Accepted(await command(_grain));
     }
 
+    private bool IsMeant(ServiceDefinition service) => service.IsPod == (isPod ?? service.IsPod);
+
     private ServiceResult Accepted(ServiceResult result, bool dryRun = false)
     {
         if (result.Refusal is not null) throw MarathonException.Of(result);
@@ -125,6 +134,8 @@ internal sealed class SchedulerClient(MarathonRequest request)
         foreach (var app in change.Edits.Select(edit => edit.Definition).OfType<ServiceDefinition>())
         {
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
+            if (app.IsPod && !request.Service<PartitionSupport>().TakesChosenIds)
+                throw new MarathonException(409, "Upgrade all silos before you run pods");
             await request.Service<Secrets.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
             await Routes.RouteChecks.Validate(request, app.Id, app.Task, app.Instances == 0 ? [] : app.Publish);
         }

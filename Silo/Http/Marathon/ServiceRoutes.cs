@@ -41,7 +41,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         {
             var change = jobs.IsAlone ? new() : GroupUpdate.IsGroup(body)
                 ? GroupUpdate.Put(new GroupTree(await _scheduler.Read()), ServiceIds.Root, body, prunes: false)
-                : await new AppRoutes(request).ReadChange(body, null, partial: false);
+                : await new AppRoutes(request).ReadChange(body, null, partial: false, isPod: null);
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
             await jobs.Validate(change);
             return change with { DryRun = dryRun };

@@ -8,7 +8,7 @@ namespace MesosOrleans.Silo.Http.Marathon;
 /// <summary><c>/v2/tasks</c>, and the routes that kill an app's tasks.</summary>
 internal sealed class TaskRoutes(MarathonRequest request)
 {
-    private readonly SchedulerClient _scheduler = new(request);
+    private readonly SchedulerClient _scheduler = new(request, isPod: false);
 
     public Task<IResult> Answer() => (request.Method, request.Parts) switch
     {
@@ -20,7 +20,7 @@ internal sealed class TaskRoutes(MarathonRequest request)
     public async Task<IResult> List(string group)
     {
         var states = request.Values("status").Concat(request.Values("status[]")).SelectMany(StatesOf).ToList();
-        var apps = (await _scheduler.Read()).Services.Where(app => ServiceIds.IsBelow(app.Definition.Id, group));
+        var apps = (await _scheduler.Read()).Services.Where(app => !app.Definition.IsPod && ServiceIds.IsBelow(app.Definition.Id, group));
         if (request.Http.Request.Headers.Accept == "text/plain") return Results.Text(string.Concat(apps.Select(StatusWriter.Backends)));
         var tasks = apps.SelectMany(StatusWriter.Tasks).Where(task => states.Count == 0 || states.Contains(task.State));
         return Json(Fields(("tasks", tasks.ToJson(Node))));

@@ -12,18 +12,21 @@ internal static class TeamDefaults
         if (users.FirstOrDefault(user => user.Name == request.Principal) is not { } member) return body;
         foreach (var definition in DefinitionsIn(body))
         {
-            if (member.Roles is [var role] && definition["acceptedResourceRoles"] is null) definition["role"] ??= role;
+            if (member.Roles is [var role] && Accepted(definition) is null) definition["role"] ??= role;
             if (member.UnixUsers is [var user]) definition["user"] ??= user;
         }
 
         return body;
     }
 
+    private static JsonNode? Accepted(JsonObject definition) =>
+        ((definition["scheduling"] as JsonObject)?["placement"] as JsonObject ?? definition)["acceptedResourceRoles"];
+
     private static IEnumerable<JsonObject> DefinitionsIn(JsonNode? node) => node switch
     {
         JsonArray list => list.SelectMany(DefinitionsIn),
-        JsonObject one when (one["cmd"] ?? one["args"] ?? one["container"]) is not null => [one],
-        JsonObject group => new[] { group["apps"], group["groups"], group["jobs"] }.SelectMany(DefinitionsIn),
+        JsonObject one when (one["cmd"] ?? one["args"] ?? one["container"] ?? one["containers"]) is not null => [one],
+        JsonObject group => new[] { group["apps"], group["pods"], group["groups"], group["jobs"] }.SelectMany(DefinitionsIn),
         _ => [],
     };
 }

@@ -15,7 +15,14 @@ public sealed class TemplateText
 
     public string? Image => ImageOf(_task.Container);
 
-    public string Line => $"{Image} {Command}".Trim();
+    public string Line => _task.Pod is { } pod
+        ? $"pod of {string.Join(", ", pod.Containers.Select(one => one.Name))}"
+        : $"{Image} {Command}".Trim();
+
+    public IEnumerable<(string Name, TemplateText Task)> Containers => (_task.Pod?.Containers ?? []).Select(one =>
+        (one.Role == PodRole.Main ? one.Name : $"{one.Name} ({PodLabels.Word(one.Role)})", new TemplateText(one.Task)));
+
+    public string? User => _task.User;
 
     public string Resources => ResourceText.Line(Values.Resources.Of(
     [
@@ -27,7 +34,8 @@ public sealed class TemplateText
 
     public IEnumerable<string> Labels => _task.Labels.Select(Of);
 
-    public IEnumerable<string> Variables => _task.Env.Select(variable => variable.Name);
+    public IEnumerable<string> Variables =>
+        _task.Env.Select(variable => variable.Name).Union(Containers.SelectMany(one => one.Task.Variables));
 
     public IEnumerable<string> Uses => _task.Uses.Select(id => id[1..]);
 

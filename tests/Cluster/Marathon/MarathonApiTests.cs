@@ -114,7 +114,7 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
     [InlineData(422, "PUT apps/bad", "{'id':'other','cmd':'x'}", "/id")]
     [InlineData(422, "PUT apps/bad", "{'cmd':'x','role':'a b'}", "/role")]
     [InlineData(422, "PUT apps/bad", "{'cmd':'x','dependencies':['bad']}", "/dependencies")]
-    [InlineData(422, "POST pods", "{'id':'bad'}", "Pods are not supported")]
+    [InlineData(422, "POST pods", "{'id':'bad'}", "/containers")]
     [InlineData(400, "PUT apps/bad", "{'cmd'", "Invalid JSON")]
     [InlineData(400, "PUT apps/bad?dryRun=true", "{'cmd':'x'}", "dryRun")]
     [InlineData(400, "GET apps?label=a=b", null, "label")]

@@ -55,6 +55,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
         await shop.Deploy("PUT apps/orders/db", TeamCluster.Work("shop", $"'env':{{'KEY':'classified'}},{Volume}"), 201);
         await shop.Deploy("PUT apps/orders/db", "{'cmd':'echo classified; exec sleep 1000'}");
         var stuck = await shop.Begin("PUT apps/orders/big", TeamCluster.Work("shop", "'disk':1e6"), 201);
+        await shop.Expect(201, "POST pods", SampleRequests.Pod("orders/pod"));
         await shop.Expect(201, "PUT jobs/orders", TeamCluster.Work("shop", "'disk':1e6,'cron':'0 0 29 2 *'"));
         await shop.Expect(201, "POST jobs/orders/runs");
         await shop.Expect(200, "PUT secrets/orders?role=shop", "{'value':'AQID'}");
@@ -69,6 +70,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             ("APP", "orders/db"), ("GROUP", "orders"), ("JOB", "orders"), ("RUN", "1"), ("DEPLOYMENT", stuck), ("ROLE", "shop"),
             ("TASK", (await shop.Tasks("orders/db"))[0]), ("FRAMEWORK", (string)framework["id"]!), ("AGENT", (string)agent["id"]!),
             ("HOST", "127.0.0.1"), ("CONTAINER", container), ("VICTIM", container), ("SESSION", "ended"), ("KIND", "service"),
+            ("POD", "orders/pod"),
             ("VOLUME", volume.ToJsonString()), ("SPACE", space.ToJsonString()),
             ("VERSION", (string)(await shop.Get("apps/orders/db/versions"))["versions"]![0]!),
         }.ToDictionary();
@@ -96,9 +98,9 @@ public sealed partial class RightsTableTests : IAsyncDisposable
     {
         await _teams.Use(example.Acls);
         var (table, names) = (new RightsTable(example.Acls), new Dictionary<string, string>(_names));
-        foreach (var key in makesChanges ? "APP GROUP JOB DEPLOYMENT ROLE FRAMEWORK AGENT HOST VICTIM TASK".Split(' ') : [])
+        foreach (var key in makesChanges ? "APP POD GROUP JOB DEPLOYMENT ROLE FRAMEWORK AGENT HOST VICTIM TASK".Split(' ') : [])
         {
-            names[key] = key == "APP" ? "spare/app" : "spare";
+            names[key] = key == "APP" ? "spare/app" : key == "POD" ? "spare/pod" : "spare";
         }
 
         foreach (var (caller, row) in RightsTable.Callers.SelectMany(_ => Rows, (caller, row) => (caller, row)))
@@ -108,6 +110,11 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             if (makesChanges && row.Route.Split('/').Intersect(["APP", "GROUP"]).Any())
             {
                 await _teams.Send("ops", "PUT", "/v2/apps/spare/app?force=true", TeamCluster.Work("shop", "'instances':0"));
+            }
+
+            if (makesChanges && row.Route.Contains("/POD", StringComparison.Ordinal))
+            {
+                await _teams.Send("ops", "PUT", "/v2/pods/spare/pod?force=true", SampleRequests.Pod("/spare/pod"));
             }
 
             var (status, text) = await Send(row, caller, names);
@@ -174,7 +181,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
     private static bool Reveals(RightsRow row, string text) => !row.IsPrefix && row.Request != "GET_METRICS"
         && Regex.IsMatch(text, $@"\b(classified|shop|{TeamCluster.ShopUser}{(NamesWork(row) ? "" : "|orders")})(\b|_)");
 
-    private static bool NamesWork(RightsRow row) => row.Route.Split('/').Intersect(["APP", "JOB", "TASK"]).Any();
+    private static bool NamesWork(RightsRow row) => row.Route.Split('/', ':').Intersect(["APP", "POD", "JOB", "TASK"]).Any();
 
     private async Task<(int Status, string Text)> Send(RightsRow row, string? caller, Dictionary<string, string> names)
     {

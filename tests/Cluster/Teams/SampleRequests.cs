@@ -15,6 +15,10 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
     private const string Sandbox = "/slaves/AGENT/frameworks/FRAMEWORK/executors/TASK/runs/latest";
     private const string Session = "'container_id':{'value':'SESSION','parent':{'value':'CONTAINER'}}";
 
+    public static string Pod(string id) =>
+        $"{{'id':'{id}','role':'shop','user':'{TeamCluster.ShopUser}','scaling':{{'instances':0}},".Replace('\'', '"')
+        + """ "containers":[{"name":"a","exec":{"command":{"shell":"echo classified"}},"resources":{"cpus":0.1,"mem":32}}]}""";
+
     public HttpRequestMessage For(RightsRow row, string origin, string? caller)
     {
         var route = row.IsPrefix ? row.Route.TrimEnd('*') : row.Route;
@@ -88,6 +92,10 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
         "POST /v2/apps" => TeamCluster.Work("shop", "'id':'APP-new','instances':0"),
         "POST /v2/services" => TeamCluster.Work("shop", "'id':'APP','instances':0"),
         "PUT /v2/apps/APP" or "PATCH /v2/apps/APP" => "{'instances':0}",
+        "POST /v2/pods" => Pod("POD-new"),
+        "PUT /v2/pods/POD" => Pod("POD"),
+        "PATCH /v2/pods/POD" => "{'scaling':{'instances':0}}",
+        "DELETE /v2/pods/POD::instances" => "[]",
         "POST /v2/tasks/delete" => "{'ids':['TASK']}",
         "POST /v2/groups" => $"{{'id':'GROUP-new','apps':[{TeamCluster.Work("shop", "'id':'a','instances':0")}]}}",
         "PUT /v2/groups/GROUP" => "{'apps':[]}",

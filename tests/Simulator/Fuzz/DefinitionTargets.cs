@@ -23,6 +23,16 @@ internal static class DefinitionTargets
          "volumes": [{"containerPath": "data", "persistent": {"size": 8}}, {"containerPath": "/d", "hostPath": "data"}]}}
         """;
 
+    private const string Pod = """
+        {"id": "web", "scaling": {"instances": 2}, "networks": [{"mode": "container/bridge"}], "secrets": {"s": {"source": "key"}},
+         "volumes": [{"name": "v"}, {"name": "d", "persistent": {"size": 8}}, {"name": "k", "secret": "s"}],
+         "scheduling": {"placement": {"constraints": [{"fieldName": "rack", "operator": "MAX_PER", "value": "2"}]}},
+         "containers": [{"name": "a", "image": {"id": "a:1"}, "resources": {"cpus": 1, "mem": 8}, "environment": {"A": {"secret": "s"}},
+          "endpoints": [{"name": "http", "containerPort": 80}], "healthCheck": {"http": {"endpoint": "http"}}},
+          {"name": "b", "lifecycle": {"role": "init"}, "exec": {"command": {"argv": ["x"]}}, "resources": {"cpus": 1, "mem": 8},
+          "volumeMounts": [{"name": "d", "mountPath": "d"}, {"name": "k", "mountPath": "k"}]}]}
+        """;
+
     private const string Group = """
         {"id": "/shop", "apps": [{"id": "a", "cmd": "x"}], "groups": [{"id": "g", "dependencies": ["a"], "apps": []}]}
         """;
@@ -47,7 +57,7 @@ internal static class DefinitionTargets
 
     public static IReadOnlyList<FuzzTarget> All { get; } =
     [
-        Json("app", body => Stable(body, ReadApp), App, Container),
+        Json("app", body => Stable(body, ReadApp), App, Container, Pod),
         Json("job", body => Stable(body, ReadJob), Job),
         Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, prunes: true), Group, """{"scaleBy": 1.5}"""),
         new("definition-file", FuzzTarget.Bytes([Yaml, Group]), ReadFile),
@@ -70,7 +80,7 @@ internal static class DefinitionTargets
     {
         var errors = new FieldErrors();
         var fields = new JsonFields(body, "", errors);
-        var app = AppReader.Read(fields);
+        var app = AppReader.ReadAppOrPod(fields, PodReader.IsPod(body));
         fields.RefuseUnknown();
         errors.ThrowIfAny();
         return AppWriter.WriteSettings(app);

@@ -25,7 +25,7 @@ public sealed class MarathonGroupTests
     [InlineData("'apps':[{'id':'../gg/c','cmd':'x'}]", "/apps(0)/id must be below")]
     [InlineData("'apps':[{'id':'a','cmd':'x'},{'id':'/g/a','cmd':'x'}]", "/apps(1)/id is given twice")]
     [InlineData("'groups':[{'id':'s','apps':[{'id':'a'}]}]", "/groups(0)/apps(0)/cmd is required")]
-    [InlineData("'pods':[{}]", "/pods is not supported")]
+    [InlineData("'pods':[{'id':'p'}]", "/pods(0)/containers must have 1 to")]
     [InlineData("'version':'2020-01-31T12:00:00.000Z'", "/version is not supported")]
     [InlineData("'scaleBy':2,'apps':[]", "/apps must not")]
     public void An_error_names_its_field(string group, string error) =>

@@ -32,6 +32,28 @@ internal static class AppUpdate
         return app.With([.. update.Select(one => (one.Key, one.Value?.DeepClone()))]);
     }
 
+    /// <summary>Marathon's routes never turn an app into a pod or back.</summary>
+    public static void DemandKind(ServiceDefinition? stored, bool isPod)
+    {
+        if (stored is not null && stored.IsPod != isPod)
+        {
+            throw new MarathonException(409, $"{(isPod ? "An app" : "A pod")} with id [{stored.Id}] already exists. "
+                + $"Change it at /v2/{(isPod ? "apps" : "pods")}, or replace it with 'mesos service run'.");
+        }
+    }
+
+    /// <summary>Changes the number of copies. Without <paramref name="errors"/>, it throws if the result is invalid.</summary>
+    public static ServiceEdit Scale(ServiceDefinition stored, decimal count, string path = "", FieldErrors? errors = null)
+    {
+        var whole = stored is { IsPod: true, IsRecovered: false }
+            ? PodWriter.WriteSettings(stored).With(("scaling", new JsonObject { ["instances"] = count }))
+            : Merge(stored, new JsonObject { ["instances"] = count });
+        var found = errors ?? new();
+        var scaled = AppReader.ReadAppOrPod(new JsonFields(whole, path, found), stored.IsPod);
+        if (errors is null) found.ThrowIfAny();
+        return Edit(stored, scaled);
+    }
+
     /// <summary>Whether an update asks for an earlier version and other changes. In a whole app, the version is only a report.</summary>
     public static bool MixesVersions(ServiceDefinition stored, JsonFields update) =>
         update.Text("version") is { } version && MarathonJson.ParseTime(version) != stored.Version

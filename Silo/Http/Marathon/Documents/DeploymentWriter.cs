@@ -8,7 +8,7 @@ namespace MesosOrleans.Services.Marathon;
 internal static class DeploymentWriter
 {
     public static DeploymentAnswer Write(Deployment one, Func<string, ServiceStatus?> find) => new(
-        one.Id, one.Version, AffectedApps: [.. one.Actions.Select(action => action.ServiceId)], AffectedPods: [], Steps(one),
+        one.Id, one.Version, AffectedApps: Affected(one, pods: false), AffectedPods: Affected(one, pods: true), Steps(one),
         [
             .. CurrentActions(one).Where(_ => one.State == DeploymentState.Running)
                 .Select(action => Action(action) with { ReadinessCheckResults = StatusWriter.Readiness(find(action.ServiceId)) }),
@@ -71,5 +71,9 @@ internal static class DeploymentWriter
 
     private static StepAnswer Step(IEnumerable<DeploymentAction> actions) => new([.. actions.Select(Action)]);
 
-    private static ActionAnswer Action(DeploymentAction action) => new($"{action.Type}Application", action.ServiceId);
+    private static string[] Affected(Deployment deployment, bool pods) =>
+        [.. deployment.Actions.Where(action => action.IsPod == pods).Select(action => action.ServiceId)];
+
+    private static ActionAnswer Action(DeploymentAction action) =>
+        action.IsPod ? new($"{action.Type}Pod", App: null, Pod: action.ServiceId) : new($"{action.Type}Application", action.ServiceId);
 }

@@ -14,6 +14,8 @@ internal static class EventWriter
     {
         var (type, fields) = e.Type switch
         {
+            ServiceEventType.DefinitionChanged when e.Service!.IsPod => ("pod_updated_event", Pod(e)),
+            ServiceEventType.ServiceTerminated when e.Service!.IsPod => ("pod_deleted_event", Pod(e)),
             ServiceEventType.DefinitionChanged =>
                 ("api_post_event", Fields(("clientIp", e.ClientIp), ("uri", e.Uri), ("appDefinition", AppWriter.Write(e.Service!)))),
             ServiceEventType.ServiceTerminated => ("app_terminated_event", Fields(("appId", e.Service!.Id))),
@@ -28,6 +30,8 @@ internal static class EventWriter
         };
         return fields.With(("eventType", type), ("timestamp", Time(e.At)));
     }
+
+    private static JsonObject Pod(ServiceEvent e) => Fields(("clientIp", e.ClientIp ?? ""), ("uri", $"/v2/pods{e.Service!.Id}"));
 
     private static JsonObject Status(ServiceTask task) => Fields(
         ("appId", task.ServiceId), ("slaveId", task.AgentId), ("host", task.Host), ("ports", task.Ports.ToJson(port => port)),

@@ -35,9 +35,9 @@ internal sealed class GroupTree
     public IEnumerable<ServiceStatus> AppsBelow(string id) => AppsIn(id).Concat(GroupsIn(id).SelectMany(AppsBelow));
 
     /// <summary>Without <paramref name="writeApp"/>, the apps are left out.</summary>
-    public JsonObject Write(string id, Func<ServiceStatus, JsonNode?>? writeApp, bool withGroups) => Fields(
+    public JsonObject Write(string id, Func<ServiceStatus, JsonNode?>? writeApp, bool withGroups, bool withPods = true) => Fields(
         ("id", id), ("dependencies", _groups[id].Dependencies.ToJson(one => one)), ("version", Time(View.Version)),
-        ("apps", writeApp is null ? null : AppsIn(id).ToJson(writeApp)),
-        ("groups", withGroups ? GroupsIn(id).ToJson(child => Write(child, writeApp, withGroups)) : null),
-        ("pods", new JsonArray()));
+        ("apps", writeApp is null ? null : AppsIn(id).Where(one => !one.Definition.IsPod).ToJson(writeApp)),
+        ("groups", withGroups ? GroupsIn(id).ToJson(child => Write(child, writeApp, withGroups, withPods)) : null),
+        ("pods", AppsIn(id).Select(one => one.Definition).Where(one => withPods && one.IsPod).ToJson(PodStatusWriter.Definition)));
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace MesosOrleans.Services.Marathon;
 
-/// <summary>Turns a group document into a change. A list of apps or groups that is given replaces the stored list.</summary>
+/// <summary>Turns a group document into a change. A list of apps, pods or groups that is given replaces the stored list.</summary>
 internal sealed class GroupUpdate
 {
     private readonly GroupTree _tree;
@@ -16,7 +16,8 @@ internal sealed class GroupUpdate
     private GroupUpdate(GroupTree tree) =>
         (_tree, _stored) = (tree, tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition));
 
-    public static bool IsGroup(JsonNode? body) => body is JsonObject group && (group.ContainsKey("apps") || group.ContainsKey("groups"));
+    public static bool IsGroup(JsonNode? body) =>
+        body is JsonObject group && (group.ContainsKey("apps") || group.ContainsKey("pods") || group.ContainsKey("groups"));
 
     /// <summary>The group that a request means. A relative ID names the URL's group if it can, and otherwise one below it.</summary>
     public static string IdOf(JsonNode? body, string url) =>
@@ -53,8 +54,7 @@ internal sealed class GroupUpdate
             _size.Add(app);
             // In binary, 10 times 1.1 is just over 11.
             var count = Math.Ceiling(app.Instances * (decimal)factor);
-            var scaled = AppUpdate.Merge(app, new JsonObject { ["instances"] = app.EveryAgent ? Math.Min(count, 1) : count });
-            _edits[app.Id] = AppUpdate.Edit(app, AppReader.Read(new JsonFields(scaled, $"/scaleBy({app.Id})", errors)));
+            _edits[app.Id] = AppUpdate.Scale(app, app.EveryAgent ? Math.Min(count, 1) : count, $"/scaleBy({app.Id})", errors);
         }
     }
 
@@ -62,7 +62,6 @@ internal sealed class GroupUpdate
     {
         if (id != ServiceIds.Root && ServiceIds.Validate(id) is { } error) group.Error("id", error);
         _size.Add(id.Length * (1L + group.Items("dependencies").Length));
-        group.Unsupported("pods", "define an app for each container");
         group.Unsupported("enforceRole", "give each app a role, and restrict roles with --acls");
         group.AllowReadOnly("version");
         if (!group.Names.Except(["id", "version"]).Any() && ServiceIds.Parent(id) is var parent && !_groups.ContainsKey(parent))
@@ -72,11 +71,12 @@ internal sealed class GroupUpdate
 
         var dependencies = group.Has("dependencies") ? ServiceIds.ReadDependencies(group, id) : _tree.Find(id)?.Dependencies ?? [];
         group.Check(_groups.TryAdd(id, new ServiceGroup { Id = id, Dependencies = dependencies }), "id", "is given twice");
-        if (group.Has("apps")) _replacedApps.AddRange(_tree.AppsIn(id));
+        _replacedApps.AddRange(_tree.AppsIn(id).Where(one => group.Has(one.Definition.IsPod ? "pods" : "apps")));
         if (group.Has("groups")) _replacedGroups.AddRange(_tree.GroupsIn(id));
-        foreach (var fields in group.Objects("apps"))
+        var (apps, pods) = (group.Objects("apps"), group.Objects("pods"));
+        foreach (var fields in apps.Concat(pods))
         {
-            var app = AppReader.Read(fields, id);
+            var app = AppReader.ReadAppOrPod(fields, pods.Contains(fields), id);
             _size.Add(app);
             fields.Check(_edits.TryAdd(app.Id, AppUpdate.Edit(_stored.GetValueOrDefault(app.Id), app)), "id", "is given twice");
         }
@@ -94,6 +94,7 @@ internal sealed class GroupUpdate
         var change = new ServiceChange { Edits = [.. _edits.Values], PutGroups = [.. _groups.Values] };
         if (!prunes) return change;
 
+        foreach (var edit in _edits.Values) AppUpdate.DemandKind(_stored.GetValueOrDefault(edit.Id), edit.Definition!.IsPod);
         var omitted = _replacedGroups.Except(_groups.Keys.SelectMany(ServiceIds.Lineage)).ToList();
         var deleted = _replacedApps.Concat(omitted.SelectMany(_tree.AppsBelow)).Where(app => !_edits.ContainsKey(app.Definition.Id));
         return change with { Edits = [.. change.Edits, .. deleted.Select(Delete)], DeleteGroups = [.. omitted] };

@@ -65,6 +65,7 @@ internal static class StatusWriter
             OldSecrets = secrets?.Outdated(task.SecretVersions) is [_, ..] old ? old : null,
             Message = task.Message,
             Index = task.Index,
+            Containers = task.Containers.IsEmpty ? null : [.. task.Containers.Select(Container)],
         };
     }
 
@@ -102,7 +103,8 @@ internal static class StatusWriter
         : [];
 
     public static FailureAnswer? Failure(TaskFailure? failure) => failure is not { Task: var task } ? null
-        : new(task.ServiceId, task.Host, task.Message ?? "", task.State.WireName(), task.Id, failure.At, task.Version, task.AgentId);
+        : new(task.ServiceId, task.Host, task.Message ?? "", task.State.WireName(), task.CauseId, failure.At, task.Version,
+            task.AgentId);
 
     public static JsonObject Queue(ServiceDefinition app, LaunchQueue queue, DateTimeOffset now)
     {
@@ -112,7 +114,8 @@ internal static class StatusWriter
             ("reason", reason.ToString()), ("declined", queue.Declined.GetValueOrDefault(reason)),
             ("processed", queue.UsedOffers + queue.Declined.Where(one => one.Key >= reason).Sum(one => one.Value))));
         return Fields(
-            ("app", AppWriter.Write(app)), ("count", queue.Count), ("since", Time(queue.Since)),
+            app.IsPod ? ("pod", PodStatusWriter.Definition(app)) : ("app", AppWriter.Write(app)),
+            ("count", queue.Count), ("since", Time(queue.Since)),
             ("delay", Fields(("timeLeftSeconds", left), ("overdue", left == 0))),
             ("processedOffersSummary", Fields(
                 ("processedOffersCount", unused + queue.UsedOffers), ("unusedOffersCount", unused),
@@ -134,6 +137,10 @@ internal static class StatusWriter
 
     private static ResponseAnswer? Response(ServiceTask task) =>
         task.LastResponse is var (status, type, body) ? new(status, type, body) : null;
+
+    private static ContainerTaskAnswer Container(ContainerTask one) => new(
+        one.Name, PodLabels.Word(one.Role), one.TaskId, one.State.WireName(), one.Message,
+        one.CheckResult is { } found ? new(found.Http, found.Tcp, found.Command) : null);
 
     private static IdAnswer[] Deployments(ServiceStatus app) => app.DeploymentId is { } id ? [new(id)] : [];
 

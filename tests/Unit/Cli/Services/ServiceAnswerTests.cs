@@ -15,8 +15,10 @@ public sealed class ServiceAnswerTests
         app = app with { Task = app.Task with { Args = ["a"], Role = "r", Uses = ["/db"] } };
 
         var read = StatusWriter.Service(new() { Definition = app }, DateTimeOffset.UnixEpoch).Deserialize(ApiJson.Default.ServiceAnswer)!;
+        var pod = StatusWriter.Service(new() { Definition = Marathon.MarathonPodTests.Pod() }, DateTimeOffset.UnixEpoch)
+            .Deserialize(ApiJson.Default.ServiceAnswer)!;
 
-        Assert.All(typeof(DefinitionAnswer).GetProperties(), property => Assert.NotNull(property.GetValue(read)));
+        Assert.All(typeof(DefinitionAnswer).GetProperties(), property => Assert.NotNull(property.GetValue(read) ?? property.GetValue(pod)));
         Assert.Equal("i", read.Container!.Docker!.Image);
         Assert.NotNull(Assert.Single(read.Container.Volumes).Persistent);
     }

@@ -54,6 +54,13 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
 
     public string? RemovedRole { get; set; }
 
+    /// <summary>Unless this is set, a test reports the states of a pod's containers itself.</summary>
+    public bool StartsPods { get; set; } = true;
+
+    public bool AnswersKills { get; set; } = true;
+
+    public List<TaskId> Kills { get; } = [];
+
     public string DefaultUser => "www";
 
     public static ServiceDefinition App(string command, int instances = 3, params PlacementConstraint[] constraints) => new()
@@ -141,6 +148,8 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     {
         Running.Add(task);
         Launches.Add((Now, task));
+        if (task.Group is not null && !StartsPods) return;
+
         Report(task, TaskState.Running);
         Report(task, task.Command!.Value == "crash" ? TaskState.Failed : TaskState.Running, task.Command.Value != "sick");
     }
@@ -154,7 +163,9 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
         Role = Book.WantedRoles.First(),
         Attributes = agent.Attributes,
         Resources = Running.Where(task => task.SlaveId.Value == agent.Hostname)
-            .Aggregate(agent.Resources, (left, task) => left - task.Resources),
+            .GroupBy(task => task.Group ?? task.TaskId)
+            .Aggregate(agent.Resources, (left, group) =>
+                group.Aggregate(left - (group.First().Executor?.Resources ?? default), (rest, task) => rest - task.Resources)),
     }, Random.Shared);
 
     public void Turn(Action<Turn> input)
@@ -172,7 +183,8 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
 
         Now += turn.Kills.Count > 0 ? StallBeforeKills : default;
         (Snapshot, var probes) = Book.Publish(Now);
-        Running.FindAll(task => turn.Kills.Contains(task.TaskId)).ForEach(task => Report(task, TaskState.Killed));
+        Kills.AddRange(turn.Kills);
+        Running.FindAll(task => AnswersKills && turn.Kills.Contains(task.TaskId)).ForEach(task => Report(task, TaskState.Killed));
         Invariant();
         Array.ForEach(probes, probe => Turn(_ => Book.Probed(probe, Probe(probe))));
     }

@@ -1,0 +1,173 @@
+using System.Collections.Immutable;
+using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
+using MesosOrleans.Routing;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Reads the containers of one pod, and collects their ports and health checks, which belong to the whole service.</summary>
+internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArray<PodVolume> volumes)
+{
+    private const int MaxName = 63;
+
+    /// <summary>A task ID has the pod's ID, the container's name and about 60 more characters, and must fit a file name.</summary>
+    private const int MaxIdAndName = 195;
+
+    private readonly (DockerNetwork Mode, string? Name) _network = ReadNetwork(pod);
+    private readonly List<PodContainer> _containers = [];
+
+    public List<ServicePort> Ports { get; } = [];
+
+    public List<ServiceHealthCheck> HealthChecks { get; } = [];
+
+    /// <summary>The container of the executor, whose network all containers share. It is null on the host's network.</summary>
+    public ContainerInfo? Network => _network.Mode == DockerNetwork.Host ? null : new()
+    {
+        Type = ContainerType.Mesos,
+        NetworkInfos = [new() { Name = _network.Name ?? PodWriter.Bridge }],
+    };
+
+    public static string ReadName(JsonFields owner, IEnumerable<string?> taken, string kind)
+    {
+        var name = owner.RequiredText("name");
+        owner.Check(
+            ServiceIds.IsDnsLabel(name) && name.Length <= MaxName, "name", $"must have at most {MaxName} of a-z, 0-9 and '-' between them");
+        owner.Check(!taken.Contains(name), "name", $"is used by another {kind} of the pod");
+        return name;
+    }
+
+    public static ImmutableArray<Label> ReadLabels(JsonFields owner)
+    {
+        var labels = TaskReader.ReadLabels(owner);
+        foreach (var label in labels.Where(one => one.Key is PodLabels.Key or PodTaskBuilder.MembersLabel))
+            owner.Error($"labels/{label.Key}", "is reserved: remove it");
+        return labels;
+    }
+
+    public ImmutableArray<PodContainer> ReadAll()
+    {
+        var all = pod.Objects("containers");
+        pod.Check(all.Length is > 0 and <= PodReader.MaxContainers, "containers", $"must have 1 to {PodReader.MaxContainers} containers");
+        foreach (var container in all) _containers.Add(Read(container));
+        pod.Check(_containers.Exists(one => one.Role == PodRole.Main), "containers", "needs a container that is neither init nor sidecar");
+        return [.. _containers];
+    }
+
+    private static (DockerNetwork Mode, string? Name) ReadNetwork(JsonFields pod)
+    {
+        var networks = pod.Objects("networks").Select(ContainerReader.ReadOneNetwork).ToList();
+        pod.Check(networks.Count <= 1, "networks(1)", "is not supported: a pod joins one network");
+        return networks.FirstOrDefault((DockerNetwork.Host, null));
+    }
+
+    private PodContainer Read(JsonFields container)
+    {
+        var name = ReadName(container, _containers.Select(one => one.Name), "container");
+        container.Check(id.Length + name.Length <= MaxIdAndName, "name", $"and the pod's ID may have {MaxIdAndName} characters together");
+        container.Unsupported("tty", "tasks have no terminal; 'mesos exec' opens one");
+        container.Unsupported("linuxInfo", "the containers use the agent's settings");
+        var role = Enum.Parse<PodRole>(container.Object("lifecycle").Choice("role", "main", "init", "sidecar") ?? "main", ignoreCase: true);
+        var (task, first) = (ReadTask(container), Ports.Count);
+        foreach (var endpoint in container.Objects("endpoints")) Ports.Add(ReadEndpoint(endpoint));
+        var checks = new PodCheckReader(container, Ports, first);
+        if (container.Has("healthCheck"))
+        {
+            container.Check(role != PodRole.Init, "healthCheck", "is not for an init container, whose exit status decides");
+            HealthChecks.Add(checks.ReadHealth() with { Container = name });
+        }
+
+        return new()
+        {
+            Name = name,
+            Role = role,
+            Task = task,
+            Endpoints = [.. Ports.Skip(first).Select(port => port.Name!)],
+            Mounts = ReadMounts(container),
+            OverridesEntrypoint = container.Object("exec").Bool("overrideEntrypoint") ?? false,
+            Check = container.Has("check") ? checks.ReadGeneral() : null,
+        };
+    }
+
+    private TaskTemplate ReadTask(JsonFields container)
+    {
+        var (resources, limits) = (container.Object("resources"), container.Object("resourceLimits"));
+        resources.Check(resources.Has("cpus"), "cpus", "is required");
+        resources.Check(resources.Has("mem"), "mem", "is required, in MB");
+        var (cpus, mem) = (resources.Number("cpus", 0.001) ?? 0, resources.Number("mem", 1) ?? 0);
+        container.Check(container.Has("exec") || container.Has("image"), "exec", "is required without an image");
+        var command = container.Has("exec") ? CheckReader.ReadCommand(container.Object("exec")) : null;
+        var labels = ReadLabels(container);
+        foreach (var label in labels.Where(one => DisruptionLabels.IsOne(one) || RouteLabels.IsOne(one)))
+            container.Error($"labels/{label.Key}", "is about the whole pod: remove it from the container");
+        return new()
+        {
+            Cmd = command is { Shell: true } ? command.Value : null,
+            Args = command?.Arguments ?? [],
+            Env = TaskReader.ReadEnvironment(pod, container, "environment"),
+            Labels = labels,
+            User = container.NonEmptyText("user"),
+            Cpus = cpus,
+            Mem = mem,
+            Disk = resources.Number("disk") ?? 0,
+            Gpus = resources.Integer("gpus") ?? 0,
+            Limits = [.. TaskReader.ReadLimit(limits, "cpus", cpus), .. TaskReader.ReadLimit(limits, "mem", mem)],
+            Fetch = [.. container.Objects("artifacts").Select(TaskReader.ReadUri)],
+            Container = container.Has("image") ? ReadImage(container.Object("image")) : null,
+            KillGracePeriodSeconds = container.Object("lifecycle").Number("killGracePeriodSeconds"),
+        };
+    }
+
+    private ContainerInfo ReadImage(JsonFields image)
+    {
+        image.Choice("kind", "DOCKER");
+        var login = image.Object("pullConfig").Names.Any() ? SecretAliases.ReadUse(pod, image.Object("pullConfig")) : null;
+        var docker = new DockerImage(image.RequiredText("id")) { Login = login };
+        var source =
+            new ContainerImage { Type = ImageType.Docker, Docker = docker, Cached = image.Bool("forcePull") is true ? false : null };
+        return new() { Type = ContainerType.Mesos, Mesos = new() { Image = source } };
+    }
+
+    private ServicePort ReadEndpoint(JsonFields endpoint)
+    {
+        var (name, isHost) = (ReadName(endpoint, Ports.Select(port => port.Name), "endpoint"), _network.Mode == DockerNetwork.Host);
+        var host = endpoint.Integer("hostPort", 0, PortReader.MaxPort) ?? (_network.Mode == DockerNetwork.User ? null : 0);
+        var inside = endpoint.Integer("containerPort", 0, PortReader.MaxPort) ?? 0;
+        endpoint.Check(!isHost || inside == 0, "containerPort", "needs a container network: give 'networks', or only hostPort");
+        endpoint.Check(host is not null || inside > 0, "containerPort", "is required without a hostPort");
+        endpoint.Check(endpoint.Texts("networkNames").All(one => one == _network.Name), "networkNames", "may name only the pod's network");
+        string[] protocols = [.. endpoint.Texts("protocol").DefaultIfEmpty("tcp").Distinct().OrderDescending(StringComparer.Ordinal)];
+        endpoint.Check(protocols.All(one => one is "tcp" or "udp"), "protocol", "may have only tcp and udp");
+        var rivals = Ports.FindAll(other => other.Protocol.Split(',').Intersect(protocols).Any());
+        endpoint.Check(host is not > 0 || rivals.TrueForAll(other => other.HostPort != host), "hostPort", "is used by another endpoint");
+        endpoint.Check(
+            inside == 0 || rivals.TrueForAll(other => other.ContainerPort != inside), "containerPort", "is used by another endpoint");
+        return new()
+        {
+            Name = name,
+            HostPort = host,
+            ContainerPort = isHost ? null : inside,
+            Protocol = string.Join(',', protocols),
+            Labels = TaskReader.ReadLabels(endpoint),
+        };
+    }
+
+    private ImmutableArray<PodMount> ReadMounts(JsonFields container)
+    {
+        List<PodMount> mounts = [];
+        foreach (var mount in container.Objects("volumeMounts"))
+        {
+            var (name, path) = (mount.RequiredText("name"), mount.RequiredText("mountPath"));
+            var volume = volumes.FirstOrDefault(one => one.Name == name);
+            mount.Check(volume is not null, "name", $"is '{name}', but the pod's 'volumes' has none of that name");
+            mount.Check(!path.Split('/').Contains("..") && path.Trim('/', '.') != "", "mountPath", "must name a directory, without '..'");
+            mount.Check(mounts.TrueForAll(one => one.Path.TrimEnd('/') != path.TrimEnd('/')), "mountPath", "is used by another volume");
+            var isSecret = volume?.Secret is not null;
+            if (isSecret && TaskSecrets.ValidatePath(path, container.Has("image")) is { } error) mount.Error("mountPath", error);
+
+            // Marathon answers readOnly: false for a secret too, although its file is never writable.
+            mounts.Add(new(name, path, mount.Bool("readOnly") is true || isSecret));
+        }
+
+        return [.. mounts];
+    }
+}

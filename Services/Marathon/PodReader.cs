@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services.Marathon;
+
+/// <summary>Reads and validates a whole pod, with the defaults of Marathon 1.10.</summary>
+internal static class PodReader
+{
+    public const int MaxContainers = 32;
+
+    /// <summary>The name of a persistent volume is its path in the executor's sandbox, which has these entries of its own.</summary>
+    private static readonly string[] SandboxEntries = ["containers", "tasks", "volumes", "stdout", "stderr"];
+
+    private static readonly (string Field, string Place)[] AppFields =
+    [
+        ("instances", "scaling.instances"), ("env", "environment"), ("constraints", "scheduling.placement.constraints"),
+        ("acceptedResourceRoles", "scheduling.placement.acceptedResourceRoles"), ("upgradeStrategy", "scheduling.upgrade"),
+        ("backoffSeconds", "scheduling.backoff.backoff"), ("unreachableStrategy", "scheduling.unreachableStrategy"),
+        ("cmd", "a container's exec.command.shell"), ("args", "a container's exec.command.argv"), ("cpus", "a container's resources"),
+        ("mem", "a container's resources"), ("gpus", "a container's resources"), ("container", "a container's image"),
+        ("portDefinitions", "a container's endpoints"), ("healthChecks", "a container's healthCheck"), ("fetch", "a container's artifacts"),
+    ];
+
+    public static bool IsPod(JsonNode? definition) => (definition as JsonObject)?["containers"] is not (null or JsonArray { Count: 0 });
+
+    public static ServiceDefinition Read(JsonFields pod, string group = ServiceIds.Root)
+    {
+        pod.AllowReadOnly(AppReader.ReadOnlyFields);
+        pod.Unsupported("linuxInfo", "the containers use the agent's settings");
+        foreach (var (field, place) in AppFields) pod.Check(!pod.Has(field), field, $"is a field of apps: in a pod, use {place}");
+        var (id, scheduling, scaling) = (AppReader.ReadId(pod, group), pod.Object("scheduling"), pod.Object("scaling"));
+        scaling.Choice("kind", "fixed");
+        scaling.Unsupported("maxInstances", "a pod has a fixed number of copies");
+        var (volumes, persistent) = ReadVolumes(pod);
+        var reader = new PodContainerReader(pod, id, volumes);
+        var task = ReadTask(pod, reader, volumes);
+        var (defaults, backoff) = (new ServiceDefinition { Id = id, Task = task }, scheduling.Object("backoff"));
+        var service = defaults with
+        {
+            Instances = scaling.Integer("instances", 0, AppReader.MaxInstances) ?? defaults.Instances,
+            EveryAgent = pod.Bool("everyAgent") ?? false,
+            HealthChecks = [.. reader.HealthChecks],
+            ReadinessCheck = CheckReader.ReadReadiness(pod, task),
+            Volumes = persistent,
+            Publish = RoutingFields.ReadPublish(pod, task),
+            Dependencies = ServiceIds.ReadDependencies(pod, id),
+            Update = AppReader.ReadUpdatePolicy(scheduling.Object("upgrade"), pod.Object("rollout"), isResident: !persistent.IsEmpty),
+            BackoffSeconds = backoff.Number("backoff") ?? defaults.BackoffSeconds,
+            BackoffFactor = backoff.Number("backoffFactor", 1) ?? defaults.BackoffFactor,
+            MaxLaunchDelaySeconds = backoff.Number("maxLaunchDelay") ?? defaults.MaxLaunchDelaySeconds,
+            Unreachable = AppReader.ReadUnreachable(scheduling, isResident: !persistent.IsEmpty),
+            KillOldestFirst = scheduling.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
+        };
+        AppReader.Validate(pod, service, "scaling/instances", "scheduling/upgrade");
+        return AppReader.WithDeadline(pod, service);
+    }
+
+    private static TaskTemplate ReadTask(JsonFields pod, PodContainerReader reader, ImmutableArray<PodVolume> volumes)
+    {
+        var (containers, executor, defaults) = (reader.ReadAll(), pod.Object("executorResources"), new PodTemplate());
+        var template = new PodTemplate
+        {
+            Containers = containers,
+            Volumes = volumes,
+            ExecutorCpus = executor.Number("cpus", 0.01) ?? defaults.ExecutorCpus,
+            ExecutorMem = executor.Number("mem", 32) ?? defaults.ExecutorMem,
+            ExecutorDisk = executor.Number("disk", 1) ?? defaults.ExecutorDisk,
+            SharesCgroups = pod.Bool("legacySharedCgroups") ?? false,
+        };
+        pod.Check(
+            !template.SharesCgroups || containers.All(one => one.Task.Limits.IsEmpty),
+            "legacySharedCgroups", "must be false if a container has resourceLimits");
+        var placement = pod.Object("scheduling").Object("placement");
+        var (role, accepted) = TaskReader.ReadRoles(pod, placement);
+        return new()
+        {
+            Pod = template,
+            Env = TaskReader.ReadEnvironment(pod, pod, "environment"),
+            Secrets = SecretAliases.Read(pod),
+            Uses = RoutingFields.ReadUses(pod),
+            Labels = PodContainerReader.ReadLabels(pod),
+
+            // The pod's user owns its volumes. If no container needs the default user, the author need not have the right to it.
+            User = pod.NonEmptyText("user") ?? (containers.All(one => one.Task.User is not null)
+                ? containers.FirstOrDefault(one => one.Role == PodRole.Main)?.Task.User
+                : null),
+            Role = role,
+            AcceptedResourceRoles = accepted,
+            Cpus = Total(template.ExecutorCpus, one => one.Cpus),
+            Mem = Total(template.ExecutorMem, one => one.Mem),
+            Disk = Total(template.ExecutorDisk, one => one.Disk),
+            Gpus = (int)Math.Min(int.MaxValue, Total(0, one => one.Gpus)),
+            Container = reader.Network,
+            Ports = [.. reader.Ports],
+            Constraints = [.. placement.Objects("constraints").Select((one, index) => ReadConstraint(placement, one, index))
+                .OfType<PlacementConstraint>()],
+            KillGracePeriodSeconds = containers.Max(one => one.Task.KillGracePeriodSeconds),
+        };
+
+        // Each amount is rounded as its task's will be, so that the parts add up to the total.
+        double Total(double own, Func<TaskTemplate, double> amount) =>
+            containers.Select(one => amount(one.Task)).Append(own).Sum(OfferMatcher.Milli) / 1000.0;
+    }
+
+    private static PlacementConstraint? ReadConstraint(JsonFields placement, JsonFields one, int index)
+    {
+        JsonArray parts = [one.RequiredText("fieldName"), one.RequiredText("operator"), one.Node("value")?.DeepClone() ?? ""];
+        return one.Has("fieldName") && one.Has("operator") ? TaskReader.ReadConstraint(placement, parts, $"constraints({index})") : null;
+    }
+
+    private static (ImmutableArray<PodVolume> All, ImmutableArray<PersistentVolume> Persistent) ReadVolumes(JsonFields pod)
+    {
+        var (all, persistent) = (new List<PodVolume>(), new List<PersistentVolume>());
+        foreach (var volume in pod.Objects("volumes"))
+        {
+            var name = PodContainerReader.ReadName(volume, all.Select(one => one.Name), "volume");
+            volume.Unsupported("external", "use a host or persistent volume");
+            string[] kinds = [.. ((string[])["host", "persistent", "secret"]).Where(volume.Has)];
+            if (kinds is [var first, var second, ..]) volume.Error(second, $"must not be given together with {first}");
+            all.Add(new(
+                name, volume.Has("host") ? volume.RequiredText("host") : null,
+                volume.Has("secret") ? SecretAliases.ReadUse(pod, volume) : null));
+            if (volume.Has("persistent"))
+            {
+                volume.Check(!SandboxEntries.Contains(name), "name", $"is '{name}', which the pod's sandbox needs: choose another name");
+                persistent.Add(ContainerReader.ReadDisk(volume.Object("persistent"), name, VolumeMode.Rw));
+            }
+        }
+
+        return ([.. all], [.. persistent]);
+    }
+}
