@@ -17,6 +17,7 @@ using MesosOrleans.AgentHost.Joining;
 using MesosOrleans.AgentHost.Libprocess;
 using MesosOrleans.AgentHost.Machines;
 using MesosOrleans.AgentHost.Nested;
+using MesosOrleans.AgentHost.Networks;
 using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
@@ -118,6 +119,7 @@ internal static class AgentHosting
             .AddVolumes(workDirectory, identity.Info.Resources)
             .AddContainerizers(flags, workDirectory)
             .AddSingleton(socket)
+            .AddNetworks(flags, workDirectory)
             .AddSingleton<ExecutorEndpoint>()
             .AddLibprocess(flags, master.Tls)
             .AddSingleton<OperatorReads>()

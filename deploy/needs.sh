@@ -49,6 +49,7 @@ mesos_need_for_tests() {
     mesos_need "test -x /usr/sbin/pgbouncer || command -v pgbouncer" "which the tests put in front of PostgreSQL" pgbouncer
     mesos_need "test -e /usr/share/java/zookeeper.jar" "in which silos announce themselves" zookeeper
     mesos_need "command -v ip" "which makes the network namespaces of the tests" iproute2
+    mesos_need "test -x /usr/lib/cni/bridge && command -v iptables" "which give containers networks" containernetworking-plugins iptables
     mesos_need "test -x /lib/systemd/systemd" "which starts the silo of a test" systemd
     mesos_need "command -v python3" "which runs the Python test executor" python3
     mesos_need "command -v node" "which runs the JavaScript test executor" nodejs

@@ -78,8 +78,6 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
             $"the volume at '{volume.ContainerPath}' cannot be given: this agent was started without filesystem/shared in --isolation, which a container without an image needs for it",
         { Volumes: var volumes } when volumes.Any(volume => volume.Source?.DockerVolume is not null) =>
             "volumes.source.docker_volume needs a Docker container: give the task an image, or use host_path",
-        { NetworkInfos: var networks } when networks.Any(network => network.Name is not null || !network.PortMappings.IsEmpty) =>
-            "network_infos is not supported: a container without an image is in the host's network",
         _ => ContainerSupport.Validate(container),
     };
 

@@ -101,6 +101,7 @@ internal sealed class MesosContainerizerClient(
         RunDirectory = spec is { Checkpoint: true, RunDirectory: { } run } ? new RunDirectory(run) : null,
         RecoveryTimeout = spec.RecoveryTimeout,
         Account = account,
+        Network = spec.Network,
         Rlimits = Rlimit.Of(spec.Container),
         Isolation = isolations.Aggregate(LaunchIsolation.None, (all, isolation) => all.With(isolation.Launch)),
     };

@@ -7,7 +7,7 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Exec;
 
 /// <summary>Reaches into running containers, for exec sessions and health checks.</summary>
-internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? external = null)
+internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? external = null, Networks.NetworkTable? networks = null)
 {
     public async Task<bool> CanEnter(IContainer container, CancellationToken cancel) =>
         container is not ExternalContainer || await external!.IsSupported(cancel);
@@ -25,7 +25,9 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
         spec.Terminal);
 
     public async Task<TaskNetwork> FindNetwork(IContainer? container, CancellationToken cancel) =>
-        container is ExternalContainer ? await external!.FindNetwork(container, cancel) : TaskNetwork.Host;
+        container is not null && networks?.Find(container.Id) is { } own ? own.ForChecks()
+        : container is ExternalContainer ? await external!.FindNetwork(container, cancel)
+        : TaskNetwork.Host;
 
     private static LaunchSpec LaunchOf(MesosContainer? container, ExecSpec spec)
     {

@@ -7,13 +7,13 @@ using MesosOrleans.Launcher;
 namespace MesosOrleans.AgentHost.Exec;
 
 /// <summary>The network in which a task listens.</summary>
-/// <param name="Pid">A process in it; 0 for the host's network.</param>
+/// <param name="Namespace">The file of its namespace; null for the host's network.</param>
 /// <param name="Ports">The published TCP ports.</param>
-internal sealed record TaskNetwork(int Pid, ImmutableArray<(int Host, int Container)> Ports)
+internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, int Container)> Ports)
 {
-    private const int NetworkNamespace = 0x40000000;
+    private const int NetworkNamespace = Native.NewNetworkNamespace;
 
-    public static TaskNetwork Host { get; } = new(0, []);
+    public static TaskNetwork Host { get; } = new(null, []);
 
     /// <summary>Reads <c>PID HOST:CONTAINER...</c>. Only root can enter a namespace, so another agent uses the published ports.</summary>
     public static TaskNetwork Parse(string text)
@@ -23,20 +23,20 @@ internal sealed record TaskNetwork(int Pid, ImmutableArray<(int Host, int Contai
         if (numbers.Length % 2 == 0) throw new FormatException($"expected 'PID HOST:CONTAINER...' from the containerizer, got '{text}'");
         var pid = Environment.IsPrivilegedProcess ? numbers[0] : 0;
         var isHost = pid == 0 || new FileInfo($"/proc/{pid}/ns/net").LinkTarget == new FileInfo("/proc/self/ns/net").LinkTarget;
-        return new(isHost ? 0 : pid, [.. numbers[1..].Chunk(2).Select(pair => (pair[0], pair[1]))]);
+        return new(isHost ? null : $"/proc/{pid}/ns/net", [.. numbers[1..].Chunk(2).Select(pair => (pair[0], pair[1]))]);
     }
 
     /// <summary>A check may name either side of a published port. Checks written for 0.1.0 name the host's side.</summary>
     public int Translate(int port)
     {
-        var pairs = Ports.Select(pair => Pid == 0 ? (Far: pair.Container, Near: pair.Host) : (Far: pair.Host, Near: pair.Container))
-            .ToList();
+        var pairs = Ports
+            .Select(pair => Namespace is null ? (Far: pair.Container, Near: pair.Host) : (Far: pair.Host, Near: pair.Container)).ToList();
         return pairs.Exists(pair => pair.Near == port) ? port : pairs.FirstOrDefault(pair => pair.Far == port, (Far: 0, Near: port)).Near;
     }
 
     public async Task<Socket> Connect(EndPoint address, CancellationToken cancel)
     {
-        var socket = Pid == 0 ? NewSocket() : await NewSocketInside();
+        var socket = Namespace is null ? NewSocket() : await NewSocketInside();
         try
         {
             await socket.ConnectAsync(address, cancel);
@@ -56,7 +56,7 @@ internal sealed record TaskNetwork(int Pid, ImmutableArray<(int Host, int Contai
         () =>
         {
             using var own = File.OpenHandle("/proc/self/ns/net");
-            using var theirs = File.OpenHandle($"/proc/{Pid}/ns/net");
+            using var theirs = File.OpenHandle(Namespace!);
             Descriptors.Checked(Native.setns((int)theirs.DangerousGetHandle(), NetworkNamespace), "cannot enter the task's network");
             try
             {

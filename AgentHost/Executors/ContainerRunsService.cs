@@ -55,13 +55,16 @@ internal sealed partial class ContainerRunsService(
     private readonly IContainerAttachment[] _attachments = [.. attachments ?? []];
     private IContainerEvents _events = null!;
     private Task _workers = Task.CompletedTask;
-    private int _releasing;
+    private int _releasing, _attaching;
 
     /// <summary>Many containers wait for their turn to be started.</summary>
     public bool IsBehind => _starts.Reader.Count >= BehindFrom;
 
     /// <summary>Something is still kept of containers that have ended.</summary>
     public bool IsReleasing => Volatile.Read(ref _releasing) > 0;
+
+    /// <summary>Attachments are being made or released.</summary>
+    public bool IsAttaching => Volatile.Read(ref _attaching) > 0;
 
     /// <summary>A container that runs; null if there is none of this name. For whoever looks at what it uses.</summary>
     public IContainer? Find(ContainerId id) => _runs.TryGetValue(id, out var run) ? run.Container : null;
@@ -106,9 +109,12 @@ internal sealed partial class ContainerRunsService(
     /// <summary>This may wait for the silos or a plugin, so it must not occupy one of the few workers that start containers.</summary>
     private async Task AwaitPrepared(Run run)
     {
-        run.Prepared = Prepare(run.Spec!, run.Cancel.Token);
+        Interlocked.Increment(ref _attaching);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(run.Cancel.Token, _closing.Token);
+        run.Prepared = Prepare(run.Spec!, either.Token);
         await Task.WhenAny(run.Prepared);
         Enqueue(run);
+        Interlocked.Decrement(ref _attaching);
     }
 
     private async Task<ContainerSpec> Prepare(ContainerSpec spec, CancellationToken cancel)
@@ -297,8 +303,10 @@ internal sealed partial class ContainerRunsService(
 
     private async Task End(Run run, ContainerTermination end, string? errors)
     {
+        Interlocked.Increment(ref _attaching);
         if (nested is not null) await nested.EndChildren(run.Id);
         foreach (var attachment in _attachments) await attachment.Detach(run.Id);
+        Interlocked.Decrement(ref _attaching);
         _runs.TryRemove(run.Id, out _);
         run.Running.TrySetResult(null);
         volumes.Detach(run.Id);

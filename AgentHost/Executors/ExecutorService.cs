@@ -20,6 +20,8 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     private static readonly TimeSpan BacklogRetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan DetachTimeout = TimeSpan.FromSeconds(15);
+
     private readonly AgentRules _rules;
     private readonly AgentMachine _machine;
     private readonly ContainerRunsService _containers;
@@ -27,6 +29,7 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     private readonly TimeProvider _time;
     private readonly IgnoredFieldsLog? _ignored;
     private readonly SecretVault? _vault;
+    private readonly Networks.NetworkTable? _networks;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _wake = new(0);
     private Group _pending = new();
@@ -34,9 +37,9 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     public ExecutorService(
         AgentRules rules, ContainerRunsService containers, TaskChecksService checks, EffectsService effects, TimeProvider time,
-        IgnoredFieldsLog? ignored = null, SecretVault? vault = null)
+        IgnoredFieldsLog? ignored = null, SecretVault? vault = null, Networks.NetworkTable? networks = null)
     {
-        (_ignored, _vault) = (ignored, vault);
+        (_ignored, _vault, _networks) = (ignored, vault, networks);
         (_rules, _containers, _effects, _time) = (rules, containers, effects, time);
         _machine = new AgentMachine(rules, () => new ContainerId(Guid.NewGuid().ToString()), Guid.NewGuid);
         containers.Begin(this);
@@ -150,7 +153,11 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     ImmutableArray<TaskSummary> IAgentWork.History() => Read(machine => machine.Table.History(AgentRegistration.HistoryMax));
 
-    void IContainerEvents.Starting(ContainerId container) => Step((machine, now, _) => machine.Starting(container, now));
+    void IContainerEvents.Starting(ContainerId container) => Step((machine, now, _) =>
+    {
+        machine.Table.Find(container)?.SetNetworks(_networks?.InfosOf(container) ?? []);
+        machine.Starting(container, now);
+    });
 
     void IContainerEvents.Started(IContainer container) => Step((machine, now, effects) =>
     {
@@ -211,6 +218,13 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
         }
 
         await AwaitEnds(KillTimeout);
+
+        // A network that is half made or half released would stay taken until the next start.
+        for (var began = _time.GetTimestamp(); _containers.IsAttaching && _time.GetElapsedTime(began) < DetachTimeout;)
+        {
+            await Task.Delay(Look, _time);
+        }
+
         SweepSecrets();
     }
 

@@ -25,7 +25,7 @@ internal sealed record RecoverySettings(bool Strict, bool Cleanup, string BootId
 internal sealed partial class RecoveryService(
     CheckpointStore checkpoints, IContainerizer containerizer, ContainerRunsService containers, ContainerSettings settings,
     ExecutorService executors, IGarbageCollector collector, RecoverySettings recovery, ILogger<RecoveryService> log,
-    VolumeAttachments volumes, AgentRules rules, NestedContainers? nested = null)
+    VolumeAttachments volumes, AgentRules rules, NestedContainers? nested = null, Networks.NetworkTable? networks = null)
 {
     // Of a run that is only to end nothing else is known.
     private static readonly ExecutorInfo Nobody = new() { ExecutorId = new ExecutorId(""), Command = new CommandInfo { Value = "" } };
@@ -179,7 +179,8 @@ internal sealed partial class RecoveryService(
             foreach (var executor in framework.Executors)
             {
                 machine.Recovery.Restore(
-                    slave, framework.Info, executor, found.GetValueOrDefault(executor.Container) is { Pid: not 0 }, now, effects);
+                    slave, framework.Info, executor with { Networks = networks?.InfosOf(executor.Container) ?? [] },
+                    found.GetValueOrDefault(executor.Container) is { Pid: not 0 }, now, effects);
             }
 
             // The former process has ended between the end of its last executor and its own.

@@ -7,11 +7,12 @@ namespace MesosOrleans.AgentHost.Routes;
 /// <summary>Gives a container the addresses of the services that it uses, and the router as its resolver.</summary>
 internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router)
 {
-    public bool Concerns(ContainerSpec spec) => spec.Uses.Count > 0 || (spec.External is not null && flags.Get(RouterFlags.ContainerDns));
+    public bool Concerns(ContainerSpec spec) => spec.Uses.Count > 0
+        || (flags.Get(RouterFlags.ContainerDns) && (spec.Network is { } network ? !network.HasOwnResolver : spec.External is not null));
 
     public async Task<ContainerSpec> Prepare(ContainerSpec spec, CancellationToken cancel)
     {
-        var gateway = HasOwnNetwork(spec) ? await router.OpenGateway() : null;
+        var gateway = spec.Network is not null || HasOwnNetwork(spec) ? await router.OpenGateway(spec.Network?.Gateway?.Address) : null;
         var added = spec.Uses.Count == 0 ? []
             : (await router.Lease(spec.Id.Value, [.. spec.Uses], gateway ?? "127.0.0.1", cancel)).Variables;
         var request = spec.External;
@@ -21,7 +22,12 @@ internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router)
             if (added.Count > 0) request = request with { Task = task with { Command = command with { Environment = [.. variables] } } };
         }
 
-        if (request is not null && flags.Get(RouterFlags.ContainerDns))
+        if (spec.Network is { } network)
+        {
+            if (flags.Get(RouterFlags.ContainerDns) && !network.HasOwnResolver && spec.Parent is null)
+                Networks.NameFiles.SetNameServer(network, gateway!);
+        }
+        else if (request is not null && flags.Get(RouterFlags.ContainerDns))
         {
             var server = gateway ?? flags.Get(RouterFlags.Dns)!.First(one => one.Port == RouterFlags.DnsPort).Address.ToString();
             request = request with { Environment = request.Environment.SetItem(ContainerSupport.ResolverVariable, server) };

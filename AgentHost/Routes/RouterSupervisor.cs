@@ -8,7 +8,7 @@ namespace MesosOrleans.AgentHost.Routes;
 /// <summary>Keeps a router running while this agent needs one, and gives it the table. One change runs at a time.</summary>
 internal sealed partial class RouterSupervisor(
     FlagValues flags, AgentIdentity identity, RouteStore store, LinkLeases leases, RouterProcess process, TimeProvider time,
-    ILogger<RouterSupervisor> log) : IDisposable
+    ILogger<RouterSupervisor> log, Networks.NetworkTable networks) : IDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
@@ -36,11 +36,12 @@ internal sealed partial class RouterSupervisor(
     public Task Tend() => Change(() => process.IsConnected || IsNeeded ? new([], [], null, Settings()) : null);
 
     /// <summary>Returns this machine's address on the container bridges, which may be newer than the router.</summary>
-    public async Task<string> OpenGateway()
+    /// <param name="known">The address in the container's CNI network, if this machine has one there.</param>
+    public async Task<string> OpenGateway(string? known = null)
     {
         var bridges = _bridges = ContainerBridges.Find(flags.Get(RouterFlags.Bridges));
         await Tend();
-        return bridges.Gateway
+        return known ?? bridges.Gateway
             ?? throw new ContainerizerException("no interface matches --router_bridges; name the container's bridge there");
     }
 
@@ -139,13 +140,15 @@ internal sealed partial class RouterSupervisor(
         var (bridges, local) = (_bridges ??= ContainerBridges.Find(flags.Get(RouterFlags.Bridges)), flags.Get(RouterFlags.Ports));
         var (own, offered) =
             (IPEndPoint.Parse(identity.LocalEndpoint).Port, identity.Info.Resources.RangesOf("ports")?.Span.ToArray() ?? []);
-        string[] onBridge = flags.Get(RouterFlags.ContainerDns) && bridges.Gateway is { } gateway
-            ? [$"{gateway}:{RouterFlags.DnsPort}"] : [];
+        var gateways = networks.Gateways.ToList();
+        var onBridge = flags.Get(RouterFlags.ContainerDns)
+            ? gateways.Select(one => one.Address).Append(bridges.Gateway).OfType<string>().Select(ip => $"{ip}:{RouterFlags.DnsPort}")
+            : [];
         return new(
             (flags.Get(RouterFlags.PublishIp) ?? flags.Get(AgentFlags.Ip)).ToString(), flags.Get(RouterFlags.MaxConnections), leases.Links,
-            bridges.Networks,
+            [.. bridges.Networks.Union(gateways.Select(one => one.Subnet))],
             [new(own, own), new(local.First, local.Last), .. offered.Select(one => new PortRange((int)one.Begin, (int)one.End))],
-            [.. Texts(RouterFlags.Dns), .. onBridge], Texts(RouterFlags.Forwarders));
+            [.. Texts(RouterFlags.Dns).Union(onBridge)], Texts(RouterFlags.Forwarders));
 
         string[] Texts(Flag<IPEndPoint[]?> flag) => Array.ConvertAll(flags.Get(flag) ?? [], server => server.ToString());
     }

@@ -116,6 +116,12 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
         ContainerStatus = ContainerStatus with { NetworkInfos = [new() { IpAddresses = [.. own.Select(NetworkAddress.Of)] }] };
     }
 
+    /// <summary>A container without CNI networks keeps what it has.</summary>
+    public void SetNetworks(ImmutableArray<NetworkInfo> joined)
+    {
+        if (!joined.IsEmpty) ContainerStatus = ContainerStatus with { NetworkInfos = joined };
+    }
+
     public void MoveToEnded(AgentTask task)
     {
         Queued.Remove(task.Id);

@@ -54,7 +54,7 @@ internal sealed class AgentMachine
         var running = tasks[0].Executor is { } asked ? Table.Find(info.Id!.Value, asked.ExecutorId)?.Info : null;
         if (tasks[0].Executor?.Type is ExecutorType.Default)
             tasks = NestedRules.Isolate(tasks, info.User, running, _rules.Limits.HasCgroups);
-        if ((_rules.Limits.Validate(tasks) ?? NestedRules.Validate(tasks, running)) is { } refusal)
+        if ((_rules.Limits.Validate(tasks) ?? NestedRules.Validate(tasks, running) ?? ValidateHostPorts(tasks, running)) is { } refusal)
         {
             RefuseAll(info, tasks, refusal, now, effects);
             return;
@@ -110,6 +110,17 @@ internal sealed class AgentMachine
         }
 
         attach.Executor.Deliver(effects);
+    }
+
+    /// <summary>A new container may map the ports of its executor, and those of all tasks that start it.</summary>
+    private static string? ValidateHostPorts(ReadOnlySpan<TaskInfo> tasks, ExecutorInfo? running)
+    {
+        var executor = tasks[0].Executor;
+        var networks = ContainerNetworks.WithoutDocker(executor is null ? tasks[0].Container : executor.Container);
+        if (networks.IsEmpty || running is not null) return null;
+        var resources = executor?.Resources ?? Values.Resources.Empty;
+        foreach (var task in tasks) resources += task.Resources;
+        return ContainerNetworks.ValidateHostPorts(networks, resources);
     }
 
     private void RefuseAll(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)

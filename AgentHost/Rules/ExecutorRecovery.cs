@@ -26,6 +26,7 @@ internal sealed class ExecutorRecovery(AgentRules rules, AgentTable table, TaskU
             }
         }
 
+        executor.SetNetworks(recovered.Networks);
         if (runs)
         {
             foreach (var task in recovered.Tasks)

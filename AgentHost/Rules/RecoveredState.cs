@@ -32,7 +32,11 @@ internal sealed record RecoveredState
 internal sealed record RecoveredFramework(FrameworkInfo Info, ImmutableArray<RecoveredExecutor> Executors);
 
 /// <summary>The latest run of an executor.</summary>
-internal sealed record RecoveredExecutor(ExecutorInfo Info, bool IsCommand, ContainerId Container, string RunDirectory, ImmutableArray<RecoveredTask> Tasks);
+internal sealed record RecoveredExecutor(ExecutorInfo Info, bool IsCommand, ContainerId Container, string RunDirectory, ImmutableArray<RecoveredTask> Tasks)
+{
+    /// <summary>The container's CNI networks, with its addresses.</summary>
+    public ImmutableArray<NetworkInfo> Networks { get; init; } = [];
+}
 
 /// <summary>A run that nothing can be made of but to end it.</summary>
 internal sealed record LeftoverRun(ContainerId Container, string RunDirectory);

@@ -57,9 +57,10 @@ internal static class IgnoredFields
     {
         if (container is null) return;
         var (linux, networks) = (container.LinuxInfo, container.NetworkInfos);
+        var hasCni = !ContainerNetworks.Named(container).IsEmpty;
         Add(fields, path,
         [
-            ("hostname", !hasImage && !string.IsNullOrEmpty(container.Hostname)),
+            ("hostname", !hasImage && !hasCni && !string.IsNullOrEmpty(container.Hostname)),
             ("docker", !hasImage && container.Docker is not null),
             ("mesos.image", container is { Docker: not null, Mesos.Image: not null }),
             ("tty_info", container.TtyInfo is not null),
@@ -71,8 +72,8 @@ internal static class IgnoredFields
             ("network_infos.name", container.Docker is { Network: not DockerNetwork.User } && networks.Any(n => n.Name is not null)),
             ("network_infos.port_mappings", container.Docker is not null && networks.Any(n => !n.PortMappings.IsEmpty)),
             ("network_infos.ip_addresses", networks.Any(n => !n.IpAddresses.IsEmpty)),
-            ("network_infos.groups", networks.Any(n => !n.Groups.IsEmpty)),
-            ("network_infos.labels", networks.Any(n => !n.Labels.IsEmpty)),
+            ("network_infos.groups", !hasCni && networks.Any(n => !n.Groups.IsEmpty)),
+            ("network_infos.labels", !hasCni && networks.Any(n => !n.Labels.IsEmpty)),
         ]);
     }
 

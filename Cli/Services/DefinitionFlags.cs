@@ -22,7 +22,7 @@ internal sealed class DefinitionFlags
         "Fixed host port, which the agents must offer. By default each copy gets a free one in $PORT0.").FromCommandLineOnly();
 
     private static readonly Flag<int?> ContainerPort = Flag.OptionalValue("container_port", FlagKinds.Integer(1, 65535, 80),
-        "Port that the image listens on. Gives each copy a bridge network, and maps the host port to this one.").FromCommandLineOnly();
+        "Port that the program listens on. Gives each copy a bridge network, and maps the host port to this one.").FromCommandLineOnly();
 
     private static readonly Field[] Common =
     [
@@ -93,11 +93,6 @@ internal sealed class DefinitionFlags
         if (!values.IsGiven(Name) || !(values.IsGiven(TaskFlags.Command) || values.IsGiven(TaskFlags.Image)))
         {
             throw Bad("give a YAML or JSON file, or --name with --command or --docker_image");
-        }
-
-        if (given.Any(one => one.Flag == ContainerPort) && !values.IsGiven(TaskFlags.Image))
-        {
-            throw Bad("--container_port needs --docker_image; a plain command listens on $PORT0");
         }
 
         JsonObject definition = [];

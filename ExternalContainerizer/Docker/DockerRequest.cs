@@ -25,6 +25,8 @@ internal static class DockerRequest
     /// <exception cref="ContainerizerException">There is nothing to run, or something that Docker does not have.</exception>
     public static CreateRequest Of(ContainerPlan plan, ImageConfig image, string? self)
     {
+        if (plan.NetworkDirectory is not null)
+            throw new ContainerizerException("Docker's engine cannot join a CNI network; use the OCI backend, or the host's network");
         var (words, directory) = ImageCommand.Of(plan, image.Entrypoint ?? [], image.Cmd ?? [], image.WorkingDir);
         var isAttached = IsAttached(plan, self);
         var ports = plan.Ports.Length > 0 || plan.Network is "host" or "none" ? plan.Ports : Paired(plan.OwnPorts, image);

@@ -27,6 +27,8 @@ internal static partial class BundleStore
             Directory.CreateDirectory(bundle.Work);
             File.CreateSymbolicLink(bundle.Image, root);
             Mount(bundle);
+            if (plan is { Hostname: null, NetworkDirectory: { } network })
+                plan = plan with { Hostname = File.ReadAllText(network + "/hostname").TrimEnd() };
             var (user, home) = AccountText.Find(plan.User ?? image.User, TextOf(root, "etc/passwd"), TextOf(root, "etc/group"));
             SandboxAccess.Admit(plan.Directory, user.Uid);
             VolumeOwnership.Give(plan, user.Uid);
@@ -116,7 +118,10 @@ internal static partial class BundleStore
         yield return Write("resolv.conf", NameResolution.Resolver(plan.Docker, OfMachine("resolv.conf") ?? ""));
         yield return Write("hostname", OciSpecRules.HostnameOf(plan) + "\n");
 
-        string? OfMachine(string name) => plan.Network != "none" && File.Exists("/etc/" + name) ? File.ReadAllText("/etc/" + name) : null;
+        string? OfMachine(string name) =>
+            plan.Network != "none" && $"{plan.NetworkDirectory ?? "/etc"}/{name}" is var path && File.Exists(path)
+                ? File.ReadAllText(path)
+                : null;
 
         string Write(string name, string text)
         {

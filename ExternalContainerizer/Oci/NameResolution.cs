@@ -7,8 +7,12 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 internal static class NameResolution
 {
     /// <summary>The container's own name is added, because many programs look it up when they start.</summary>
-    public static string Hosts(ContainerPlan plan, string machine) =>
-        Lines([.. plan.Docker.ExtraHosts.Select(HostLine), machine.TrimEnd(), $"127.0.1.1\t{OciSpecRules.HostnameOf(plan)}"]);
+    public static string Hosts(ContainerPlan plan, string machine)
+    {
+        var own = $"\t{OciSpecRules.HostnameOf(plan)}";
+        var hasAddress = plan.NetworkDirectory is not null && machine.TrimEnd().EndsWith(own, StringComparison.Ordinal);
+        return Lines([.. plan.Docker.ExtraHosts.Select(HostLine), machine.TrimEnd(), hasAddress ? "" : "127.0.1.1" + own]);
+    }
 
     public static string Resolver(DockerOnly options, string machine)
     {

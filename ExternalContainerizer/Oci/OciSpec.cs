@@ -67,7 +67,11 @@ internal sealed record OciLinux
     public required ImmutableArray<string> ReadonlyPaths { get; init; }
 }
 
-internal sealed record OciNamespace(string Type);
+internal sealed record OciNamespace(string Type)
+{
+    /// <summary>Null for a new namespace.</summary>
+    public string? Path { get; init; }
+}
 
 internal sealed record OciResources
 {

@@ -36,7 +36,7 @@ internal sealed record OciSurroundings
 
 /// <summary>
 /// A plan as config.json of the OCI runtime specification. Capabilities, masked paths and devices are those that Docker gives; without privileges beyond. The network is the
-/// host's, or none.
+/// host's, none, or one that the agent has made.
 /// </summary>
 internal static class OciSpecRules
 {
@@ -115,6 +115,9 @@ internal static class OciSpecRules
                     new("pid"), new("ipc"), new("uts"), new("mount"),
                     .. around.HidesCgroups ? [new OciNamespace("cgroup")] : Array.Empty<OciNamespace>(),
                     .. plan.Network == "none" ? [new OciNamespace("network")] : Array.Empty<OciNamespace>(),
+                    .. plan.NetworkDirectory is { } network
+                        ? [new OciNamespace("network") { Path = $"{network}/{Protocol.ContainerNetworks.NamespaceFile}" }]
+                        : Array.Empty<OciNamespace>(),
                 ],
                 MaskedPaths = [.. MaskedPaths, .. around.ThermalCounters],
                 ReadonlyPaths = ReadonlyPaths,
@@ -136,8 +139,10 @@ internal static class OciSpecRules
     {
         if (plan.Network is not (null or "host" or "none"))
             throw new ContainerizerException(
-                $"the network '{plan.Network}' needs the Docker backend; with the OCI backend, use host or none");
-        if (plan.Ports.Length > 0) throw new ContainerizerException("the OCI backend maps no ports: its containers have the host's network");
+                $"the network '{plan.Network}' needs the Docker backend, or an agent with --image_providers=docker and docker.network");
+        if (plan.Ports.Length > 0) throw new ContainerizerException("the OCI backend maps no ports for '--publish'; use port_mappings");
+        if (plan is { NetworkDirectory: not null, Network: "none" })
+            throw new ContainerizerException("container option '--network none' contradicts network_infos; remove one of them");
         if (plan.Privileged) throw new ContainerizerException("the OCI backend starts no privileged containers");
         if (plan.Docker.Any is { } option)
             throw new ContainerizerException($"container option '--{option}' needs the Docker backend; remove it, or use Docker");

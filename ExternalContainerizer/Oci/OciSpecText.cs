@@ -87,6 +87,7 @@ internal static class OciSpecText
         {
             json.WriteStartObject();
             json.WriteString("type", one.Type);
+            if (one.Path is { } path) json.WriteString("path", path);
             json.WriteEndObject();
         }
 

@@ -45,6 +45,7 @@ internal static class LaunchRules
             // That of the agent's message is another matter: see TaskUserRules.
             User = launch.User is null ? command.User : null,
             Network = launch.TaskInfo is null ? "host" : null,
+            NetworkDirectory = variable(ContainerNetworks.Variable),
             OwnPorts = PortsOf(resources),
             Volumes = [new VolumeMount(launch.Directory, ContainerPlan.Sandbox)],
             OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id))
@@ -157,6 +158,16 @@ internal static class LaunchRules
         if (driver.Length > 0) plan = RunOptions.Apply(plan, "volume-driver", driver);
         foreach (var volume in container.Volumes) plan = WithVolume(plan, volume, driver.Length > 0);
         if (container.LinuxInfo?.Seccomp?.Unconfined == true) plan = RunOptions.Apply(plan, "security-opt", DockerOnly.Unconfined);
+
+        if (plan.NetworkDirectory is null && ContainerNetworks.Named(container) is [var network, ..])
+        {
+            throw new ContainerizerException($"network_infos: a MESOS container with an image can join the network '{network.Name}' only "
+                + "on an agent with --image_providers=docker and without the containerizer docker; with Docker, use the type DOCKER");
+        }
+
+        // The agent has joined the networks, and mapped their ports.
+        if (plan.NetworkDirectory is not null && container.Docker is { } joined)
+            container = container with { Docker = joined with { Network = DockerNetwork.Host, PortMappings = [] } };
 
         // Mesos's own containers share the network of their host.
         if (container.Docker is not { } docker) return container.Mesos?.Image is null ? plan : plan with { Network = "host" };

@@ -110,7 +110,7 @@ public static class AgentFlags
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
         KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors, Adopt, DryRun,
-        .. MachineFlags.OfAgent, .. ContainerLogFlags.All, .. RouterFlags.All,
+        .. MachineFlags.OfAgent, .. ContainerLogFlags.All, .. RouterFlags.All, .. NetworkFlags.All,
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials,
@@ -119,7 +119,7 @@ public static class AgentFlags
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)
         .WithRule(values => values.Get(DryRun) && values.Get(Adopt) is null ? "--dry_run needs --adopt=MESOS_WORK_DIR" : null)
-        .WithRule(RouterFlags.Validate)
+        .WithRule(RouterFlags.Validate).WithRule(NetworkFlags.Validate)
         .Replacing(MesosPrograms.Agent);
 
     /// <summary>The value of <see cref="Resources"/>, with <see cref="DefaultRole"/> for entries without a role; null if absent.</summary>

@@ -42,7 +42,7 @@ internal static class RouterFlags
         "dns_forwarders", Servers, "DNS servers for other domains. The router forwards only for this machine and its containers.");
 
     public static readonly Flag<bool> ContainerDns =
-        Flag.Bool("container_dns", false, "Makes the server of --dns the resolver of containers with an image.");
+        Flag.Bool("container_dns", false, "Makes the server of --dns the resolver of containers with an image or a network.");
 
     public static readonly Flag[] All = [PublishIp, Ports, Bridges, MaxConnections, Dns, Forwarders, ContainerDns];
 

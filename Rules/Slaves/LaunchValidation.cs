@@ -46,6 +46,12 @@ public static class LaunchValidation
         return null;
     }
 
+    /// <summary>For an agent of release 0.1.0, which may run a task with an image on the host's network instead.</summary>
+    internal static string? RefuseNetworks(TaskInfo task) =>
+        ContainerNetworks.Named(task.Executor is { } executor ? executor.Container : task.Container) is [var network, ..]
+            ? $"Task has the network '{network.Name}', which agent {task.SlaveId} cannot join: upgrade the agent"
+            : null;
+
     private static string? HasResources(in LaunchRequest launch) =>
         launch.Task.Resources.IsEmpty ? "Task uses no resources: give it some of its offer, for example cpus:0.1;mem:32" : null;
 

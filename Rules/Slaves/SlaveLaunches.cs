@@ -73,6 +73,7 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             : !enforcesLimits && LaunchValidation.RefuseLimits(tasks) is { } unsupported ? unsupported
             : first.Group is null ? LaunchValidation.Judge(new LaunchRequest(framework, first, left, slave.Info, running))
             : GroupValidation.Judge(framework, tasks, left, slave.Info, running);
+        refusal ??= slave.TakesSecrets || slave.Info.MesosVersion is not null ? null : LaunchValidation.RefuseNetworks(first);
         refusal ??= !slave.TakesSecrets && Routing.RouteLabels.UsesOf(framework, first) is [_, ..]
             ? "The task uses another service, and this agent has no router; upgrade it"
             : null;

@@ -104,6 +104,10 @@ internal sealed record ServicePort
 
     [Id(5)]
     public ImmutableArray<Label> Labels { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The network on which the host port is mapped, if the container has several.</summary>
+    [Id(9)]
+    public string? NetworkName { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.PlacementConstraint")]

@@ -18,15 +18,17 @@ internal static class ContainerReader
         var isDocker = container.Choice("type", "DOCKER", "MESOS") is { } type ? type == "DOCKER" : container.Has("docker");
         var image = isDocker || container.Has("docker") ? docker.RequiredText("image") : null;
         var pulls = docker.Bool("forcePullImage") ?? false;
-        var (mode, network) = ReadNetwork(app);
+        var (mode, named) = NetworkReader.Read(app);
         var volumes = ReadMounts(app, container, allowsPersistent);
         if (isDocker)
         {
+            app.Check(named.Length < 2, "networks(1)", "is not supported: a DOCKER container joins one network; use the type MESOS");
+            foreach (var network in app.Objects("networks")) network.Unsupported("labels", "Docker networks take no labels from tasks");
             return new ContainerInfo
             {
                 Type = ContainerType.Docker,
                 Volumes = volumes,
-                NetworkInfos = network is null ? [] : [new NetworkInfo { Name = network }],
+                NetworkInfos = named,
                 Docker = new DockerInfo
                 {
                     Image = image!,
@@ -42,12 +44,12 @@ internal static class ContainerReader
         const string Advice = "it needs a container of type DOCKER";
         docker.Unsupported("privileged", Advice);
         docker.Unsupported("parameters", Advice);
-        var field = app.Has("networks") ? "networks" : app.Has("ipAddress") ? "ipAddress" : "container/docker/network";
-        app.Check(mode == DockerNetwork.Host, field, $"is not supported: {Advice}, or the host's network");
-        return image is null && volumes.IsEmpty ? null : new ContainerInfo
+        var networks = NetworkReader.ForCni(app, mode, named);
+        return image is null && volumes.IsEmpty && networks.IsEmpty ? null : new ContainerInfo
         {
             Type = ContainerType.Mesos,
             Volumes = volumes,
+            NetworkInfos = networks,
             Mesos = image is null ? null : new MesosInfo
             {
                 Image = new() { Type = ImageType.Docker, Docker = new(image) { Login = login }, Cached = pulls ? false : null },
@@ -55,42 +57,8 @@ internal static class ContainerReader
         };
     }
 
-    public static (DockerNetwork Mode, string? Name) ReadNetwork(JsonFields app)
-    {
-        var (docker, address) = (app.Object("container").Object("docker"), app.Object("ipAddress"));
-        address.Unsupported("groups", "Docker networks have no groups");
-        address.Unsupported("labels", "Docker networks take no labels from tasks");
-        address.Object("discovery").Unsupported("ports", "use container.portMappings");
-        var oldName = address.NonEmptyText("networkName");
-        var oldMode = docker.Choice("network", "HOST", "BRIDGE", "USER") is { } text ? Enum.Parse<DockerNetwork>(text, ignoreCase: true)
-            : app.Has("ipAddress") ? DockerNetwork.User
-            : (DockerNetwork?)null;
-        oldName = oldMode == DockerNetwork.User ? oldName : null;
-
-        var networks = app.Objects("networks").Select(ReadOneNetwork).ToList();
-        if (networks is not [var network, ..])
-        {
-            address.Check(oldMode != DockerNetwork.User || oldName is not null, "networkName", "is required: name a Docker network");
-            return (oldMode ?? DockerNetwork.Host, oldName);
-        }
-
-        app.Check(networks.Count == 1, "networks(1)", "is not supported: a container joins one network");
-        var agrees = (oldMode ?? network.Mode, oldName ?? network.Name) == network;
-        app.Check(agrees, "networks", "differs from container.docker.network or ipAddress: give only networks");
-        return network;
-    }
-
     public static ImmutableArray<PersistentVolume> ReadPersistentVolumes(JsonFields app) =>
         [.. app.Object("container").Objects("volumes").Where(volume => volume.Has("persistent")).Select(ReadPersistentVolume)];
-
-    public static (DockerNetwork Mode, string? Name) ReadOneNetwork(JsonFields network)
-    {
-        network.Unsupported("labels", "Docker networks take no labels from tasks");
-        var mode = network.Choice("mode", "host", "container/bridge", "container");
-        if (mode == "container" || !network.Has("mode")) return (DockerNetwork.User, network.RequiredText("name"));
-        network.Check(network.NonEmptyText("name") is null, "name", "is only for the mode 'container'");
-        return (mode == "container/bridge" ? DockerNetwork.Bridge : DockerNetwork.Host, null);
-    }
 
     private static ImmutableArray<Volume> ReadMounts(JsonFields app, JsonFields container, bool allowsPersistent)
     {

@@ -13,7 +13,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
     /// <summary>A task ID has the pod's ID, the container's name and about 60 more characters, and must fit a file name.</summary>
     private const int MaxIdAndName = 195;
 
-    private readonly (DockerNetwork Mode, string? Name) _network = ReadNetwork(pod);
+    private readonly (DockerNetwork Mode, ImmutableArray<NetworkInfo> Named) _network = NetworkReader.ReadList(pod);
     private readonly List<PodContainer> _containers = [];
 
     public List<ServicePort> Ports { get; } = [];
@@ -24,7 +24,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
     public ContainerInfo? Network => _network.Mode == DockerNetwork.Host ? null : new()
     {
         Type = ContainerType.Mesos,
-        NetworkInfos = [new() { Name = _network.Name ?? PodWriter.Bridge }],
+        NetworkInfos = NetworkReader.ForCni(pod, _network.Mode, _network.Named),
     };
 
     public static string ReadName(JsonFields owner, IEnumerable<string?> taken, string kind)
@@ -51,13 +51,6 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
         foreach (var container in all) _containers.Add(Read(container));
         pod.Check(_containers.Exists(one => one.Role == PodRole.Main), "containers", "needs a container that is neither init nor sidecar");
         return [.. _containers];
-    }
-
-    private static (DockerNetwork Mode, string? Name) ReadNetwork(JsonFields pod)
-    {
-        var networks = pod.Objects("networks").Select(ContainerReader.ReadOneNetwork).ToList();
-        pod.Check(networks.Count <= 1, "networks(1)", "is not supported: a pod joins one network");
-        return networks.FirstOrDefault((DockerNetwork.Host, null));
     }
 
     private PodContainer Read(JsonFields container)
@@ -134,7 +127,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
         var inside = endpoint.Integer("containerPort", 0, PortReader.MaxPort) ?? 0;
         endpoint.Check(!isHost || inside == 0, "containerPort", "needs a container network: give 'networks', or only hostPort");
         endpoint.Check(host is not null || inside > 0, "containerPort", "is required without a hostPort");
-        endpoint.Check(endpoint.Texts("networkNames").All(one => one == _network.Name), "networkNames", "may name only the pod's network");
+        var network = NetworkReader.ReadChoice(endpoint, _network.Named, hasHostPort: host is not null);
         string[] protocols = [.. endpoint.Texts("protocol").DefaultIfEmpty("tcp").Distinct().OrderDescending(StringComparer.Ordinal)];
         endpoint.Check(protocols.All(one => one is "tcp" or "udp"), "protocol", "may have only tcp and udp");
         var rivals = Ports.FindAll(other => other.Protocol.Split(',').Intersect(protocols).Any());
@@ -143,6 +136,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
             inside == 0 || rivals.TrueForAll(other => other.ContainerPort != inside), "containerPort", "is used by another endpoint");
         return new()
         {
+            NetworkName = network,
             Name = name,
             HostPort = host,
             ContainerPort = isHost ? null : inside,

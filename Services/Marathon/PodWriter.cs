@@ -7,21 +7,15 @@ namespace MesosOrleans.Services.Marathon;
 /// <summary>Writes what <see cref="PodReader"/> reads. A PUT replaces the whole pod, so every route shows every field.</summary>
 internal static class PodWriter
 {
-    /// <summary>The CNI network of the mode <c>container/bridge</c>.</summary>
-    public const string Bridge = "mesos-bridge";
-
     public static JsonObject WriteSettings(ServiceDefinition service)
     {
         var (task, pod) = (service.Task, service.Task.Pod!);
-        var network = task.Container?.NetworkInfos.FirstOrDefault()?.Name;
         var json = Fields(
             ("id", service.Id),
             ("scaling", Fields(("kind", "fixed"), ("instances", service.Instances))),
             ("containers", pod.Containers.ToJson(container => Write(service, container))),
             ("volumes", pod.Volumes.ToJson(volume => Write(service, volume))),
-            ("networks", new JsonArray(network is null or Bridge
-                ? Fields(("mode", network is null ? "host" : "container/bridge"))
-                : Fields(("mode", "container"), ("name", network)))),
+            ("networks", TaskWriter.WriteNetworks(task.Container)),
             ("user", task.User),
             ("role", task.Role),
             ("environment", TaskWriter.WriteEnvironment(task, task.Env)),
@@ -95,6 +89,7 @@ internal static class PodWriter
         ("name", port.Name),
         ("containerPort", port.ContainerPort),
         ("hostPort", port.HostPort),
+        ("networkNames", port.NetworkName is { } name ? new JsonArray(JsonValue.Create(name)) : null),
         ("protocol", port.Protocol.Split(',').Order(StringComparer.Ordinal).ToJson(one => one)),
         ("labels", port.Labels.IsEmpty ? null : TaskWriter.Write(port.Labels)));
 

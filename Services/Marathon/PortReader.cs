@@ -43,16 +43,16 @@ internal static class PortReader
 
     private static ImmutableArray<ServicePort> ReadMappings(JsonFields app, JsonFields owner)
     {
-        var (network, name) = ContainerReader.ReadNetwork(app);
-        return [.. owner.Objects("portMappings").Select(mapping => ReadMapping(mapping, network, name))];
+        var (network, named) = NetworkReader.Read(app);
+        return [.. owner.Objects("portMappings").Select(mapping => ReadMapping(mapping, network, named))];
     }
 
-    private static ServicePort ReadMapping(JsonFields mapping, DockerNetwork network, string? networkName)
+    private static ServicePort ReadMapping(JsonFields mapping, DockerNetwork network, ImmutableArray<NetworkInfo> named)
     {
-        mapping.Check(mapping.Texts("networkNames").All(name => name == networkName), "networkNames", "may name only the app's network");
         var host = mapping.Integer("hostPort", 0, MaxPort) ?? (network == DockerNetwork.User ? null : 0);
         var inside = mapping.Integer("containerPort", 0, MaxPort) ?? 0;
-        return ReadPort(mapping, "servicePort") with { HostPort = host, ContainerPort = inside };
+        var name = NetworkReader.ReadChoice(mapping, named, hasHostPort: host is not null);
+        return ReadPort(mapping, "servicePort") with { HostPort = host, ContainerPort = inside, NetworkName = name };
     }
 
     private static ServicePort ReadPort(JsonFields port, string numberField)

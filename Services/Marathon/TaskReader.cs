@@ -48,7 +48,7 @@ internal static class TaskReader
             Limits = [.. ReadLimit(limits, "cpus", cpus), .. ReadLimit(limits, "mem", mem)],
             Fetch = ReadFetch(app),
             Container = container,
-            Ports = PortReader.Read(app, ContainerReader.ReadNetwork(app).Mode, hasDefault: isService),
+            Ports = PortReader.Read(app, NetworkReader.Read(app).Mode, hasDefault: isService),
             Constraints = [.. app.Items("constraints").Select(c => ReadConstraint(app, c.Node, c.Name)).OfType<PlacementConstraint>()],
             KillGracePeriodSeconds = app.Number("taskKillGracePeriodSeconds"),
         };

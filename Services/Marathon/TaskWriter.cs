@@ -9,9 +9,7 @@ internal static class TaskWriter
 {
     public static JsonObject Write(TaskTemplate task, params IReadOnlyList<PersistentVolume> volumes)
     {
-        var network = task.Container?.Docker?.Network ?? DockerNetwork.Host;
-        var isHost = network == DockerNetwork.Host;
-        var mode = isHost ? "host" : network == DockerNetwork.Bridge ? "container/bridge" : "container";
+        var isHost = TaskNetworks.ModeOf(task.Container) == DockerNetwork.Host;
         return Fields(
             ("cmd", task.Cmd), ("args", task.Args.IsEmpty ? null : task.Args.ToJson(arg => arg)), ("user", task.User), ("role", task.Role),
             ("acceptedResourceRoles", task.AcceptedResourceRoles.IsEmpty ? null : task.AcceptedResourceRoles.ToJson(role => role)),
@@ -23,7 +21,7 @@ internal static class TaskWriter
             ("fetch", task.Fetch.ToJson(Write)),
             ("constraints", task.Constraints.ToJson(c => new[] { c.Field, Upper(c.Operator), c.Value }.OfType<string>().ToJson(s => s))),
             ("container", Write(task, task.Container, volumes)?.With(("portMappings", isHost ? null : task.Ports.ToJson(WriteMapping)))),
-            ("networks", new JsonArray(Fields(("mode", mode), ("name", task.Container?.NetworkInfos.FirstOrDefault()?.Name)))),
+            ("networks", WriteNetworks(task.Container)),
             ("portDefinitions", isHost ? task.Ports.ToJson(port => WritePort(port, "port")) : null),
             ("requirePorts", isHost && task.Ports.Any(port => port.HostPort > 0)),
             ("taskKillGracePeriodSeconds", task.KillGracePeriodSeconds));
@@ -34,6 +32,14 @@ internal static class TaskWriter
 
     public static JsonObject WriteEnvironment(TaskTemplate task, IEnumerable<EnvironmentVariable> variables) =>
         Fields([.. variables.Select(v => (v.Name, SecretAliases.WriteUse(task, TaskSecrets.Of(v)) ?? (JsonNode?)v.Value))]);
+
+    public static JsonArray WriteNetworks(ContainerInfo? container) => TaskNetworks.ModeOf(container) switch
+    {
+        DockerNetwork.Host => new(Fields(("mode", "host"))),
+        DockerNetwork.Bridge => new(Fields(("mode", "container/bridge"))),
+        _ => container!.NetworkInfos.ToJson(one =>
+            Fields(("mode", "container"), ("name", one.Name), ("labels", one.Labels.IsEmpty ? null : Write(one.Labels)))),
+    };
 
     private static JsonObject? Write(TaskTemplate task, ContainerInfo? container, IReadOnlyList<PersistentVolume> volumes)
     {
@@ -69,7 +75,9 @@ internal static class TaskWriter
     public static JsonObject Write(IEnumerable<Label> labels) => Fields([.. labels.Select(one => (one.Key, (JsonNode?)one.Value))]);
 
     private static JsonObject WriteMapping(ServicePort port) =>
-        WritePort(port, "servicePort").With(("containerPort", port.ContainerPort), ("hostPort", port.HostPort));
+        WritePort(port, "servicePort").With(
+            ("containerPort", port.ContainerPort), ("hostPort", port.HostPort),
+            ("networkNames", port.NetworkName is { } name ? new JsonArray(JsonValue.Create(name)) : null));
 
     private static JsonObject WritePort(ServicePort port, string numberField) =>
         Fields((numberField, port.Port), ("protocol", port.Protocol), ("name", port.Name), ("labels", Write(port.Labels)));

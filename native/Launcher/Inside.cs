@@ -82,6 +82,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
     {
         // The launcher cannot adopt orphans in another PID namespace.
         if (arguments.Enter > 0) return Native.AdoptOrphans() ? TaskNamespaces.EnterMounts(arguments.Enter) : "cannot adopt orphans";
+        if (arguments.Network.Length > 0 && TaskNetwork.Join(arguments.Network, arguments.Hostname) is [_, ..] failure) return failure;
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
         if (Mount("", "/", Native.Slave | Native.Recursive, "") != 0) return "cannot keep its mounts apart";
         foreach (var pair in arguments.Mounts)

@@ -8,6 +8,7 @@ internal sealed class LauncherArguments
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--input] [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
         + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay] [--oom-score=N]] "
+        + "[--network=FILE --hostname=NAME] "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
@@ -34,6 +35,10 @@ internal sealed class LauncherArguments
     public uint[] Groups { get; private set; } = [];
 
     public bool PidNamespace { get; private set; }
+
+    /// <summary>The file of the network namespace that the command joins; empty for the host's network.</summary>
+    public string Network { get; private set; } = "";
+    public string Hostname { get; private set; } = "";
 
     /// <summary>SOURCE:TARGET, to be bound in a mount namespace of the command's own.</summary>
     public List<string> Mounts { get; } = [];
@@ -72,7 +77,7 @@ internal sealed class LauncherArguments
     public bool Checkpoint => RunDirectory.Length > 0;
 
     /// <summary>Whether the command needs a process before it that prepares its namespaces from within.</summary>
-    public bool HasInside => PidNamespace || Mounts.Count > 0 || Enter > 0;
+    public bool HasInside => PidNamespace || Mounts.Count > 0 || Network.Length > 0 || Enter > 0;
 
     /// <summary>The arguments, or null and what is wrong with them.</summary>
     public static LauncherArguments? Parse(ReadOnlySpan<string> args, out string error)
@@ -116,6 +121,8 @@ internal sealed class LauncherArguments
             case "--cgroup": Cgroups.Add(value); return value.Length > 0;
             case "--cgroup-home": CgroupHomes.Add(value); return value.Length > 0;
             case "--mount": Mounts.Add(value); return value.IndexOf(':') > 0;
+            case "--network": Network = value; return value.Length > 0;
+            case "--hostname": Hostname = value; return value.Length > 0;
             case "--pid-namespace": PidNamespace = true; return equals < 0;
             case "--argv0": Argv0 = value; return equals >= 0;
             case "--helper": Helper = value; return value.Length > 0;

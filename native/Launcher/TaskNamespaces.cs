@@ -21,7 +21,10 @@ internal static unsafe partial class TaskNamespaces
         // The kernel refuses a thread that shares its root directory with others, and moves it to the new root.
         var sandbox = Environment.CurrentDirectory;
         _ = Native.unshare(OwnFileSystem);
-        var failure = Enter(pid, "mnt", Native.NewMountNamespace);
+
+        // The mounts come last, because they may replace /proc.
+        var failure = Enter(pid, "net", Native.NewNetworkNamespace) + Enter(pid, "uts", Native.NewUtsNamespace);
+        if (failure.Length == 0) failure = Enter(pid, "mnt", Native.NewMountNamespace);
         return failure.Length > 0 || Native.chdir(Command.Strings([sandbox])[0]) == 0 ? failure : "cannot start in " + sandbox;
     }
 

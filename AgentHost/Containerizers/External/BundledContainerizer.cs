@@ -8,6 +8,8 @@ namespace MesosOrleans.AgentHost.Containerizers.External;
 /// <summary>Finds and configures our own containerizer program, which <c>--containerizers=docker</c> selects.</summary>
 internal static class BundledContainerizer
 {
+    public const string BackendVariable = "CONTAINERIZER_BACKEND";
+
     private const string Name = "mesos-external-containerizer";
 
     // Relative to the agent: in a release, in a checkout, and in a checkout without a C linker.
@@ -36,7 +38,7 @@ internal static class BundledContainerizer
         var hasEngine = flags.Get(ContainerizerFlags.Containerizers)?.Contains(ContainerizerPlan.Docker) == true;
         if (hasEngine || flags.Get(ImageFlags.Providers) is not null)
         {
-            variables["CONTAINERIZER_BACKEND"] = hasEngine ? "docker" : "oci";
+            variables[BackendVariable] = hasEngine ? "docker" : "oci";
             if (flags.Get(IsolationFlags.CgroupsEnableCfs)) variables["CONTAINERIZER_CPU_QUOTA"] = "true";
         }
 

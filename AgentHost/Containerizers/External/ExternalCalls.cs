@@ -29,6 +29,7 @@ internal sealed class ExternalCalls(ExternalSettings settings)
 
         if (!string.IsNullOrEmpty(settings.DefaultImage)) variables["MESOS_DEFAULT_CONTAINER_IMAGE"] = settings.DefaultImage;
         if (spec.Logs is { } logs) variables[Launcher.LogRotation.Variable] = logs.For(spec.Environment).ToString();
+        if (spec.Network is { } network) variables[ContainerNetworks.Variable] = network.Directory;
         variables["MESOS_CONTAINERIZER_REPORT"] = $"{ExternalProcessClient.Report}";
         return new ExternalCall
         {

@@ -22,7 +22,7 @@ internal sealed partial class ExternalContainerizerClient(
         if (spec.RunDirectory is { } directory && !HasLegacyCommands)
             await File.WriteAllBytesAsync(Path.Combine(directory, ChecksMarkName), [], cancel);
         var container = await of.Launch(cancel) is { } problem ? throw new ContainerizerException(problem) : Monitored(spec, of);
-        if (exec is not null && spec.Container?.Docker?.Network is DockerNetwork.Bridge or DockerNetwork.User)
+        if (exec is not null && spec.Network is null && spec.Container?.Docker?.Network is DockerNetwork.Bridge or DockerNetwork.User)
             container.Addresses = await exec.FindAddresses(spec.Id);
         return container;
     }

@@ -34,6 +34,13 @@ internal static class LaunchArguments
 
         if (spec.Isolation.PidNamespace) yield return "--pid-namespace";
         foreach (var mount in spec.Isolation.Mounts) yield return $"--mount={mount.Source}:{mount.Target}";
+        if (spec.Network is { } network)
+        {
+            yield return $"--network={network.Namespace}";
+            yield return $"--hostname={network.Hostname}";
+            foreach (var mount in Networks.NameFiles.MountsOf(network)) yield return $"--mount={mount.Source}:{mount.Target}";
+        }
+
         if (spec.Rotation is { } rotation) yield return $"--rotate={rotation}";
         foreach (var option in spec.Exec?.Arguments() ?? []) yield return option;
         if (spec.GoesOn) yield return "--goes-on";

@@ -47,6 +47,9 @@ internal sealed record LaunchSpec
 
     public System.Collections.Immutable.ImmutableArray<Protocol.Rlimit> Rlimits { get; init; } = [];
 
+    /// <summary>Null for the host's network.</summary>
+    public Networks.ContainerNetwork? Network { get; init; }
+
     /// <summary>Whether its launcher is to offer itself for another command afterwards.</summary>
     public bool GoesOn { get; init; }
 

@@ -200,7 +200,7 @@ internal sealed class HealthRules(ServiceTable table, CopyRules copies)
     /// <summary>A port number may name either side of a mapping. Null means that the agent does not publish the port.</summary>
     private static int? HostPortOf(ServiceDefinition service, ServiceTask task, ServiceHealthCheck check) =>
         check.Port is not { } number ? PortAt(service, task, check.PortIndex ?? 0)?.Host
-        : service.Task.Container?.Docker?.Network is not (DockerNetwork.Bridge or DockerNetwork.User) || task.Ports.Contains(number)
+        : TaskNetworks.ModeOf(service.Task.Container) is not (DockerNetwork.Bridge or DockerNetwork.User) || task.Ports.Contains(number)
             ? number
         : service.Task.Ports.Select((_, index) => PortAt(service, task, index)).FirstOrDefault(port => port?.Inside == number)?.Host;
 

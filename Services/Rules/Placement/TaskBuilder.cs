@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using MesosOrleans.Protocol;
 
@@ -30,7 +29,7 @@ internal static partial class TaskBuilder
                 User = task.User ?? (hasImage ? null : defaultUser),
                 Environment = [.. variables.DistinctBy(variable => variable.Name)],
             },
-            Container = WithMappings(task.Container, ports),
+            Container = TaskNetworks.WithMappings(task.Container, ports),
             Labels = RoutedTasks.Labels(task.Labels, task, []),
             Limits = task.Limits,
             KillPolicy = task.KillGracePeriodSeconds is { } grace ? new() { GracePeriod = Seconds.Of(grace) } : null,
@@ -43,7 +42,12 @@ internal static partial class TaskBuilder
     public static string VariableName(string text) => OtherCharacters().Replace(text, "_").ToUpperInvariant();
 
     private static IEnumerable<DiscoveryPort> Discovery(BoundPort port) => port.Protocols.Select(protocol =>
-        new DiscoveryPort((uint)port.Outside) { Name = port.Declared.Name, Protocol = protocol, Labels = port.Declared.Labels });
+        new DiscoveryPort((uint)port.Outside)
+        {
+            Name = port.Declared.Name,
+            Protocol = protocol,
+            Labels = TaskNetworks.DiscoveryLabels(port),
+        });
 
     private static IEnumerable<EnvironmentVariable> PortVariables(BoundPort[] ports)
     {
@@ -68,25 +72,6 @@ internal static partial class TaskBuilder
             yield return new("PORT", $"{ports[0].Outside}");
             yield return new("PORTS", string.Join(',', ports.Select(port => port.Outside)));
         }
-    }
-
-    private static ContainerInfo? WithMappings(ContainerInfo? container, BoundPort[] ports)
-    {
-        ImmutableArray<PortMapping> mappings =
-        [
-            .. from port in ports
-               where port.Host is not null
-               from protocol in port.Protocols
-               select new PortMapping { HostPort = (uint)port.Outside, ContainerPort = (uint)port.Inside, Protocol = protocol },
-        ];
-        return container switch
-        {
-            { Docker: { Network: DockerNetwork.Bridge or DockerNetwork.User } docker } =>
-                container with { Docker = docker with { PortMappings = mappings } },
-            { Docker: null, NetworkInfos: [var first, .. var rest] } =>
-                container with { NetworkInfos = [first with { PortMappings = mappings }, .. rest] },
-            _ => container,
-        };
     }
 
     [GeneratedRegex("[^a-zA-Z0-9_]+")]

@@ -38,8 +38,7 @@ internal static class ContainerSupport
             Refusal("linux_info.seccomp.profile_name", "use the Docker parameter security-opt"),
         { Mesos.Image.Appc: not null } => Refusal("mesos.image.appc", "use an image of type DOCKER"),
         { Docker.Network: DockerNetwork.User, NetworkInfos.Length: > 1 } => Refusal("network_infos with several networks", "name one"),
-        { Docker: null } when container.NetworkInfos.Any(network => network is { Name.Length: > 0 } or { PortMappings.IsEmpty: false }) =>
-            Refusal("network_infos", "use the host's network, or a DOCKER container with the network USER or BRIDGE"),
+        { Docker: null, NetworkInfos.IsEmpty: false } when ContainerNetworks.Validate(container.NetworkInfos) is { } invalid => invalid,
         _ => container.Volumes.Select(ValidateVolume).FirstOrDefault(refusal => refusal is not null),
     };
 

@@ -77,7 +77,7 @@ public sealed class ExecRulesTests
 
     [Theory, InlineData(7, 80, 80), InlineData(7, 31000, 80), InlineData(7, 9, 9), InlineData(0, 80, 31000), InlineData(0, 31000, 31000)]
     public void A_check_may_name_either_side_of_a_published_port(int pid, int named, int used) =>
-        Assert.Equal(used, new TaskNetwork(pid, [(31000, 80)]).Translate(named));
+        Assert.Equal(used, new TaskNetwork(pid == 0 ? null : $"/proc/{pid}/ns/net", [(31000, 80)]).Translate(named));
 
     private static ExecAccess AccessOf(string acls) => new(false, true, (action, principal, target) =>
         Authorizer.Allows(AclsText.Parse(acls), AuthorizationRequest.Of(action, principal, target)), name => name is "ada" or "bob");

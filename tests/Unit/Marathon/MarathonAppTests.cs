@@ -67,6 +67,12 @@ public sealed class MarathonAppTests
     [InlineData("'check':{'tcp':{'port':80}}", "'check':{'tcp':{'port':80}}")]
     [InlineData("'acceptedResourceRoles':['*','public']", "'role':'public'")]
     [InlineData("'secrets':{},'tty':false,'args':[],'user':null,'tasksRunning':3", "'cmd':'serve','tasksRunning':null")]
+    [InlineData("'networks':[{'mode':'container/bridge'}],'container':{'portMappings':[{'containerPort':80}]}",
+        "'networks':[{'mode':'container/bridge'}],'container':{'type':'MESOS','portMappings':[{'containerPort':80,'hostPort':0}]}")]
+    [InlineData("'networks':[{'name':'a','labels':{'k':'v'}}],'container':{'portMappings':[{'containerPort':80}]}",
+        "'networks':[{'mode':'container','name':'a','labels':{'k':'v'}}],'container':{'portMappings':[{'hostPort':null}]}")]
+    [InlineData("'networks':[{'name':'a'},{'name':'b'}],'container':{'portMappings':[{'hostPort':0,'networkNames':['b']}]}",
+        "'networks':[{'name':'a'},{'name':'b'}],'container':{'portMappings':[{'networkNames':['b']}]}")]
     [InlineData(OldBridge, "'networks':[{'mode':'container/bridge'}],'container':{'portMappings':[{'hostPort':0}]},'portDefinitions':null")]
     [InlineData("'container':{'docker':{'image':'i'}},'ipAddress':{'networkName':'n'}", "'networks':[{'mode':'container','name':'n'}]")]
     [InlineData("'container':{'type':'MESOS','docker':{'image':'i','forcePullImage':true}}", "'container':{'type':'MESOS'}")]
@@ -96,7 +102,11 @@ public sealed class MarathonAppTests
     [InlineData("'secrets':{'s':{'source':''}}", "/secrets/s/source is required")]
     [InlineData("'secrets':{'s':{'source':'a'}},'container':{'volumes':[{'containerPath':'../k','secret':'s'}]}", "/container/volumes(0)")]
     [InlineData("'tty':true", "/tty is not supported")]
-    [InlineData("'networks':[{'mode':'container/bridge'}]", "/networks is not supported")]
+    [InlineData("'networks':[{'mode':'container/bridge'},{'name':'a'}]", "/networks may have several entries only")]
+    [InlineData("'networks':[{'name':'a'},{'name':'a'}]", "/networks repeats a name")]
+    [InlineData("'networks':[{}]", "/networks(0)/name is required")]
+    [InlineData("'networks':[{'name':'a'},{'name':'b'}],'container':{'docker':{'image':'i'}}", "/networks(1) is not supported")]
+    [InlineData("'networks':[{'name':'a'},{'name':'b'}],'container':{'portMappings':[{'hostPort':0}]}", "/container/portMappings(0)/net")]
     [InlineData("'role':'a','acceptedResourceRoles':['b']", "/acceptedResourceRoles")]
     [InlineData("'constraints':[['a','LIKE','(']]", "/constraints(0) LIKE needs a regular expression")]
     [InlineData("'constraints':[['a','MAX_PER']]", "/constraints(0) MAX_PER needs")]

@@ -28,7 +28,7 @@ internal static class AppUpdate
 
         var fields = new JsonFields(update, "", new FieldErrors());
         if (fields.Object("container").Object("docker").Has("network")) app.Remove("networks");
-        if (ContainerReader.ReadNetwork(fields).Mode != DockerNetwork.Host) app.Remove("portDefinitions");
+        if (NetworkReader.Read(fields).Mode != DockerNetwork.Host) app.Remove("portDefinitions");
         return app.With([.. update.Select(one => (one.Key, one.Value?.DeepClone()))]);
     }
 

@@ -20,6 +20,7 @@ internal static class MesosFlagTable
         .. Honoured(Both,
             "advertise_ip advertise_port authenticate_http_readonly authenticate_http_readwrite|authenticate_http help hostname "
             + "hostname_lookup ip ip_discovery_command log_dir logging_level port quiet version work_dir"),
+        .. Honoured(Agent, "default_container_dns network_cni_config_dir network_cni_plugins_dir"),
         .. Honoured(Master, "zk zk_session_timeout"),
         .. Honoured(Master,
             "acls agent_ping_timeout|slave_ping_timeout agent_reregister_timeout|slave_reregister_timeout allocation_interval "
@@ -73,7 +74,8 @@ internal static class MesosFlagTable
             "the built-in executors use HTTP, and reconnect by themselves"),
         .. Accepted(Agent, "gc_non_executor_container_sandboxes?", "the sandboxes of nested containers are always collected"),
         .. Accepted(Agent, "jwt_secret_key|executor_secret_key", "the agent makes its own key for executor tokens"),
-        .. Accepted(Agent, "network_cni_metrics? network_cni_root_dir_persist?", "CNI networks are not supported"),
+        .. Accepted(Agent, "network_cni_metrics?", "the agent reports no traffic counters"),
+        .. Accepted(Agent, "network_cni_root_dir_persist?", "the records of CNI networks always outlive a reboot"),
         .. Accepted(Agent, "oversubscribed_resources_interval qos_correction_interval_min revocable_cpu_low_priority?",
             "there are no revocable resources"),
         .. Accepted(Agent, "perf_duration perf_events perf_interval", "the agent samples no perf events"),
@@ -116,13 +118,11 @@ internal static class MesosFlagTable
         .. Refused(Agent, "cgroups_net_cls_primary_handle cgroups_net_cls_secondary_handles",
             "the agent does not tag the packets of tasks"),
         .. Refused(Agent, "csi_plugin_config_dir resource_provider_config_dir", "CSI plugins and resource providers are not supported"),
-        .. Refused(Agent, "default_container_dns", "use --container_dns, or set the resolver in the Docker engine"),
         .. Refused(Agent, "default_container_info", "only an image can be a default; use --default_container_image"),
         .. Refused(Agent, "docker_ignore_runtime?", "an image's entry point and variables always apply", "false"),
         .. Refused(Agent, "docker_kill_orphans?", "the agent always removes its own orphaned containers, and no others", "true"),
         .. Refused(Agent, "host_path_volume_force_creation", "the agent does not create missing host paths"),
         .. Refused(Agent, "ip6 ip6_discovery_command", "the agent reports one address for its tasks; see --ip"),
-        .. Refused(Agent, "network_cni_config_dir network_cni_plugins_dir", "CNI networks are not supported"),
         .. Refused(Agent, "sandbox_directory", "the sandbox is always at /mnt/mesos/sandbox in a container", "/mnt/mesos/sandbox"),
         .. Refused(Agent, "volume_gid_range", "the agent does not assign groups to volumes"),
     ];

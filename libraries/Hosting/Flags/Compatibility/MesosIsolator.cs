@@ -9,7 +9,7 @@ internal sealed record MesosIsolator(string[] Names, FlagSupport Support, string
         new(["cgroups"], FlagSupport.Honoured, "", "cgroups/cpu", "cgroups/mem"),
         new(["disk/du"], FlagSupport.Honoured, "", "posix/disk"),
         new(["filesystem/linux", "volume/host_path", "volume/sandbox_path"], FlagSupport.Honoured, "", "filesystem/shared"),
-        new(["filesystem/posix", "environment_secret", "posix/rlimits"], FlagSupport.Honoured, "always on"),
+        new(["filesystem/posix", "environment_secret", "network/cni", "posix/rlimits"], FlagSupport.Honoured, "always on"),
         new(["cgroups/all"], FlagSupport.Accepted, "only CPU and memory are isolated", "cgroups/cpu", "cgroups/mem"),
         new(["docker/runtime"], FlagSupport.Accepted, "an image's configuration always applies"),
         new(
@@ -18,7 +18,7 @@ internal sealed record MesosIsolator(string[] Names, FlagSupport Support, string
                 "cgroups/pids",
             ],
             FlagSupport.Accepted, "tasks get no cgroup of this controller, in which Mesos sets no limit"),
-        new(["appc/runtime", "docker/volume", "network/cni", "volume/csi", "volume/image", "volume/secret"],
+        new(["appc/runtime", "docker/volume", "volume/csi", "volume/image", "volume/secret"],
             FlagSupport.Accepted, "the agent lacks this isolator, which only affects tasks that ask for it"),
         new(["disk/xfs"], FlagSupport.Refused, "there are no XFS quotas; use disk/du with --enforce_container_disk_quota"),
         new(["gpu/nvidia"], FlagSupport.Refused, "the agent does not assign GPUs to tasks"),

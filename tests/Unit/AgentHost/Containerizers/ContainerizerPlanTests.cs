@@ -65,8 +65,8 @@ public sealed class ContainerizerPlanTests
     [InlineData("volumes", "--isolation=filesystem/shared", null)]
     [InlineData("volumes", "--isolation=filesystem/linux,docker/runtime", null)]
     [InlineData("limits", "", null)]
-    [InlineData("network", "", "network_infos is not supported")]
-    [InlineData("ports", "", "network_infos is not supported")]
+    [InlineData("network", "", null)]
+    [InlineData("ports", "", "network_infos.port_mappings need a network")]
     [InlineData("the host's network", "", null)]
     public void What_a_container_without_an_image_cannot_have_is_refused_in_words(string asked, string flags, string? reason)
     {

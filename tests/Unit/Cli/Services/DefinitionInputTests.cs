@@ -54,7 +54,6 @@ public sealed class DefinitionInputTests
     [Theory]
     [InlineData("web.yaml", "either the file")]
     [InlineData("--command=x --resources=licences:1", "licences")]
-    [InlineData("--command=x --container_port=80", "needs --docker_image")]
     public void A_flag_that_would_have_no_effect_is_refused(string flags, string message) =>
         Assert.Contains(message, Assert.Throws<CliException>(() => FromFlags(flags)).Message, StringComparison.Ordinal);
 

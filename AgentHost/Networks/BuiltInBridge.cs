@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Text.Json.Nodes;
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.Flags;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Networks;
+
+/// <summary>The network <c>mesos-bridge</c>, unless a file defines it. Nothing changes on the machine until a container joins it.</summary>
+internal sealed class BuiltInBridge(FlagValues flags, Iptables iptables)
+{
+    public const string Device = "mesos0";
+
+    private const int UsualMtu = 1500;
+
+    private readonly Lock _gate = new();
+    private Task _rules = Task.CompletedTask;
+
+    /// <exception cref="ContainerizerException">The machine cannot have the bridge.</exception>
+    public async Task<CniNetwork> Open(bool mapsPorts)
+    {
+        var (subnet, cards) = (flags.Get(NetworkFlags.BridgeSubnet), NetworkInterface.GetAllNetworkInterfaces());
+        foreach (var card in cards.Where(card => card.Name != Device))
+        {
+            if (card.GetIPProperties().UnicastAddresses.Any(one => subnet.Contains(one.Address)))
+                throw new ContainerizerException($"--network_bridge_subnet={subnet} overlaps the device {card.Name}; choose another");
+        }
+
+        var plugins = new JsonArray(new JsonObject
+        {
+            ["type"] = "bridge",
+            ["bridge"] = Device,
+            ["isDefaultGateway"] = true,
+            ["forceAddress"] = true,
+            ["hairpinMode"] = true,
+            ["mtu"] = MtuOf(cards),
+            ["ipam"] = new JsonObject { ["type"] = "host-local", ["subnet"] = $"{subnet}", ["dataDir"] = LeaseDirectory },
+        });
+        if (mapsPorts)
+            plugins.Add(new JsonObject { ["type"] = CniNetwork.PortMap, ["capabilities"] = new JsonObject { ["portMappings"] = true } });
+        CniPluginClient.Locate("bridge", flags.Get(NetworkFlags.PluginsDir));
+
+        // Each launch checks the rules, because a reload of the firewall removes them. Launches at the same time share one check.
+        lock (_gate) _rules = _rules.IsCompleted ? Task.Run(() => EnsureRules($"{subnet}")) : _rules;
+        await _rules;
+        return CniNetwork.Parse(new JsonObject { ["name"] = ContainerNetworks.Bridge, ["cniVersion"] = "0.4.0", ["plugins"] = plugins });
+    }
+
+    /// <summary>A plugin that was killed between creating a lease and writing its owner leaves one that no <c>DEL</c> finds.</summary>
+    public void RemoveOwnerlessLeases()
+    {
+        var leases = new DirectoryInfo(Path.Combine(LeaseDirectory, ContainerNetworks.Bridge));
+        if (!leases.Exists) return;
+        try
+        {
+            using var pluginsLock = new FileStream(Path.Combine(leases.FullName, "lock"), FileMode.Open, FileAccess.Read, FileShare.None);
+            foreach (var lease in leases.GetFiles().Where(file => file.Length == 0 && IPAddress.IsValid(file.Name))) lease.Delete();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Another agent's plugin holds the lock. The next start tries again.
+        }
+    }
+
+    private string LeaseDirectory => Path.GetFullPath(flags.Get(NetworkFlags.BridgeLeaseDir));
+
+    // Some clouds have a smaller MTU, and drop larger packets silently.
+    private static int MtuOf(NetworkInterface[] cards) => cards.Select(card => card.GetIPProperties())
+        .Where(card => card.GatewayAddresses.Count > 0).Select(card => card.GetIPv4Properties().Mtu).Where(mtu => mtu > 0)
+        .Append(UsualMtu).Min();
+
+    // These serve all containers, so unlike the rules of ipMasq they cannot leak with one.
+    private async Task EnsureRules(string subnet)
+    {
+        const string Expected = "--ctstate RELATED,ESTABLISHED,DNAT";
+        await iptables.Ensure("nat", "-A", $"POSTROUTING -s {subnet} ! -o {Device} -j MASQUERADE");
+
+        // Docker sets the policy of FORWARD to DROP.
+        await iptables.Ensure("filter", "-A", $"FORWARD -i {Device} -j ACCEPT");
+        await iptables.Ensure("filter", "-A", $"FORWARD -o {Device} -m conntrack {Expected} -j ACCEPT");
+
+        // The plugin portmap sets route_localnet, which would open the host's loopback services to containers.
+        await iptables.Ensure("filter", "-I", $"INPUT -i {Device} -d 127.0.0.0/8 -m conntrack ! {Expected} -j DROP");
+    }
+}

@@ -1,0 +1,75 @@
+using System.Runtime.InteropServices;
+using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.Launcher;
+
+namespace MesosOrleans.AgentHost.Networks;
+
+/// <summary>A network namespace that a bind mount keeps alive while no process is in it.</summary>
+internal static unsafe partial class NetworkNamespace
+{
+    private const int Detach = 2, InternetFamily = 2, Datagrams = 2, SetInterfaceFlags = 0x8914, Up = 1;
+    private const string FirstUnprivilegedPort = "/proc/sys/net/ipv4/ip_unprivileged_port_start";
+    private const int RequestBytes = 40, FlagsOffset = 16;
+
+    /// <summary>Makes a namespace whose loopback device is up, and mounts it on a new file.</summary>
+    public static Task Create(string path) => Task.Factory.StartNew(
+        () =>
+        {
+            File.WriteAllBytes(path, []);
+            using var own = File.OpenHandle("/proc/self/ns/net");
+            Descriptors.Checked(Native.unshare(Native.NewNetworkNamespace), "cannot make a network namespace");
+            try
+            {
+                Descriptors.Checked(mount("/proc/thread-self/ns/net", path, 0, Native.Bind, 0), "cannot mount the network namespace");
+                StartLoopback();
+
+                // The ports are the container's own, so any user may listen on 80, as with Docker.
+                if (File.Exists(FirstUnprivilegedPort)) File.WriteAllText(FirstUnprivilegedPort, "0");
+            }
+            finally
+            {
+                // The thread returns before it wakes anyone, since new threads would inherit its namespace.
+                _ = Native.setns((int)own.DangerousGetHandle(), Native.NewNetworkNamespace);
+            }
+        },
+        CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+        TaskScheduler.Default);
+
+    public static bool Exists(string path) => File.Exists(path) && Mounts.IsMountPoint(path);
+
+    /// <summary>Deleting the file also removes the copies of the mount in the mount namespaces of other tasks.</summary>
+    public static void Remove(string path)
+    {
+        _ = umount2(path, Detach);
+        File.Delete(path);
+    }
+
+    private static void StartLoopback()
+    {
+        var request = stackalloc byte[RequestBytes];
+        new Span<byte>(request, RequestBytes).Clear();
+        "lo"u8.CopyTo(new Span<byte>(request, FlagsOffset));
+        *(short*)(request + FlagsOffset) = Up;
+        var fd = socket(InternetFamily, Datagrams | Native.CloseOnExec, 0);
+        try
+        {
+            Descriptors.Checked(ioctl(fd, SetInterfaceFlags, request), "cannot start the container's loopback device");
+        }
+        finally
+        {
+            Native.close(fd);
+        }
+    }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int mount(string source, string target, nint type, nuint flags, nint data);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int umount2(string target, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int socket(int family, int type, int protocol);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int ioctl(int fd, nuint request, byte* argument);
+}
