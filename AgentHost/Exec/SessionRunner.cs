@@ -59,7 +59,7 @@ internal sealed partial class SessionRunner(
 
     private async Task<ExecProcess?> Start(HttpContext http, NestedContainerId id, IContainer parent, ExecSpec spec)
     {
-        if (!sessions.TryReserve(id))
+        if (nested.Find(NestedRules.IdOf(id)) is not null || !sessions.TryReserve(id))
         {
             http.Response.StatusCode = StatusCodes.Status202Accepted;
             return null;

@@ -14,7 +14,7 @@ namespace MesosOrleans.AgentHost.Nested;
 /// <summary>The agent API's calls that launch, await, kill and remove nested containers (Mesos 1.11, <c>src/slave/http.cpp</c>).</summary>
 internal sealed partial class NestedEndpoint(
     NestedContainers nested, NestedTable table, ExecAuthorizer authorizer, ExecutorService executors, AgentService agent,
-    ILogger<NestedEndpoint> log)
+    ExecSessions sessions, ILogger<NestedEndpoint> log)
 {
     /// <summary>Returns null for a call that is about no nested container.</summary>
     public Task? TryServe(HttpContext http, AgentCall call, CancellationToken cancel) => call.Type switch
@@ -60,7 +60,8 @@ internal sealed partial class NestedEndpoint(
                 LogLaunch(log, id, rights.Principal ?? ExecAuthorizer.Anonymous, http.Connection.RemoteIpAddress, command);
             }
 
-            if (!await nested.Launch(agent.Identity.Info.Id!.Value, call, cancel)) http.Response.StatusCode = Status202Accepted;
+            if (sessions.Find(id) is not null || !await nested.Launch(agent.Identity.Info.Id!.Value, call, cancel))
+                http.Response.StatusCode = Status202Accepted;
         }
         catch (Exception e) when (e is ContainerizerException or IOException)
         {

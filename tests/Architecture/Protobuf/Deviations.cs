@@ -9,6 +9,7 @@ internal static class Deviations
         "TaskInfo.LimitsEntry.key", "TaskInfo.LimitsEntry.value", "Task.LimitsEntry.key", "Task.LimitsEntry.value",
         "quota.QuotaConfig.GuaranteesEntry.key", "quota.QuotaConfig.GuaranteesEntry.value",
         "quota.QuotaConfig.LimitsEntry.key", "quota.QuotaConfig.LimitsEntry.value",
+        "agent.Call.LaunchContainer.LimitsEntry.key", "agent.Call.LaunchContainer.LimitsEntry.value",
         "scheduler.OfferConstraints.RoleConstraintsEntry.key", "scheduler.OfferConstraints.RoleConstraintsEntry.value",
     ];
 

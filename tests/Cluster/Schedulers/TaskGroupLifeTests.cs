@@ -70,7 +70,7 @@ public sealed class TaskGroupLifeTests
             await framework.Reaches(task, TaskState.Running);
         await framework.Until("what the check finds", () => framework.StatusesOf("web-1").Any(status => status.CheckStatus?.Command?.ExitCode == 1));
         var before = await Held(cluster);
-        Assert.Equal("ads cpus 0.2, web cpus 0.2", before);
+        Assert.Equal("ads cpus 0.3, web cpus 0.3", before);
 
         await cluster.Agents[0].Kill9();
         var directory = Directory.EnumerateDirectories(Path.Combine(cluster.Folder, "agent-0/slaves"), "web-1", SearchOption.AllDirectories).Single(path => !path.Contains("/latest/", StringComparison.Ordinal));

@@ -105,8 +105,9 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
         "PUT /v2/grants" => "{'role':'idle','ports':['80'],'hosts':[],'sharedPorts':[]}",
         "PUT /v2/secrets/NAME" => "{'value':'AQID'}",
         "KILL_CONTAINER" => "{'container_id':{'value':'VICTIM'}}",
-        "LAUNCH_NESTED_CONTAINER_SESSION" or "LAUNCH_NESTED_CONTAINER" or "LAUNCH_CONTAINER" =>
-            $"{{{Session},'command':{{'value':'true'}}}}",
+        "LAUNCH_NESTED_CONTAINER_SESSION" => $"{{{Session},'command':{{'value':'true'}}}}",
+        "LAUNCH_NESTED_CONTAINER" or "LAUNCH_CONTAINER" =>
+            "{'container_id':{'value':'nested','parent':{'value':'CONTAINER'}},'command':{'value':'true'}}",
         "ATTACH_CONTAINER_INPUT" => $"{{'type':'{{ID}}',{Session}}}",
         _ => request.Contains("_CONTAINER", StringComparison.Ordinal) && request != "GET_CONTAINERS" ? $"{{{Session}}}" : "",
     };
