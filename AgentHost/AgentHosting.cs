@@ -8,6 +8,7 @@ using MesosOrleans.AgentHost.Detection;
 using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Fetcher;
+using MesosOrleans.AgentHost.Gpus;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Http.Access;
@@ -53,9 +54,10 @@ internal static class AgentHosting
         {
             var adoption = new AdoptionCommand(flags);
             adoption.ValidateDirectories();
+            var gpus = GpuInventory.Open(flags);
             if (flags.Get(AgentFlags.DryRun))
             {
-                adoption.Run(ResourcesOf(flags, Path.GetFullPath(flags.Get(AgentFlags.WorkDir))));
+                adoption.Run(ResourcesOf(flags, Path.GetFullPath(flags.Get(AgentFlags.WorkDir)), gpus));
                 return 0;
             }
 
@@ -64,9 +66,9 @@ internal static class AgentHosting
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
             if (flags.Folder is { } folder) await new AgentEnrollment(flags, folder).JoinIfNeeded();
             using var tls = TlsFlags.IdentityOf(flags);
-            adoption.Run(ResourcesOf(flags, work.Path));
+            adoption.Run(ResourcesOf(flags, work.Path, gpus));
             using var log = new EarlyLog();
-            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end);
+            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end, gpus);
             UmaskRepair.Run(work.Path, app.Logger);
             using var hangUp = end.StopOnHangUp(app.Lifetime.StopApplication);
             ParentWatch.Start(app.Lifetime.StopApplication);
@@ -88,7 +90,7 @@ internal static class AgentHosting
     }
 
     private static WebApplication Build(
-        FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, AgentMaster master, AgentEnd end)
+        FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, AgentMaster master, AgentEnd end, GpuInventory? gpus)
     {
         var builder = ProgramHosting.CreateBuilder();
         builder.Logging.AddProcessLog(flags, "agent");
@@ -105,7 +107,7 @@ internal static class AgentHosting
             socket.Listen(kestrel);
         });
 
-        var identity = IdentityOf(flags, workDirectory, port, startedAt);
+        var identity = IdentityOf(flags, workDirectory, port, startedAt, gpus);
         builder.Services
             .AddSystemd()
             .AddSingleton(TimeProvider.System)
@@ -117,7 +119,7 @@ internal static class AgentHosting
             .AddSingleton<IHealthChecker, HealthCheckService>()
             .AddSandboxCollector(flags, workDirectory)
             .AddVolumes(workDirectory, identity.Info.Resources)
-            .AddContainerizers(flags, workDirectory)
+            .AddContainerizers(flags, workDirectory, gpus).AddGpus(gpus, workDirectory)
             .AddSingleton(socket)
             .AddNetworks(flags, workDirectory)
             .AddSingleton<ExecutorEndpoint>()
@@ -150,6 +152,7 @@ internal static class AgentHosting
         TlsFlags.CheckKey(flags, app.Logger);
         app.ObserveTls(master.Tls);
         DetectedResources.CheckNames(flags.Get(AgentFlags.Resources), app.Logger);
+        GpuHosting.LogFindings(gpus, flags, app.Logger);
         app.UseRequestLimits(isStreamed: ExecEndpoint.IsStreamed);
         app.MapLibprocess();
         app.UseMesosPipeline(MesosPath.Slave);
@@ -191,16 +194,17 @@ internal static class AgentHosting
             flags.Get(flag) is { } path ? new(path, services.GetRequiredService<TimeProvider>(), log) : null;
     }
 
-    private static Resources ResourcesOf(FlagValues flags, string workDirectory)
+    private static Resources ResourcesOf(FlagValues flags, string workDirectory, GpuInventory? gpus)
     {
         // A dry run does not create the work directory.
         while (!Directory.Exists(workDirectory)) workDirectory = Path.GetDirectoryName(workDirectory)!;
-        return DetectedResources.Complete(
+        var resources = DetectedResources.Complete(
             AgentFlags.ReadResources(flags) ?? Resources.Empty, ResourceNames.In(flags.Get(AgentFlags.Resources)),
             MachineFactsService.Read(workDirectory), flags.Get(AgentFlags.DefaultRole));
+        return gpus?.AddTo(resources, flags.Get(AgentFlags.DefaultRole)) ?? resources;
     }
 
-    private static AgentIdentity IdentityOf(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt)
+    private static AgentIdentity IdentityOf(FlagValues flags, string workDirectory, int port, DateTimeOffset startedAt, GpuInventory? gpus)
     {
         var local = new IPEndPoint(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)), port);
         var advertised = new IPEndPoint(
@@ -210,7 +214,9 @@ internal static class AgentHosting
             Hostname = ProcessFlags.HostnameOf(flags, advertised.Address),
             Port = advertised.Port,
             Ip = advertised.Address.ToString(),
-            Resources = ResourcesOf(flags, workDirectory),
+            Resources = ResourcesOf(flags, workDirectory, gpus),
+            AssignsGpus = gpus is { Offered.IsEmpty: false },
+            Domain = OwnDomain.Of(flags),
             Attributes = flags.Get(AgentFlags.Attributes) ?? Attributes.Empty,
             Checkpoint = flags.Get(AgentFlags.Checkpoint),
         };

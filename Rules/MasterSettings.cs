@@ -37,6 +37,16 @@ public sealed record MasterSettings
 
     public bool RootSubmissions { get; init; } = true;
 
+    /// <summary>Agents of other regions than this one's are remote.</summary>
+    internal Protocol.DomainInfo? Domain { get; init; }
+
+    internal bool RequiresAgentDomain { get; init; }
+
+    internal bool FiltersGpuResources { get; init; } = true;
+
+    /// <summary><c>--whole_gpu_machines</c>, in percent.</summary>
+    internal decimal WholeGpuMachines { get; init; }
+
     /// <summary>How many frameworks one principal may have at once.</summary>
     public int MaxOpenPerClient { get; init; } = 5_000;
 

@@ -45,6 +45,7 @@ internal static class BenchCommand
             ["memory"] = (BenchFlags.Memory, MemoryBench.Run),
             ["start"] = (BenchFlags.Start, StartBench.Run),
             ["router"] = (Routes.RouterBench.Set, Routes.RouterBench.Run),
+            ["gpus"] = (Gpus.GpuPlacementBench.Set, Gpus.GpuPlacementBench.Run),
             ["peers"] = (PeersBench.Set, PeersBench.Run),
             ["containers"] = (BenchFlags.Containers, ContainersBench.Run),
         };

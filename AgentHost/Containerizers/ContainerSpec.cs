@@ -50,6 +50,9 @@ internal sealed record ContainerSpec
     /// <summary>What it may use at first.</summary>
     public required Resources Resources { get; init; }
 
+    /// <summary>What its GPUs need. Null means that it has none.</summary>
+    public DeviceEdits? Devices { get; init; }
+
     /// <summary>How far the container may burst at first.</summary>
     public ResourceLimits Limits { get; init; }
 

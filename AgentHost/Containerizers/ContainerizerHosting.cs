@@ -18,7 +18,8 @@ internal static class ContainerizerHosting
 
     /// <exception cref="ContainerizerException">The flags contradict each other.</exception>
     /// <exception cref="IsolatorException">This machine cannot isolate so.</exception>
-    public static IServiceCollection AddContainerizers(this IServiceCollection services, FlagValues flags, string workDirectory)
+    public static IServiceCollection AddContainerizers(
+        this IServiceCollection services, FlagValues flags, string workDirectory, Gpus.GpuInventory? gpus = null)
     {
         var plan = ContainerizerPlan.Of(flags);
         if (flags.Get(ContainerizerFlags.StartsExecutor) && flags.Get(ContainerizerFlags.ContainerizerPath) is null)
@@ -29,7 +30,7 @@ internal static class ContainerizerHosting
         if (plan.HasMesos)
         {
             // Opened now, so that what cannot be is told before anything else; by a factory, so that it is disposed with the host.
-            var isolators = IsolatorHosting.Open(flags, TimeProvider.System);
+            var isolators = IsolatorHosting.Open(flags, TimeProvider.System, gpus);
             services.AddSingleton(_ => isolators).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
         }
 

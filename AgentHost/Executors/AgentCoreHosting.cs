@@ -28,7 +28,10 @@ internal static class AgentCoreHosting
         return services
             .AddSingleton(new ExecutorSecrets(
                 ExecutorKeyStore.Read(new CheckpointLayout(workDirectory).ExecutorKey), flags.Get(SecurityFlags.AuthenticateHttpExecutors)))
-            .AddSingleton(given => RulesOf(flags, workDirectory, identity.Info.Ip, given.GetRequiredService<ContainerizerPlan>()))
+            .AddSingleton(given => RulesOf(flags, workDirectory, identity.Info.Ip, given.GetRequiredService<ContainerizerPlan>()) with
+            {
+                Gpus = given.GetService<Gpus.GpuAssignments>() is { } gpus ? new(gpus.CountOf) : null,
+            })
             .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Logs = logs,

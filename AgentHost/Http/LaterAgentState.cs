@@ -56,6 +56,7 @@ internal sealed class LaterAgentState(AgentMachine machine, AgentIdentity agent,
         }
 
         json.WriteAttributes(info.Attributes);
+        json.WriteMessage("domain", Protocol.DomainInfoCodec.Instance, info.Domain);
         json.WriteResources("resources", info.Resources);
         json.WriteByReservation("", agent.Total, json.WriteResources);
         json.WriteByReservation("_full", agent.Total, json.WriteFullResources);

@@ -88,6 +88,9 @@ internal sealed class AgentExecutor(AgentFramework framework, ExecutorInfo info,
     /// <summary>True once any task has had limits. Other executors are resized without a pass over their tasks.</summary>
     public bool HasLimits { get; set; }
 
+    /// <summary>How many GPUs its container was started with; 0 after the agent has restarted.</summary>
+    public int GpusAtStart { get; set; }
+
     /// <summary>What its container may use: its own, and its unfinished tasks'.</summary>
     public Resources Resources => Info.Resources + TaskResources;
 

@@ -54,7 +54,9 @@ internal sealed class AgentMachine
         var running = tasks[0].Executor is { } asked ? Table.Find(info.Id!.Value, asked.ExecutorId)?.Info : null;
         if (tasks[0].Executor?.Type is ExecutorType.Default)
             tasks = NestedRules.Isolate(tasks, info.User, running, _rules.Limits.HasCgroups);
-        if ((_rules.Limits.Validate(tasks) ?? NestedRules.Validate(tasks, running) ?? ValidateHostPorts(tasks, running)) is { } refusal)
+        var gpuRefusal = _rules.Gpus?.Validate(tasks, running is null ? null : Table.Find(info.Id!.Value, running.ExecutorId));
+        if ((_rules.Limits.Validate(tasks) ?? NestedRules.Validate(tasks, running) ?? ValidateHostPorts(tasks, running) ?? gpuRefusal)
+            is { } refusal)
         {
             RefuseAll(info, tasks, refusal, now, effects);
             return;
@@ -69,7 +71,7 @@ internal sealed class AgentMachine
         var existing = !volumes.IsEmpty && tasks[0].Executor is { } named ? Table.Find(info.Id!.Value, named.ExecutorId) : null;
         foreach (var task in tasks)
         {
-            Launch(info, task, volumes, now, effects);
+            Launch(info, task, volumes, _rules.Gpus is null ? default : GpuAdmission.GpusOf(tasks[1..]), now, effects);
         }
 
         if (existing is { IsCommand: false, TakesTasks: true, Framework.IsTerminating: false })
@@ -147,7 +149,9 @@ internal sealed class AgentMachine
     }
 
     /// <summary>A task that fits comes (rules 11.2, 11.3).</summary>
-    private void Launch(FrameworkInfo info, TaskInfo task, ImmutableArray<VolumeUse> volumes, DateTimeOffset now, AgentEffects effects)
+    private void Launch(
+        FrameworkInfo info, TaskInfo task, ImmutableArray<VolumeUse> volumes, Values.Resources moreGpus, DateTimeOffset now,
+        AgentEffects effects)
     {
         if (Table.Find(info.Id!.Value) is { IsTerminating: true })
         {
@@ -170,8 +174,10 @@ internal sealed class AgentMachine
             Table.Enqueue(executor, task, effects);
             executor.Find(task.TaskId)?.Timeline.Add(new(now, "placed", ""));
             volumes = volumes.AddRange(Layout.UsesOf(executor.Info));
+            var resources = executor.Resources + moreGpus;
+            executor.GpusAtStart = WholeGpus.CountOf(resources);
             effects.Actions.Add(
-                new AgentAction.Start(executor, task, executor.Resources) { Volumes = volumes, Limits = _rules.LimitsOf(executor) });
+                new AgentAction.Start(executor, task, resources) { Volumes = volumes, Limits = _rules.LimitsOf(executor) });
         }
         else if (executor.IsCommand)
         {

@@ -29,6 +29,9 @@ internal sealed record AgentRules
     /// <summary><c>--executor_shutdown_grace_period</c>.</summary>
     public TimeSpan ShutdownGracePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Null on an agent that only counts <c>gpus</c>.</summary>
+    public GpuAdmission? Gpus { get; init; }
+
     /// <summary><c>--max_completed_executors_per_framework</c>.</summary>
     public int CompletedExecutorsMax { get; init; } = AgentFramework.CompletedExecutorsMax;
 

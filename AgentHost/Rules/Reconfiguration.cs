@@ -21,6 +21,11 @@ internal static class Reconfiguration
             differences.Add($"its attributes were '{former.Attributes}' and are '{now.Attributes}'");
         }
 
+        if (former.Domain != now.Domain && !(isAdditive && former.Domain is null))
+        {
+            differences.Add($"its domain was '{former.Domain}' and is '{now.Domain}'");
+        }
+
         if (former.Checkpoint != now.Checkpoint)
         {
             differences.Add($"--checkpoint was {(former.Checkpoint ? "true" : "false")}");

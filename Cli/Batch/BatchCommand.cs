@@ -35,6 +35,7 @@ internal static class BatchCommand
         var wanted = BatchFlags.WantedBy(values);
         var role = values.Get(ExecuteFlags.Role);
         var framework = new FrameworkInfo { Name = values.Get(BatchFlags.Name), Role = role, User = values.Get(ExecuteFlags.User) ?? "" };
+        framework = framework with { Capabilities = Tasks.TaskFlags.CapabilitiesFor(wanted) };
         var plan = new BatchPlan(lines, wanted, values.Get(BatchFlags.Jobs), values.Get(BatchFlags.Retries))
         {
             Role = role,

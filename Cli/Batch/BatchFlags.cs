@@ -16,6 +16,9 @@ internal static class BatchFlags
     public static readonly Flag<decimal> Mem =
         Flag.Of("mem", MegabytesText.Kind, "32", "Memory that each command needs, in MB or as in 2G.").FromCommandLineOnly();
 
+    public static readonly Flag<decimal> Gpus =
+        Flag.Of("gpus", Tasks.TaskFlags.GpuCount, "0", "Whole GPUs that each command needs.").FromCommandLineOnly();
+
     public static readonly Flag<string?> Out = Flag.Optional("out", FlagKinds.Path,
         "Directory for 0001.out, 0001.err and so on (by line number) and summary.tsv. Created if missing. Defaults to ./mesos-batch-ID.")
         .FromCommandLineOnly();
@@ -28,11 +31,12 @@ internal static class BatchFlags
     public static readonly FlagSet Set = new FlagSet("mesos batch",
         "Runs each line of a file as a task, across the cluster. Skips blank lines and # comments. Use - for standard input.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ExecuteFlags.Role, ExecuteFlags.User,
-            Jobs, Cpus, Mem, Tasks.TaskFlags.Environment, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile)
+            Jobs, Cpus, Mem, Gpus, Tasks.TaskFlags.Environment, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile)
                 .WithRule(AsksForSomething);
 
     public static Resources WantedBy(FlagValues values) => Resources.Of(
-        Resource.Scalar("cpus", Milli(values.Get(Cpus))), Resource.Scalar("mem", Milli(values.Get(Mem))));
+        Resource.Scalar("cpus", Milli(values.Get(Cpus))), Resource.Scalar("mem", Milli(values.Get(Mem))),
+        Resource.Scalar("gpus", Milli(values.Get(Gpus))));
 
     private static long Milli(decimal value) => (long)decimal.Round(value * 1000);
 

@@ -45,6 +45,7 @@ internal static class ExecuteCommand
                 User = values.Get(ExecuteFlags.User) ?? "",
                 Role = values.Get(ExecuteFlags.Role),
                 Checkpoint = values.Get(ExecuteFlags.Checkpoint),
+                Capabilities = TaskFlags.CapabilitiesFor(task.Resources + (task.Executor?.Resources ?? default)),
             };
             await using var scheduler = await Subscribe(values, master, framework, limit.Token);
             await using var run = new ExecuteRun(scheduler, master, sandboxes, values, task);

@@ -24,11 +24,15 @@ internal static class TaskFlags
             TaskEnvironment.Parse), "{}",
         "A variable for the command. Repeat the flag, or give a JSON object.").FromCommandLineOnly().AsRepeatable();
 
+    public static readonly FlagKind<decimal> GpuCount = FlagKinds.Number(0, 1_000_000, 1)
+        .Where("a whole number, for example 1; fractions of GPUs are not supported", decimal.IsInteger);
+
     public static readonly Flag<decimal?>[] Amounts =
     [
         Flag.OptionalValue("cpus", FlagKinds.Number(0.001m, 1_000_000, 1), "CPUs that the task needs.").FromCommandLineOnly(),
         Flag.OptionalValue("mem", MegabytesText.Kind, "Memory that the task needs, such as 512M.").FromCommandLineOnly(),
         Flag.OptionalValue("disk", MegabytesText.Kind, "Disk that the task needs, such as 2G.").FromCommandLineOnly(),
+        Flag.OptionalValue("gpus", GpuCount, "Whole GPUs that the task needs.").FromCommandLineOnly(),
     ];
 
     public static readonly Flag<string?> Image = Flag.Optional("docker_image", FlagKinds.Word,
@@ -46,6 +50,10 @@ internal static class TaskFlags
             ? throw new FlagException($"--{flag.Name} and --resources both set {flag.Name}: remove one")
             : all.Where(one => one.Name != flag.Name) + Values.Resources.Of(
                 Resource.Scalar(flag.Name, (long)(values.Get(flag)!.Value * 1000))));
+
+    /// <summary>Only a framework that wants GPUs asks for the agents that assign them.</summary>
+    public static ImmutableArray<FrameworkCapability> CapabilitiesFor(Resources wanted) =>
+        wanted.Milli(WholeGpus.Name) > 0 ? [new(FrameworkCapabilityType.GpuResources)] : [];
 
     private static Resources ParseResources(string text)
     {

@@ -83,6 +83,8 @@ internal sealed record HostConfig
 
     public ImmutableArray<Device>? Devices { get; init; }
 
+    public ImmutableArray<string>? GroupAdd { get; init; }
+
     public ImmutableArray<string>? Dns { get; init; }
 
     public ImmutableArray<string>? DnsSearch { get; init; }

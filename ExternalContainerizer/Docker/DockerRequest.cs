@@ -36,6 +36,13 @@ internal static class DockerRequest
         [
             .. withColon.Select(volume => new HostMount("bind", volume.Source!, volume.Target, volume.IsReadOnly)),
             .. plan.Docker.Volumes.Select(volume => MountOf(volume, plan.Docker.VolumeDriver)),
+            .. plan.Devices.Mounts.Select(one => new HostMount(
+                one.Type, one.Type == "bind" ? one.HostPath : "", one.ContainerPath, one.Options.Contains("ro"))),
+        ];
+        ImmutableArray<Device> devices =
+        [
+            .. plan.Docker.Devices.Select(DeviceOf),
+            .. plan.Devices.Nodes.Select(node => new Device(node.HostPath, node.Path, node.Permissions)),
         ];
         return new CreateRequest
         {
@@ -78,7 +85,8 @@ internal static class DockerRequest
                 LogConfig = plan.Docker.IsLogged ? new(plan.Docker.LogDriver ?? "", plan.Docker.LogOptions) : new("none"),
                 CapAdd = Given(plan.Docker.CapAdd),
                 CapDrop = Given(plan.Docker.CapDrop),
-                Devices = plan.Docker.Devices.Length == 0 ? null : [.. plan.Docker.Devices.Select(DeviceOf)],
+                Devices = devices.IsEmpty ? null : devices,
+                GroupAdd = Given([.. plan.Devices.Groups.Select(group => $"{group}")]),
                 Dns = Given(plan.Docker.Dns),
                 DnsSearch = Given(plan.Docker.DnsSearch),
                 ExtraHosts = Given(plan.Docker.ExtraHosts),

@@ -20,6 +20,8 @@ internal sealed record OciSpec
     public required ImmutableSortedDictionary<string, string> Annotations { get; init; }
 
     public required OciLinux Linux { get; init; }
+
+    public ImmutableArray<Protocol.DeviceHook> Hooks { get; init; } = [];
 }
 
 internal sealed record OciProcess
@@ -76,6 +78,9 @@ internal sealed record OciNamespace(string Type)
 internal sealed record OciResources
 {
     public required ImmutableArray<OciDeviceRule> Devices { get; init; }
+
+    /// <summary>The runtime creates these nodes, and allows them whatever <see cref="Devices"/> says.</summary>
+    public ImmutableArray<Protocol.DeviceNode> Nodes { get; init; } = [];
 
     public OciCpu? Cpu { get; init; }
 

@@ -81,9 +81,10 @@ internal static class OciSpecRules
             Root = new OciRoot(around.Root),
             Hostname = HostnameOf(plan),
             Annotations = plan.Labels,
+            Hooks = plan.Devices.Hooks,
             Process = new OciProcess
             {
-                User = around.User,
+                User = around.User with { AdditionalGids = around.User.AdditionalGids.AddRange(plan.Devices.Groups) },
                 Args = around.Init is null ? words : [InitPath, "--", .. words],
                 Env = [.. Environment(plan, around).Select(variable => $"{variable.Key}={variable.Value}")],
                 Cwd = directory,
@@ -104,12 +105,13 @@ internal static class OciSpecRules
                 .. plan.Tmpfs.IsEmpty
                     ? Volumes(plan, around)
                     : Volumes(plan, around).Concat(plan.Tmpfs.Select(Tmpfs)).OrderBy(mount => mount.Destination.Length),
+                .. plan.Devices.Mounts.Select(mount => new OciMount(mount.ContainerPath, mount.Type, mount.HostPath, mount.Options)),
             ],
             Linux = new OciLinux
             {
                 HasSeccomp = !plan.Docker.SecurityOptions.Contains(DockerOnly.Unconfined),
                 CgroupsPath = CgroupOf(plan.Id),
-                Resources = ResourcesOf(plan.Limits, around.CountsSwap, plan.CpuSet),
+                Resources = ResourcesOf(plan.Limits, around.CountsSwap, plan.CpuSet) with { Nodes = plan.Devices.Nodes },
                 Namespaces =
                 [
                     new("pid"), new("ipc"), new("uts"), new("mount"),

@@ -27,6 +27,7 @@ internal static class OciSpecText
         foreach (var (name, value) in spec.Annotations) json.WriteString(name, value);
         json.WriteEndObject();
         Write(json, spec.Linux);
+        OciDeviceText.WriteHooks(json, spec.Hooks);
         json.WriteEndObject();
         json.Flush();
         return text.WrittenSpan;
@@ -82,6 +83,7 @@ internal static class OciSpecText
         json.WriteStartObject("linux");
         json.WriteString("cgroupsPath", linux.CgroupsPath);
         Write(json, linux.Resources);
+        OciDeviceText.WriteNodes(json, linux.Resources.Nodes);
         json.WriteStartArray("namespaces");
         foreach (var one in linux.Namespaces)
         {
@@ -110,6 +112,7 @@ internal static class OciSpecText
             json.WriteEndObject();
         }
 
+        OciDeviceText.WriteRules(json, resources.Nodes);
         json.WriteEndArray();
         if (resources.Cpu is { } cpu)
         {
@@ -133,7 +136,7 @@ internal static class OciSpecText
         json.WriteEndObject();
     }
 
-    private static void Write(Utf8JsonWriter json, string name, ImmutableArray<string> values)
+    public static void Write(Utf8JsonWriter json, string name, ImmutableArray<string> values)
     {
         json.WriteStartArray(name);
         foreach (var value in values) json.WriteStringValue(value);

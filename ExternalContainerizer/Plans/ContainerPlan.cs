@@ -86,6 +86,9 @@ internal sealed record ContainerPlan
 
     public bool Privileged { get; init; }
 
+    /// <summary>What its GPUs need, apart from variables.</summary>
+    public DeviceEdits Devices { get; init; } = DeviceEdits.None;
+
     /// <summary>The CPUs that it may run on, such as <c>0-3</c> or <c>0,1</c>; null for all.</summary>
     public string? CpuSet { get; init; }
 

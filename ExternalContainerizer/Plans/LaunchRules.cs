@@ -57,6 +57,7 @@ internal static class LaunchRules
         plan = settings.LegacyCommands ? plan with { WorkingDirectory = ContainerPlan.Sandbox } : WithImageRules(plan, launch, container);
         plan = RunOptions.Apply(plan, command.Container is { } old ? [.. old.Options] : []);
         plan = container is null ? plan : WithContainer(plan, container, resources);
+        plan = DeviceRules.Apply(plan, launch.Devices);
         var takesResolver = plan.Docker.Dns.IsEmpty && plan.Network?.Split(':')[0] is not ("none" or "container");
         return takesResolver && variable(ContainerSupport.ResolverVariable) is { } server ? RunOptions.Apply(plan, "dns", server) : plan;
     }

@@ -103,6 +103,10 @@ public sealed record LedgerReport
     [Id(10)]
     public bool IsEmpty { get; init; }
 
+    /// <summary>What a framework must accept to be offered the agent.</summary>
+    [Id(60)]
+    internal AgentRestrictions Restrictions { get; init; }
+
     /// <summary>The slave reads the answer to this report; those of former versions do not.</summary>
     [Id(11)]
     public bool TakesGrants { get; init; }
@@ -171,6 +175,10 @@ public sealed record FrameworkReport
     /// <summary>The service scheduler also wants offers below Mesos's minimum size.</summary>
     [Id(31)]
     internal bool TakesRemainders { get; init; }
+
+    /// <summary>The restricted agents that the framework has the capabilities for.</summary>
+    [Id(32)]
+    internal AgentRestrictions Accepts { get; init; }
 }
 
 /// <summary>What a framework wants in one of its roles.</summary>

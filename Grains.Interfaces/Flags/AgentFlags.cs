@@ -110,6 +110,7 @@ public static class AgentFlags
         Master, Ip, Port, Hostname, Resources, Attributes, DefaultRole, WorkDir, SwitchUser, RegistrationBackoffFactor,
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
         KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors, Adopt, DryRun,
+        DomainFlags.Domain, .. GpuFlags.All,
         .. MachineFlags.OfAgent, .. ContainerLogFlags.All, .. RouterFlags.All, .. NetworkFlags.All,
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
@@ -118,6 +119,7 @@ public static class AgentFlags
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All, LibprocessFlags.Enabled,
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)
+        .WithRule(GpuFlags.Validate)
         .WithRule(values => values.Get(DryRun) && values.Get(Adopt) is null ? "--dry_run needs --adopt=MESOS_WORK_DIR" : null)
         .WithRule(RouterFlags.Validate).WithRule(NetworkFlags.Validate)
         .Replacing(MesosPrograms.Agent);

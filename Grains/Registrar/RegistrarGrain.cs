@@ -98,6 +98,7 @@ public sealed partial class RegistrarGrain
             Port = _location.Port,
             Hostname = _location.Hostname,
             Pid = $"master@{_location.Ip}:{_location.Port}",
+            Domain = _settings.Domain,
             ElectedAt = _time.GetUtcNow(),
         };
         _owners = new FrameworkOwners(_settings.MaxOpenPerClient, _index.Owners);
@@ -125,7 +126,8 @@ public sealed partial class RegistrarGrain
     public async Task<AdmitAnswer> Admit(Guid registrationId, SlaveInfo info)
     {
         _instruments.RegisterSlave.Add(1);
-        if (SlaveValidation.Judge(info) is { } refusal)
+        info = AgentEligibility.Mark(info, _settings);
+        if ((SlaveValidation.Judge(info) ?? AgentEligibility.Validate(info, _settings)) is { } refusal)
         {
             return new AdmitAnswer { Refusal = refusal };
         }

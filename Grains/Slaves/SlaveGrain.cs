@@ -99,7 +99,8 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     {
         // A silo calls for a Mesos agent, and has authenticated it.
         var principal = Caller.Principal ?? (registration.Info.LibprocessAddress is null ? null : registration.Info.Principal);
-        registration = registration with { Info = registration.Info with { Id = Id, Principal = principal } };
+        var marked = AgentEligibility.Mark(registration.Info, _settings);
+        registration = registration with { Info = marked with { Id = Id, Principal = principal } };
         if (SlaveValidation.Judge(registration) is { } unsound)
         {
             throw new InvalidOperationException(unsound);

@@ -26,6 +26,8 @@ internal sealed class AllocationFramework
 
     public bool Checkpoint { get; set; }
 
+    public AgentRestrictions Accepts { get; set; }
+
     public ResourceFeatures Features { get; set; }
 
     /// <inheritdoc cref="FrameworkReport.TakesRemainders"/>

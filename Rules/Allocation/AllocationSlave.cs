@@ -29,6 +29,8 @@ internal sealed class AllocationSlave(SlaveId id)
 
     public bool Checkpoint { get; set; }
 
+    public AgentRestrictions Restrictions { get; set; }
+
     public string Hostname { get; set; } = "";
 
     /// <summary>Whether the whitelist has it, and no operator has deactivated it.</summary>

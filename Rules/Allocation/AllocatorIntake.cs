@@ -35,6 +35,7 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
         {
             Offers = report.Offers,
             Withheld = report.Withheld,
+            Restrictions = report.Restrictions,
             Basis = new(report.Activation, report.Version),
         });
         foreach (var refusal in report.Refusals)
@@ -69,6 +70,7 @@ public sealed class AllocatorIntake(HierarchicalAllocator allocator)
         allocator.SetFramework(
             report.FrameworkId, report.Roles.Select(role => (role.Name, role.Active)), report.Checkpoint, report.Features);
         allocator.SetTakesRemainders(report.FrameworkId, report.TakesRemainders);
+        allocator.SetAccepted(report.FrameworkId, report.Accepts);
         if (!_revives.TryGetValue(report.FrameworkId, out var revives))
         {
             _revives.Add(report.FrameworkId, revives = []);

@@ -58,6 +58,17 @@ public sealed partial class HierarchicalAllocator
         }
     }
 
+    /// <summary>Call this after each <see cref="SetFramework"/>.</summary>
+    internal void SetAccepted(FrameworkId id, AgentRestrictions accepts)
+    {
+        var changed = _reported[id].FindAll(account => account.Accepts != accepts);
+        changed.ForEach(account => account.Accepts = accepts);
+        if (changed.Count > 0)
+        {
+            MarkAll();
+        }
+    }
+
     /// <summary>An offer has timed out. That has no consequence unless another framework wants offers.</summary>
     internal void RecordTimeout(FrameworkRole holder, DateTimeOffset now)
     {
@@ -96,6 +107,7 @@ public sealed partial class HierarchicalAllocator
         slave.Basis = view.Basis;
         slave.Active = view.Active;
         slave.Checkpoint = view.Checkpoint;
+        slave.Restrictions = view.Restrictions;
         slave.Hostname = view.Hostname;
         slave.Allowed = Allows(slave);
         var before = slave.Held.Count;

@@ -63,7 +63,7 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
         foreach (var client in role.Frameworks.Order)
         {
             var framework = client.Item;
-            if (framework.IsPaused || (framework.Checkpoint && !slave.Checkpoint))
+            if (framework.IsPaused || (framework.Checkpoint && !slave.Checkpoint) || (slave.Restrictions & ~framework.Accepts) != 0)
             {
                 continue;
             }

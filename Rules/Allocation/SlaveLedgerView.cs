@@ -23,4 +23,6 @@ public sealed record SlaveLedgerView(
 
     /// <summary>The report's activation and version.</summary>
     public Epoch Basis { get; init; }
+
+    internal AgentRestrictions Restrictions { get; init; }
 }

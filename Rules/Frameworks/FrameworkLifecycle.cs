@@ -180,6 +180,7 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
             Checkpoint = info.Checkpoint,
             Epoch = state.Epoch,
             Features = machine.Operations.Features(info),
+            Accepts = AgentEligibility.AcceptedBy(info),
             TakesRemainders = info.Principal == HostedFramework.Principal,
         }
         : null;

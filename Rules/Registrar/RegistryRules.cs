@@ -89,6 +89,8 @@ public static class RegistryRules
     {
         var slave = info.Id!.Value;
         if (registry.Find(slave)?.Info is { } stored && (stored.Resources != info.Resources || !stored.Attributes.Equals(info.Attributes)
+            || (stored.Domain, stored.IsRemote) != (info.Domain, info.IsRemote)
+            || (stored.AssignsGpus, stored.NeedsGpuCapability) != (info.AssignsGpus, info.NeedsGpuCapability)
             || stored.LibprocessAddress != info.LibprocessAddress || stored.MesosVersion != info.MesosVersion))
             return new RegistryVerdict.Mutated(slave);
         if (registry.IsRemoved(slave))

@@ -15,7 +15,7 @@ public static class LaunchValidation
     private static readonly Check[] Checks =
     [
         HasResources, ResourcesAreSound, FitsTheOffer, ExecutorResourcesAreSound, FitsWithItsExecutor, HasCommandOrExecutor,
-        ExecutorIsCompatible, SlaveCheckpoints, HealthCheckIsSound, CheckIsSound, TimeIsSound, LimitsAreValid,
+        ExecutorIsCompatible, SlaveCheckpoints, HealthCheckIsSound, CheckIsSound, TimeIsSound, LimitsAreValid, GpusAreWhole,
     ];
 
     /// <summary>Null: it may be launched. Otherwise why not.</summary>
@@ -101,6 +101,8 @@ public static class LaunchValidation
     private static string? TimeIsSound(in LaunchRequest launch) => launch.Task.MaxCompletionTime < TimeSpan.Zero ? "Task's 'max_completion_time' must be non-negative" : null;
 
     private static string? LimitsAreValid(in LaunchRequest launch) => ResourceLimits.Validate(launch.Task);
+
+    private static string? GpusAreWhole(in LaunchRequest launch) => launch.Slave.AssignsGpus ? WholeGpus.Validate(launch.Task) : null;
 
     private static string? Unsound(Resources resources) =>
         !resources.IsCanonical ? "entries that are out of order or repeated"

@@ -212,6 +212,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
                 Hostname = Info.Hostname,
                 Resources = request.Resources,
                 Attributes = Info.Attributes,
+                Domain = Info.Domain,
+                IsRemote = Info.IsRemote,
                 Unavailability = Unavailability,
                 ExecutorIds = Work.Executors.Of(framework),
                 SlaveEpoch = Epoch,
@@ -339,6 +341,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     public LedgerReport ReportLedger() => _lastReport = _ledger.Report(Id, activation, Connected && !Removing, Info.Checkpoint) with
     {
         Hostname = Info.Hostname,
+        Restrictions = AgentEligibility.RestrictionsOf(Info),
         Drain = Work.Drain,
         IsEmpty = Work.Tasks.IsEmpty,
         TakesGrants = true,

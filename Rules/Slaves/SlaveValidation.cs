@@ -23,6 +23,7 @@ public static class SlaveValidation
         ArgumentNullException.ThrowIfNull(info);
         return Unsound(info.Resources) is { } entry ? $"Slave has invalid resources: {entry}"
             : info.Hostname.Length + info.Attributes.ToString().Length > TextMax ? $"Slave has a host name and attributes of more than {TextMax} characters"
+            : info.Domain?.ToString().Length > TextMax ? $"Slave has a domain of more than {TextMax} characters"
             : null;
     }
 

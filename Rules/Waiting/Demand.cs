@@ -17,6 +17,9 @@ internal sealed record Demand(Resources Amounts)
 
     public bool Checkpoint { get; init; }
 
+    /// <summary>The restricted agents that the framework has the capabilities for.</summary>
+    public Allocation.AgentRestrictions Capabilities { get; init; }
+
     /// <summary>The minimum size of an offer does not apply, as for services and jobs.</summary>
     public bool TakesRemainders { get; init; }
 
@@ -31,6 +34,9 @@ internal sealed record Demand(Resources Amounts)
 
     /// <summary>The scheduler's own objections to an agent, such as constraints.</summary>
     public Func<SlaveInfo, IEnumerable<Obstacle>> Objections { get; init; } = _ => [];
+
+    /// <summary>Whether the scheduler refuses these free resources on a machine that it keeps whole.</summary>
+    public Func<Resources, bool> WouldSplit { get; init; } = _ => false;
 
     /// <summary>Further needs that are not amounts, such as a MOUNT disk.</summary>
     public Func<Resources, IEnumerable<Shortage>> OtherShortages { get; init; } = _ => [];

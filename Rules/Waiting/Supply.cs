@@ -12,6 +12,9 @@ internal sealed record Supply(ImmutableArray<SlaveView> Agents)
 {
     public AllocationOrders Orders { get; init; } = new();
 
+    /// <summary>The IDs of the agents that services and jobs keep for tasks that take all their GPUs.</summary>
+    public HashSet<string> KeptWhole { get; init; } = [];
+
     public Whitelist Whitelist { get; init; } = Whitelist.Everybody;
 
     public ImmutableDictionary<string, RoleQuota> Quotas { get; init; } = [];

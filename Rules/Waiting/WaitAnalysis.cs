@@ -83,6 +83,13 @@ internal sealed class WaitAnalysis
         yield return Shortages(total).Select(lack => Obstacle.Has("role", role, $"{lack.Text} for role '{role}', because of reservations"));
 
         if (_demand.Checkpoint && !agent.Info.Checkpoint) yield return [Obstacle.Has("checkpoint", "", "checkpointing turned off")];
+        var lacking = AgentEligibility.RestrictionsOf(agent.Info) & ~_demand.Capabilities;
+        if (lacking != AgentRestrictions.None)
+        {
+            var capability = lacking.HasFlag(AgentRestrictions.Remote) ? "REGION_AWARE" : "GPU_RESOURCES";
+            yield return [Obstacle.Is("capability", capability, $"offered only to frameworks with {capability}")];
+        }
+
         if (_supply.OutageOf(agent) is { } outage) yield return [outage];
         if (_supply.WindowOf(agent) is { } window && _demand.Avoids(window))
         {
@@ -92,6 +99,10 @@ internal sealed class WaitAnalysis
         var free = (total - agent.Used.NonShared).Allocatable;
         yield return Shortages(free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));
         if (!IsOffered(free)) yield return [TooSmallToOffer];
+        if (_demand.WouldSplit(free) && _supply.KeptWhole.Contains(agent.Info.Id!.Value.Value))
+        {
+            yield return [Obstacle.Is("headroom", "gpus", "kept whole for larger tasks by --whole_gpu_machines")];
+        }
 
         var allowed = WithinQuota(free, _quotaWithoutOffers);
         yield return Shortages(allowed).Select(lack => OverQuota(lack.Text));

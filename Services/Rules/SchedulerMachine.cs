@@ -8,7 +8,11 @@ namespace MesosOrleans.Services;
 /// <param name="Principal">The framework's principal.</param>
 /// <param name="HasRole">One role that the masters do not know would have the whole framework refused.</param>
 /// <param name="AgentTimeout">The least time for which an agent must be silent before the masters give it up.</param>
-internal sealed record SchedulerSettings(string Principal, Func<string, bool> HasRole, TimeSpan AgentTimeout);
+internal sealed record SchedulerSettings(string Principal, Func<string, bool> HasRole, TimeSpan AgentTimeout)
+{
+    /// <summary>In percent; see <see cref="GpuHeadroom"/>.</summary>
+    public decimal WholeGpuMachines { get; init; }
+}
 
 /// <summary>
 /// Every decision of the scheduler. The silo and the simulator both run it in turns: <see cref="Begin"/>, the inputs, <see cref="Decide"/>,
@@ -46,7 +50,8 @@ internal sealed class SchedulerMachine
     public DateTimeOffset? NextWake => new[] { Services.NextWake, Jobs.NextWake, Session.NextWake, SurveyAt }.Min();
 
     private bool ListsAll =>
-        _recovery.RestoredAt is not null || Services.NeedsAgents || Services.HasUnverifiedVolumes || Jobs.UnreachableAgents.Any();
+        _recovery.RestoredAt is not null || Services.NeedsAgents || Services.HasUnverifiedVolumes || Jobs.UnreachableAgents.Any()
+        || (_settings.WholeGpuMachines > 0 && Session.IsGatheringGpus);
 
     private DateTimeOffset? SurveyAt => ListsAll is var listsAll && (listsAll || !Services.IsEmpty || Jobs.AgentsToInspect.Any())
         ? _pacing.DueAt(listsAll, Services.NeedsQuota)
@@ -98,6 +103,7 @@ internal sealed class SchedulerMachine
         }
 
         var facts = _facts = answer with { AskedAt = _pacing.AskedAt };
+        Session.KeptWhole = facts.Agents is { } all ? GpuHeadroom.Choose(all.Values, _settings.WholeGpuMachines) : Session.KeptWhole;
         if (facts.Replaced(_recovery.Awaited) is { Count: > 0 } replaced)
         {
             Tasks().FindAll(one => replaced.Contains(one.Agent.Value))

@@ -180,7 +180,7 @@ internal sealed class ServiceBook : IWorkload
     }
 
     private List<CopyState> OwnersIn(OfferPool pool) => pool.Left.Volumes.IsEmpty ? [] : _orphans.Found(
-        new() { Id = pool.Offer.SlaveId, Hostname = pool.Offer.Hostname, Port = pool.Offer.Port, Attributes = pool.Offer.Attributes },
+        new() { Id = pool.Offer.SlaveId, Hostname = pool.Offer.Hostname, Port = pool.Offer.Port, Attributes = pool.Place.Attributes },
         pool.Offer.SlaveEpoch.Number, pool.Left);
 
     private void Plan()

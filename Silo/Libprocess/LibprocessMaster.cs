@@ -21,6 +21,7 @@ internal sealed class LibprocessMaster
             Ip = Pid.Endpoint.Address.ToString(),
             Port = Pid.Endpoint.Port,
             Pid = Pid.ToString(),
+            Domain = silo.Domain,
             Hostname = shared?.Address.ToString() ?? silo.Hostname,
         };
     }

@@ -62,7 +62,7 @@ internal sealed class DrainPreview(
                     one => WaitAnalysis.Explain(demand, supply with { Agents = [one], Quotas = [] }, viewer).Fitting > 0);
                 if (at < 0) continue;
                 rest[at] = rest[at] with { Used = rest[at].Used + demand.Amounts };
-                placed = placed.Add(copy with { Host = rest[at].Info.Hostname, Attributes = rest[at].Info.Attributes });
+                placed = placed.Add(copy with { Host = rest[at].Info.Hostname, Attributes = AgentPlace.Of(rest[at].Info).Attributes });
             }
 
             return null;

@@ -24,7 +24,10 @@ internal sealed class HostedCluster(IClusterClient client, MasterSettings settin
 
     public static SchedulerSettings SettingsOf(MasterSettings masters) => new(
         HostedFramework.Principal, role => FrameworkValidation.JudgeRole(role, masters) is null,
-        new[] { masters.SlavePingTimeout * (masters.MaxSlavePingTimeouts - 1), masters.SlaveReregisterTimeout }.Min());
+        new[] { masters.SlavePingTimeout * (masters.MaxSlavePingTimeouts - 1), masters.SlaveReregisterTimeout }.Min())
+    {
+        WholeGpuMachines = masters.WholeGpuMachines,
+    };
 
     public Task<FrameworkId> NewFrameworkId() => client.Registrar().AddFramework(HostedFramework.Principal);
 

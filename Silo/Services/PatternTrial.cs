@@ -16,7 +16,7 @@ internal sealed class PatternTrial(IGrainFactory grains, TimeProvider time)
     {
         var patterned = definitions.Where(one => one.Task.Constraints.Any(IsPattern)).ToList();
         if (patterned.Count == 0) return;
-        var agents = (await grains.Registrar().Read()).Slaves.Select(agent => new AgentPlace(agent.Hostname, agent.Attributes)).ToList();
+        var agents = (await grains.Registrar().Read()).Slaves.Select(AgentPlace.Of).ToList();
         var begin = time.GetTimestamp();
         foreach (var (id, task) in patterned)
         {

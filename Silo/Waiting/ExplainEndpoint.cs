@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
@@ -15,9 +16,10 @@ namespace MesosOrleans.Silo.Waiting;
 internal static class ExplainEndpoint
 {
     private const string Usage = "Give one of service=ID, job=NAME, agent=ID or resources=RESOURCES. "
-        + "With resources: role=ROLE, framework=ID (whose offers count as free), volume=ID, checkpoint=true.";
+        + "With resources: role=ROLE, framework=ID (whose offers count as free), volume=ID, checkpoint=true, "
+        + "capabilities=GPU_RESOURCES,REGION_AWARE.";
 
-    private static readonly string[] DemandParameters = ["resources", "role", "framework", "volume", "checkpoint"];
+    private static readonly string[] DemandParameters = ["resources", "role", "framework", "volume", "checkpoint", "capabilities"];
     private static readonly ExplainJson Json = new(new(ExplainJson.Default.Options) { Encoder = JsonAnswer.Options().Encoder });
 
     public static void MapExplain(this WebApplication app) =>
@@ -70,6 +72,13 @@ internal static class ExplainEndpoint
             Role = FrameworkValidation.JudgeRole(role, settings) is { } problem ? throw new FormatException(problem) : role,
             Framework = (string?)query["framework"] is { } id ? new FrameworkId(id) : null,
             Volumes = [.. query["volume"].OfType<string>()],
+            Capabilities = ((string?)query["capabilities"] ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Aggregate(
+                amounts.Milli(WholeGpus.Name) > 0 ? AgentRestrictions.Gpus : AgentRestrictions.None, (all, name) => all | name switch
+                {
+                    "GPU_RESOURCES" => AgentRestrictions.Gpus,
+                    "REGION_AWARE" => AgentRestrictions.Remote,
+                    _ => throw new FormatException("'capabilities' takes GPU_RESOURCES and REGION_AWARE."),
+                }),
             Checkpoint = bool.TryParse((string?)query["checkpoint"] ?? "false", out var checkpoint)
                 ? checkpoint
                 : throw new FormatException("'checkpoint' must be true or false."),

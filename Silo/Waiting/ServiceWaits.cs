@@ -89,14 +89,19 @@ internal static class ServiceWaits
             Scalar("cpus", task.Cpus), Scalar("mem", task.Mem), Scalar("disk", task.Disk), Scalar("gpus", task.Gpus),
             Resource.OfRanges("ports", Ranges.Of([.. ports.Distinct().Select(port => new ValueRange(port, port))])));
         var checks = task.Constraints.Select(constraint => CheckOf(constraint, peers)).ToList();
+        checks.Add(agent => agent.IsTooFarFor(task)
+            ? Obstacle.Is("constraint", "@region", "in another region, which only work with a constraint on @region may use")
+            : null);
         return new Demand(amounts.Allocatable)
         {
             Role = task.Role,
             Checkpoint = true,
             TakesRemainders = true,
+            WouldSplit = free => GpuHeadroom.WouldSplit(task, free),
+            Capabilities = Allocation.AgentRestrictions.Gpus | Allocation.AgentRestrictions.Remote,
             AnyPorts = task.Ports.Count(port => port.HostPort == 0),
             Accepts = resource => OfferMatcher.MayUse(task, resource),
-            Objections = agent => checks.Select(check => check(new AgentPlace(agent.Hostname, agent.Attributes))).OfType<Obstacle>(),
+            Objections = agent => checks.Select(check => check(AgentPlace.Of(agent))).OfType<Obstacle>(),
         };
     }
 

@@ -52,6 +52,8 @@ internal sealed class SupplyReader(
         {
             Orders = await grains.Allocator().ReadOrders(),
             Schedule = (await schedule.Read()).Machines,
+            KeptWhole = MesosOrleans.Services.GpuHeadroom.Choose(
+                agents.Where(agent => agent.UnreachableSince is null).Select(agent => agent.Info), settings.WholeGpuMachines),
             Whitelist = _whitelist?.Current ?? Whitelist.Everybody,
             Quotas = await grains.FindQuota() is { } quota ? await quota.ReadQuotas() : [],
             Frameworks = pages.Select(page => page.Framework!.Info).ToImmutableDictionary(info => info.Id!.Value),

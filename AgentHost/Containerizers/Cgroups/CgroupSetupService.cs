@@ -89,10 +89,10 @@ internal static partial class CgroupSetupService
         }
     }
 
-    /// <summary>Freezing, the counting of time and of events are there without a controller: null.</summary>
+    /// <summary>Freezing, device filters, the counting of time and of events are there without a controller: null.</summary>
     private static string? InVersion2(string controller) => controller switch
     {
-        "freezer" or "cpuacct" or "perf_event" => null,
+        "freezer" or "devices" or "cpuacct" or "perf_event" => null,
         "blkio" => "io",
         _ => controller,
     };

@@ -29,6 +29,7 @@ internal static class LaunchRequest
         return new ContainerizerLaunch
         {
             ContainerId = spec.Id,
+            Devices = spec.Devices,
             TaskInfo = request.Task is { } task ? task with { Command = Shelled(task.Command!, task.Container) } : null,
             ExecutorInfo = ExecutorOf(request, executorPath) with { Resources = spec.Resources },
             Directory = spec.Directory,

@@ -8,7 +8,7 @@ namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 internal static class IsolatorHosting
 {
     /// <exception cref="IsolatorException">This machine cannot isolate so; the message says what to change.</exception>
-    public static IsolatorSet Open(FlagValues flags, TimeProvider time)
+    public static IsolatorSet Open(FlagValues flags, TimeProvider time, Gpus.GpuInventory? gpus = null)
     {
         var names = IsolatorSet.NamesOf(flags.Get(IsolationFlags.Isolation));
         var subsystems = flags.Get(IsolationFlags.SlaveSubsystems) ?? [];
@@ -24,7 +24,8 @@ internal static class IsolatorHosting
         var isolators = ImmutableArray.CreateBuilder<IIsolator>();
         // First, so that it has ended all processes when the others remove what is theirs.
         if (hasFreezer) isolators.Add(new CgroupFreezerIsolator(layout!));
-        foreach (var name in names) isolators.Add(Open(name, flags, layout, processes, time));
+        foreach (var name in names)
+            isolators.Add(name == GpuFlags.Isolator ? new Gpus.GpuIsolator(layout!, gpus!) : Open(name, flags, layout, processes, time));
         var others = subsystems.Except(isolators.Count == 0 ? [] : names.SelectMany(ControllersOf)).ToImmutableArray();
         if (others.Length > 0) isolators.Add(new SlaveSubsystemsIsolator(layout!, others));
         return new IsolatorSet(isolators.ToImmutable());
@@ -34,6 +35,7 @@ internal static class IsolatorHosting
     {
         "cgroups/cpu" => CgroupCpuIsolator.Controllers,
         "cgroups/mem" => CgroupMemIsolator.Controllers,
+        GpuFlags.Isolator => Gpus.GpuIsolator.Controllers,
         _ => [],
     };
 

@@ -54,7 +54,7 @@ internal sealed record AgentFacts(
     public bool IsSameAs(AgentFacts other) => Draining.SetEquals(other.Draining) && Deactivated.SetEquals(other.Deactivated)
         && (OverQuota ?? []).SetEquals(other.OverQuota ?? []) && Agents?.Count == other.Agents?.Count
         && (Agents == other.Agents || Agents!.All(pair => other.Agents!.TryGetValue(pair.Key, out var agent)
-            && agent.Resources == pair.Value.Resources && agent.Attributes.Equals(pair.Value.Attributes)));
+            && agent.Resources == pair.Value.Resources && AgentPlace.Of(agent) == AgentPlace.Of(pair.Value)));
 
     /// <summary>The reachable agents that have the address of an unreachable one.</summary>
     public IEnumerable<string> Successors(IReadOnlySet<string> of)

@@ -27,13 +27,18 @@ internal sealed class FrameworkSession(
     private readonly List<(InverseOffer Offer, bool CanLeave)> _inverseOffers = [];
     private HashSet<string> _roles = [], _offeredRoles = [];
     private DateTimeOffset? _retryAt, _reviveAt, _reconcileAt, _rolesDueAt, _rotateAt;
-    private DateTimeOffset _revivedAt, _subscribedAt;
+    private DateTimeOffset _revivedAt, _subscribedAt, _gatherUntil;
     private long _offersSinceRevive;
 
     /// <summary>It is short at first, because the masters know an unstored task only once its agent is back.</summary>
     private TimeSpan _reconcilePause = frameworkId is null ? ReconcileInterval : TimeSpan.FromSeconds(10);
 
     public string? FrameworkId { get; private set; } = frameworkId;
+
+    /// <summary>The agents that <see cref="GpuHeadroom"/> has chosen.</summary>
+    public HashSet<string> KeptWhole { get; set; } = [];
+
+    public bool IsGatheringGpus => _offers.Values.Any(pool => pool.IsGathering);
 
     public DateTimeOffset? NextWake =>
         _retryAt ?? new[] { _reviveAt, _reconcileAt, _rolesDueAt, _rotateAt, _offers.Values.Min(pool => pool.KeptUntil) }.Min();
@@ -52,12 +57,12 @@ internal sealed class FrameworkSession(
         return recovery.Hold is null && (_retryAt ?? _rolesDueAt) <= now;
     }
 
-    /// <summary>The new offers, and the kept ones that are due.</summary>
+    /// <summary>The new offers, and the kept ones that are due, in the order in which jobs fill them.</summary>
     public List<OfferPool> OffersToMatch(Turn turn)
     {
-        _offers.Values.Where(pool => pool.KeptUntil is { } until && (until <= turn.Now || turn.RetriesKeptOffers)).ToList()
-            .ForEach(pool => Add(pool.Offer, turn));
-        return [.. _offers.Values.Where(pool => pool.KeptUntil is null)];
+        _offers.Values.Where(pool => pool.KeptUntil is { } until && (until <= turn.Now || (turn.RetriesKeptOffers && !pool.IsGathering)))
+            .ToList().ForEach(pool => Add(pool.Offer, turn));
+        return [.. _offers.Values.Where(pool => pool.KeptUntil is null).OrderBy(pool => GpuPacking.RankOf(pool.Left, pool.IsKeptWhole))];
     }
 
     /// <summary>Asks about all tasks soon, once there is a subscription.</summary>
@@ -104,6 +109,7 @@ internal sealed class FrameworkSession(
                 foreach (var offer in made.Offers)
                 {
                     Add(offer, turn);
+                    GatherIfGpus(_offers[offer.Id], turn.Now);
                 }
 
                 break;
@@ -131,8 +137,20 @@ internal sealed class FrameworkSession(
         }
     }
 
-    private void Add(Offer offer, Turn turn) =>
-        _offers[offer.Id] = new(offer, turn.Random) { IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now) };
+    private void Add(Offer offer, Turn turn) => _offers[offer.Id] = new(offer, turn.Random)
+    {
+        IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now),
+        IsKeptWhole = KeptWhole.Contains(offer.SlaveId.Value),
+    };
+
+    private void GatherIfGpus(OfferPool pool, DateTimeOffset now)
+    {
+        if (GpuPacking.HasGpus(pool.Left))
+        {
+            _gatherUntil = _gatherUntil > now ? _gatherUntil : now + GpuPacking.GatherPeriod;
+            (pool.KeptUntil, pool.IsGathering) = (_gatherUntil, true);
+        }
+    }
 
     private FrameworkInfo Subscribe(DateTimeOffset now)
     {
@@ -152,6 +170,7 @@ internal sealed class FrameworkSession(
             [
                 new(FrameworkCapabilityType.MultiRole), new(FrameworkCapabilityType.PartitionAware),
                 new(FrameworkCapabilityType.TaskKillingState), new(FrameworkCapabilityType.GpuResources),
+                new(FrameworkCapabilityType.RegionAware),
             ],
         };
     }

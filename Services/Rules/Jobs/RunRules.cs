@@ -25,7 +25,7 @@ internal static class RunRules
         TaskId = NextTaskId(job, run).Value,
         AgentId = offer.SlaveId.Value,
         Host = offer.Hostname,
-        Attributes = offer.Attributes,
+        Attributes = AgentPlace.Of(offer).Attributes,
         LaunchedAt = now,
         Message = null,
         TimedOut = false,

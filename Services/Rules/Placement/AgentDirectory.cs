@@ -67,7 +67,7 @@ internal sealed class AgentDirectory
         return _facts.OverQuota is { } over && !_facts.Deactivated.Contains(copy.Task.AgentId) && task.Role == copy.Task.Role
             && (copy.HasVolumes || copy.Resources.Unreserved.Cpus == 0
                 || !over.Any(role => role == task.Role || Reservation.IsBelow(task.Role, role)))
-            && (copy.HasVolumes || task.Constraints.All(SurelyFits))
+            && (copy.HasVolumes || (task.Constraints.All(SurelyFits) && !copy.Place.IsTooFarFor(task)))
             && copy.Resources.Where(entry => !entry.IsVolume && (copy.HasVolumes || OfferMatcher.MayUse(task, entry))).Flatten()
                 .Contains(OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort)));
 
@@ -86,13 +86,17 @@ internal sealed class AgentDirectory
     {
         // The zones take turns, so that a short list has them all.
         _byZone ??= (IsKnown ? _facts.Agents : null)?.Where(pair => pair.Value.Checkpoint && !IsDeactivated(pair.Key))
-            .Select(pair => (pair.Key, pair.Value.Resources, Place: new AgentPlace(pair.Value.Hostname, pair.Value.Attributes)))
+            .Select(pair => (pair.Key, pair.Value.Resources, Place: AgentPlace.Of(pair.Value)))
             .GroupBy(agent => Spread.ZoneOf(agent.Place)).SelectMany(zone => zone.Index()).OrderBy(one => one.Index)
             .Select(one => one.Item).ToList();
-        return _byZone?.Where(agent => !IsLeaving(agent.Id, agent.Place.Host, service)
-                && service.Task.Constraints.All(constraint => Constraints.Fits(constraint, agent.Place, []))
-                && OfferMatcher.Shortage(service.Task, agent.Size.AllocatableTo(service.Task.Role)) is null)
-            .Take(SpareCandidates + Math.Min(service.Instances, _byZone.Count)).ToDictionary(agent => agent.Id, agent => agent.Place);
+        var fitting = _byZone?.Where(agent => !IsLeaving(agent.Id, agent.Place.Host, service) && !agent.Place.IsTooFarFor(service.Task)
+            && service.Task.Constraints.All(constraint => Constraints.Fits(constraint, agent.Place, []))
+            && OfferMatcher.Shortage(service.Task, agent.Size.AllocatableTo(service.Task.Role)) is null);
+
+        // GPU machines get a share only of work without GPUs that fits nowhere else.
+        var plain = fitting?.Where(agent => !GpuPacking.HasGpus(agent.Size));
+        return (service.Task.Gpus > 0 || plain?.Any() == true ? plain : fitting)
+            ?.Take(SpareCandidates + Math.Min(service.Instances, _byZone!.Count)).ToDictionary(agent => agent.Id, agent => agent.Place);
     }
 
     /// <summary>The reachable agents that have this host name and port, and so may be the same agent under a new ID.</summary>
@@ -112,8 +116,8 @@ internal sealed class AgentDirectory
         Dictionary<string, AgentPlace> chosen = [];
         foreach (var (id, agent) in _facts.Agents.OrderBy(pair => !used.Contains(pair.Key)))
         {
-            var place = new AgentPlace(agent.Hostname, agent.Attributes);
-            if (!IsLeaving(id, agent.Hostname, service)
+            var place = AgentPlace.Of(agent);
+            if (!IsLeaving(id, agent.Hostname, service) && !place.IsTooFarFor(task)
                 && (used.Contains(id) || (!_facts.Deactivated.Contains(id) && agent.Checkpoint))
                 && OfferMatcher.Shortage(task, agent.Resources.AllocatableTo(task.Role)) is null
                 && task.Constraints.All(constraint => Constraints.Fits(constraint, place, chosen.Values)))

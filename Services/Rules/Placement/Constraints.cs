@@ -1,19 +1,35 @@
 using System.Globalization;
+using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
 
 internal sealed record AgentPlace(string Host, Attributes Attributes)
 {
-    /// <summary>
-    /// Agents have no fault domains, so <c>@region</c> and <c>@zone</c> name the attributes <c>region</c> and <c>zone</c>.
-    /// </summary>
+    private const string Region = "@region", Zone = "@zone", Remote = "@remote";
+
+    public static AgentPlace Of(SlaveInfo agent) => new(agent.Hostname, With(agent.Attributes, agent.Domain, agent.IsRemote));
+
+    public static AgentPlace Of(Offer offer) => new(offer.Hostname, With(offer.Attributes, offer.Domain, offer.IsRemote));
+
+    /// <summary>As in Marathon, only work with a constraint on <c>@region</c> leaves the masters' region.</summary>
+    public bool IsTooFarFor(TaskTemplate task) =>
+        Attributes.Find(Remote) is not null && !task.Constraints.Any(constraint => constraint.Field == Region);
+
+    /// <summary>For an agent without a domain, <c>@region</c> and <c>@zone</c> name the attributes <c>region</c> and <c>zone</c>.</summary>
     public string? ValueOf(string field) => field switch
     {
         "hostname" or "@hostname" => Host,
-        "@region" or "@zone" => Attributes.Find(field[1..])?.ValueText,
+        Region or Zone => (Attributes.Find(field) ?? Attributes.Find(field[1..]))?.ValueText,
         _ => Attributes.Find(field)?.ValueText,
     };
+
+    /// <summary>The domain becomes attributes, which copies and runs store with their agent's other ones.</summary>
+    private static Attributes With(Attributes attributes, DomainInfo? domain, bool isRemote) => domain?.FaultDomain is var (region, zone)
+        ? Attributes.Of([
+            AttributeValue.OfText(Region, region.Name), AttributeValue.OfText(Zone, zone.Name),
+            .. isRemote ? [AttributeValue.OfText(Remote, "")] : Array.Empty<AttributeValue>(), .. attributes.Entries])
+        : attributes;
 }
 
 /// <summary>Marathon's placement constraints.</summary>

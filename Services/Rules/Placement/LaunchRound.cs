@@ -186,7 +186,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
             ServiceId = service.Id,
             AgentId = offer.SlaveId.Value,
             Host = offer.Hostname,
-            Attributes = offer.Attributes,
+            Attributes = pool.Place.Attributes,
             Ports = [.. placement.HostPorts.OfType<int>()],
             Version = service.Version,
             ConfigVersion = service.ConfigVersion,

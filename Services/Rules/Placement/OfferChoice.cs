@@ -33,14 +33,16 @@ internal sealed class OfferChoice
             _hasChanged = false;
         }
 
-        return _open.MinBy(pool => (Spread.RankOf(pool.Offer.SlaveId.Value, pool.Place), -pool.Left.Cpus));
+        return _open.MinBy(pool =>
+            GpuPacking.RankOf(_demand.Definition.Task, pool.Left, pool.IsKeptWhole, Spread.RankOf(pool.Offer.SlaveId.Value, pool.Place)));
     }
 
     /// <summary>Call this before a copy takes a new place.</summary>
     public bool Defers(OfferPool pool)
     {
         if (_wait is null
-            || (_wait.Expected is not null && Spread.IsWithinShare(pool.Offer.SlaveId.Value, pool.Place, _demand.Count, out _ahead)))
+            || (_wait.Expected is not null && !Spares(pool)
+                && Spread.IsWithinShare(pool.Offer.SlaveId.Value, pool.Place, _demand.Count, out _ahead)))
         {
             return false;
         }
@@ -81,12 +83,16 @@ internal sealed class OfferChoice
     {
         foreach (var pool in _demand.Count > 0 ? _deferred : [])
         {
-            var until = _wait!.Defer(pool, _table.Now);
+            var until = _wait!.Defer(pool, _table.Now, isExpected: !GpuPacking.HasGpus(pool.Left));
             _table.Wake(_demand.Service, until);
             pool.YieldsQuota |= _hasLimit && _wait.Expected is not null;
             pool.KeptUntil = pool.KeptUntil < until ? pool.KeptUntil : until;
         }
     }
+
+    /// <summary>Work without GPUs leaves a GPU machine alone while other machines may still offer.</summary>
+    private bool Spares(OfferPool pool) => _demand.Definition.Task.Gpus == 0 && GpuPacking.HasGpus(pool.Left)
+        && _wait?.Expected is { Count: > 0 } expected && !expected.ContainsKey(pool.Offer.SlaveId.Value);
 
     private Spread NewSpread()
     {

@@ -26,6 +26,8 @@ internal static class OfferMatcher
     public static OfferMismatch? Objection(TaskTemplate task, OfferPool pool, IEnumerable<AgentPlace> peers) =>
         pool.Offer.Role != task.Role ? OfferMismatch.UnfulfilledRole
         : !task.Constraints.All(constraint => Constraints.Fits(constraint, pool.Place, peers)) ? OfferMismatch.UnfulfilledConstraint
+        : pool.Place.IsTooFarFor(task) ? OfferMismatch.UnfulfilledConstraint
+        : pool.IsKeptWhole && GpuHeadroom.WouldSplit(task, pool.Left) ? OfferMismatch.InsufficientGpus
         : pool.IsInMaintenance ? OfferMismatch.AgentMaintenance
         : null;
 

@@ -11,13 +11,19 @@ internal sealed class OfferPool(Offer offer, Random random)
     /// <summary>Chooses among the free ports.</summary>
     public Random Random => random;
 
-    public AgentPlace Place { get; } = new(offer.Hostname, offer.Attributes);
+    public AgentPlace Place { get; } = AgentPlace.Of(offer);
 
     /// <summary>The agent's scheduled maintenance is near or under way.</summary>
     public bool IsInMaintenance { get; init; }
 
+    /// <summary>See <see cref="GpuHeadroom"/>.</summary>
+    public bool IsKeptWhole { get; init; }
+
     /// <summary>A service would take this offer at that time, unless it gets one that spreads its copies better.</summary>
     public DateTimeOffset? KeptUntil { get; set; }
+
+    /// <summary>The offer is kept until the other offers of GPUs have had time to arrive.</summary>
+    public bool IsGathering { get; set; }
 
     /// <summary>The rest should go back for a while, so that the role's quota has room for an offer from another agent.</summary>
     public bool YieldsQuota { get; set; }

@@ -20,9 +20,13 @@ internal sealed class SpreadWait(DateTimeOffset queuedAt)
     /// <summary>The end of the period. It is null while no offer is deferred.</summary>
     public DateTimeOffset? Until { get; private set; }
 
-    public DateTimeOffset Defer(OfferPool pool, DateTimeOffset now)
+    public DateTimeOffset Defer(OfferPool pool, DateTimeOffset now, bool isExpected)
     {
-        _deferred[pool.Offer.SlaveId.Value] = pool.Place;
+        if (isExpected)
+        {
+            _deferred[pool.Offer.SlaveId.Value] = pool.Place;
+        }
+
         return Until ??= now + Period;
     }
 

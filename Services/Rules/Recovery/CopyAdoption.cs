@@ -66,7 +66,7 @@ internal sealed class CopyAdoption(
                 ServiceId = id,
                 AgentId = task.SlaveId.Value,
                 Host = agent.Info.Hostname,
-                Attributes = agent.Info.Attributes,
+                Attributes = AgentPlace.Of(agent.Info).Attributes,
                 Ports = [.. RecoveredDefinitions.HostPorts(task).Select(port => (int)port.Number)],
                 Version = (known ?? service.Definition).Version,
                 ConfigVersion = rebuilt.ConfigVersion,

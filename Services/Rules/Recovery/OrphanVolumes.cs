@@ -162,7 +162,7 @@ internal sealed class OrphanVolumes(
 
     private static CopyRecord On(SlaveInfo agent, long session, CopyRecord record) => record with
     {
-        Task = record.Task with { AgentId = agent.Id!.Value.Value, Host = agent.Hostname, Attributes = agent.Attributes },
+        Task = record.Task with { AgentId = agent.Id!.Value.Value, Host = agent.Hostname, Attributes = AgentPlace.Of(agent).Attributes },
         AgentPort = agent.Port,
         AgentSession = session,
     };

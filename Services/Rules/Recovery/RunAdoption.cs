@@ -43,7 +43,7 @@ internal static partial class RunAdoption
             TaskId = task.TaskId.Value,
             AgentId = task.SlaveId.Value,
             Host = agent.Info.Hostname,
-            Attributes = agent.Info.Attributes,
+            Attributes = AgentPlace.Of(agent.Info).Attributes,
             LaunchedAt = task.Statuses is [var first, ..] ? DateTimeOffset.UnixEpoch.AddSeconds(first.Timestamp) : now,
             EndedAt = null,
             Message = null,

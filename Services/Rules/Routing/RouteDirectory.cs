@@ -10,7 +10,7 @@ internal sealed class RouteSubscriber(SlaveInfo info, Guid stream)
 {
     public SlaveInfo Info => info;
 
-    public AgentPlace Place { get; } = new(info.Hostname, info.Attributes);
+    public AgentPlace Place { get; } = AgentPlace.Of(info);
 
     public RouteStream Stream { get; } = new(stream);
 

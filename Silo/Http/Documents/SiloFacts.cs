@@ -15,6 +15,8 @@ public sealed record SiloFacts
 
     public required string Hostname { get; init; }
 
+    public Protocol.DomainInfo? Domain { get; init; }
+
     /// <summary><c>http</c> or <c>https</c>; the same for all silos and agents of a cluster.</summary>
     public string Scheme { get; init; } = "http";
 

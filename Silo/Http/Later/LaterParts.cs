@@ -28,6 +28,7 @@ internal static class LaterParts
         json.WriteString("version", info.MesosVersion ?? MesosRelease.OfApis);
         json.WriteStrings("capabilities", LaterJson.AgentCapabilities);
         json.WriteAttributes(info.Attributes);
+        json.WriteMessage("domain", Protocol.DomainInfoCodec.Instance, info.Domain);
         json.WriteNumber("registered_time", StateDocuments.Seconds(slave.RegisteredAt));
         if (slave.UnreachableSince is not null)
         {

@@ -33,6 +33,7 @@ public static class LaterState
         json.WriteString("hostname", silo.Hostname);
         json.WriteNumber("start_time", StateDocuments.Seconds(silo.StartedAt));
         json.WriteStrings("capabilities", ["AGENT_UPDATE", "AGENT_DRAINING", "QUOTA_V2"]);
+        json.WriteMessage("domain", Protocol.DomainInfoCodec.Instance, silo.Domain);
         WriteLeader(json, silo, head);
         if (silo.Cluster is not null)
         {
@@ -112,6 +113,7 @@ public static class LaterState
         json.WriteString("pid", leader.Pid);
         json.WriteString("hostname", leader.Hostname);
         json.WriteNumber("port", leader.Port);
+        json.WriteMessage("domain", Protocol.DomainInfoCodec.Instance, leader.Domain);
         json.WriteEndObject();
         if (leader.Pid == silo.Pid)
         {

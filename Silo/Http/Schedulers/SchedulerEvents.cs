@@ -25,7 +25,8 @@ internal sealed class SchedulerEvents(FrameworkInfo framework, string scheme)
         {
             HeartbeatIntervalSeconds = heartbeat.TotalSeconds,
             MasterInfo = MasterInfoMessage.Of(
-                new MasterInfo { Id = silo.Id, Ip = silo.Ip, Port = silo.Port, Pid = silo.Pid, Hostname = silo.Hostname }, MesosRelease.OfApis),
+                new() { Id = silo.Id, Ip = silo.Ip, Port = silo.Port, Pid = silo.Pid, Hostname = silo.Hostname, Domain = silo.Domain },
+                MesosRelease.OfApis),
         },
     };
 

@@ -43,6 +43,10 @@ public sealed record ContainerizerLaunch
     [Id(8)]
     public bool? Checkpoint { get; init; }
 
+    /// <summary>An extension: the container's GPUs. It is null unless the agent assigns GPUs.</summary>
+    [Id(90)]
+    internal DeviceEdits? Devices { get; init; }
+
     /// <summary>An extension: how far the whole container may burst above its resources.</summary>
     [Id(98)]
     internal ImmutableArray<TaskLimit> Limits { get; init; } = [];

@@ -28,6 +28,10 @@ public sealed record MasterInfo
     [Id(5)]
     public required string Hostname { get; init; }
 
+    /// <summary>The master's region and zone; null without <c>--domain</c>.</summary>
+    [Id(8)]
+    public DomainInfo? Domain { get; init; }
+
     /// <summary>When it became the leader. Ours, for <c>elected_time</c>.</summary>
     [Id(100)]
     public DateTimeOffset ElectedAt { get; init; }
@@ -59,6 +63,9 @@ internal sealed record MasterInfoMessage
     [Id(7)]
     public AddressMessage? Address { get; init; }
 
+    [Id(8)]
+    public DomainInfo? Domain { get; init; }
+
     /// <summary>Only the operator API lists these. An agent of Mesos would change its protocol for them.</summary>
     [Id(9)]
     public ImmutableArray<MasterCapability> Capabilities { get; init; } = [];
@@ -73,6 +80,7 @@ internal sealed record MasterInfoMessage
         Pid = master.Pid,
         Hostname = master.Hostname,
         Version = version,
+        Domain = master.Domain,
         Address = new AddressMessage { Hostname = master.Hostname, Ip = master.Ip, Port = master.Port },
     };
 

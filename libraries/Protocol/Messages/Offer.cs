@@ -40,6 +40,14 @@ public sealed record Offer
     [Id(9)]
     public Unavailability? Unavailability { get; init; }
 
+    /// <summary>The agent's region and zone, if it has them.</summary>
+    [Id(11)]
+    public DomainInfo? Domain { get; init; }
+
+    /// <summary>The agent is in another region than the masters.</summary>
+    [Id(110)]
+    internal bool IsRemote { get; init; }
+
     /// <summary>The slave's session that it belongs to; an accept carries it back. Ours, not of Mesos.</summary>
     [Id(100)]
     public Sessions.Epoch SlaveEpoch { get; init; }

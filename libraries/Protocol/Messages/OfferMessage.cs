@@ -39,6 +39,9 @@ internal sealed record OfferMessage
     [Id(10)]
     public AllocationMessage? AllocationInfo { get; init; }
 
+    [Id(11)]
+    public DomainInfo? Domain { get; init; }
+
     public static OfferMessage Of(Offer offer, string? allocatedTo, ResourceFormat format = ResourceFormat.Default) => new()
     {
         Id = offer.Id,
@@ -48,6 +51,7 @@ internal sealed record OfferMessage
         Unavailability = offer.Unavailability,
         Resources = ResourceMessage.Of(offer.Resources, allocatedTo, format),
         Attributes = offer.Attributes,
+        Domain = offer.Domain,
         ExecutorIds = offer.ExecutorIds,
         AllocationInfo = allocatedTo is null ? null : new(allocatedTo),
     };

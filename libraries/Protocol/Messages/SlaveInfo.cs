@@ -31,6 +31,22 @@ public sealed record SlaveInfo
     [Id(7), Wire(ZeroByDefault = true, V1 = WireAttribute.Absent)]
     public bool Checkpoint { get; init; }
 
+    /// <summary>The agent's region and zone; null without <c>--domain</c>.</summary>
+    [Id(10)]
+    public DomainInfo? Domain { get; init; }
+
+    /// <summary>The agent gives each task its own GPUs. Otherwise it only counts <c>gpus</c>.</summary>
+    [Id(110)]
+    internal bool AssignsGpus { get; init; }
+
+    /// <summary>Written by the masters alone: only frameworks with GPU_RESOURCES are offered the agent.</summary>
+    [Id(111)]
+    internal bool NeedsGpuCapability { get; init; }
+
+    /// <summary>Written by the masters alone: the agent is in another region than they are.</summary>
+    [Id(112)]
+    internal bool IsRemote { get; init; }
+
     /// <summary>As whom its agent was authenticated when it was admitted: nobody else may come back as this slave. Written by the registrar alone; null without authentication.</summary>
     [Id(100)]
     public string? Principal { get; init; }

@@ -47,7 +47,7 @@ public sealed class MesosFlagTableTests
         Assert.StartsWith(line, Assert.Single(Parse(program, settings).Warnings), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("--modules_dir=m MESOS_HOOKS=h --isolation=gpu/nvidia", "^--modules_dir .*\nthe variable MESOS_HOOKS .*\ngpu/nvidia in")]
+    [InlineData("--modules_dir=m MESOS_HOOKS=h --isolation=linux/nnp", "^--modules_dir .*\nthe variable MESOS_HOOKS .*\nlinux/nnp in")]
     [InlineData("MESOS_ENFORCE_CONTAINER_PORTS=", "is not supported")]
     [InlineData("MESOS_AGENT_SUBSYSTEMS=cpu MESOS_SLAVE_SUBSYSTEMS=memory", "both set --slave_subsystems")]
     [InlineData("--webui_dir=/w", "unknown flag --webui_dir")]

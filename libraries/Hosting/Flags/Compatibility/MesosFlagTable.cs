@@ -12,7 +12,6 @@ internal static class MesosFlagTable
 {
     private const string NoModules = "C++ modules are not loaded";
     private const string NoAccessModules = NoModules + "; use the built-in credentials and ACLs";
-    private const string NoDomains = "fault domains are not supported; describe regions and zones with --attributes";
     private const string SystemTls = "the system's OpenSSL configuration chooses protocols, ciphers and curves";
 
     public static readonly IReadOnlyList<MesosFlag> Rows =
@@ -21,6 +20,9 @@ internal static class MesosFlagTable
             "advertise_ip advertise_port authenticate_http_readonly authenticate_http_readwrite|authenticate_http help hostname "
             + "hostname_lookup ip ip_discovery_command log_dir logging_level port quiet version work_dir"),
         .. Honoured(Agent, "default_container_dns network_cni_config_dir network_cni_plugins_dir"),
+        .. Honoured(Both, "domain"),
+        .. Honoured(Master, "filter_gpu_resources require_agent_domain"),
+        .. Honoured(Agent, "nvidia_gpu_devices"),
         .. Honoured(Master, "zk zk_session_timeout"),
         .. Honoured(Master,
             "acls agent_ping_timeout|slave_ping_timeout agent_reregister_timeout|slave_reregister_timeout allocation_interval "
@@ -84,23 +86,20 @@ internal static class MesosFlagTable
             + "egress_flow_classifier_parent egress_rate_limit_per_container egress_unique_flow_per_container? "
             + "ephemeral_ports_per_container eth0_name lo_name network_enable_snmp_statistics? "
             + "network_enable_socket_statistics_details? network_enable_socket_statistics_summary? xfs_kill_containers? "
-            + "xfs_project_range default_container_shm_size nvidia_gpu_devices",
+            + "xfs_project_range default_container_shm_size",
             "it only configures an isolator that --isolation refuses"),
 
         .. Refused(Both, "modules_dir hooks master_detector", NoModules),
         .. Refused(Both, "http_authenticators", NoAccessModules, "basic"),
         .. Refused(Both, "firewall_rules",
             "endpoints cannot be disabled; use --authenticate_http, and get_endpoints in the silos' --acls", "{}"),
-        .. Refused(Both, "domain", NoDomains),
         .. Refused(Master, "modules master_contender", NoModules),
         .. Refused(Master, "allocator", NoModules, "hierarchical", "HierarchicalDRF"),
         .. Refused(Master, "authenticators", NoAccessModules, "crammd5"),
         .. Refused(Master, "authorizers", NoAccessModules, "local"),
         .. Refused(Master, "http_framework_authenticators", NoAccessModules, "basic"),
         .. Refused(Master, "rate_limits", "rates cannot be set for each principal; see --max_open_per_client", "{}"),
-        .. Refused(Master, "require_agent_domain?", NoDomains, "false"),
         .. Refused(Master, "fair_sharing_excluded_resource_names", "every scalar resource counts in the fair share"),
-        .. Refused(Master, "filter_gpu_resources?", "agents with GPUs are offered to all frameworks; reserve them for a role", "false"),
         .. Refused(Master, "framework_sorter role_sorter|user_sorter", "the allocator always uses DRF", "drf"),
         .. Refused(Master, "min_allocatable_resources", "a framework's offer needs 0.1 CPUs and more than 32 MB", "cpus:0.01|mem:32"),
         .. Refused(Agent, "disk_profile_adaptor qos_controller resource_estimator secret_resolver", NoModules),

@@ -21,10 +21,10 @@ internal sealed record MesosIsolator(string[] Names, FlagSupport Support, string
         new(["appc/runtime", "docker/volume", "volume/csi", "volume/image", "volume/secret"],
             FlagSupport.Accepted, "the agent lacks this isolator, which only affects tasks that ask for it"),
         new(["disk/xfs"], FlagSupport.Refused, "there are no XFS quotas; use disk/du with --enforce_container_disk_quota"),
-        new(["gpu/nvidia"], FlagSupport.Refused, "the agent does not assign GPUs to tasks"),
+        new(["cgroups/devices"], FlagSupport.Accepted, "it needs gpu/nvidia, and then denies tasks no devices but other tasks' GPUs"),
         new(
             [
-                "cgroups/devices", "linux/capabilities", "linux/devices", "linux/nnp", "linux/seccomp", "namespaces/ipc",
+                "linux/capabilities", "linux/devices", "linux/nnp", "linux/seccomp", "namespaces/ipc",
                 "network/port_mapping", "network/ports",
             ],
             FlagSupport.Refused, "tasks would run without this confinement; run them in Docker containers"),

@@ -11,6 +11,7 @@ public static class IsolationFlags
         FlagKinds.Choices(
         [
             "posix/cpu", "posix/mem", "posix/disk", "cgroups/cpu", "cgroups/mem", "namespaces/pid", "filesystem/shared", "external",
+            GpuFlags.Isolator,
             .. MesosIsolator.All.SelectMany(row => row.Names),
         ]),
         "posix/cpu,posix/mem",

@@ -153,13 +153,13 @@ public static class SiloFlags
         Ip, Port, Hostname, WorkDir, Cluster, ClusterDatabase, SiloProbeTimeout, Roles, Weights, AllocationInterval, Whitelist, OfferTimeout,
         SlavePingTimeout, MaxSlavePingTimeouts, SlaveReregisterTimeout, RecoverySlaveRemovalLimit, Registry, RegistryStrict,
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
-        .. PartitionFlags.All,
+        .. PartitionFlags.All, .. DomainFlags.OfSilo, GpuHeadroomFlag.Share,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All, .. LibprocessFlags.OfSilo,
         .. ZooKeeperFlags.All, JoinFlags.Join, JoinFlags.CertificateLifetime,
         .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework, PublishPerFrameworkMetrics,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
-        .WithRule(MachineFlags.DestructiveActionsAreUsed)
+        .WithRule(MachineFlags.DestructiveActionsAreUsed).WithRule(DomainFlags.Validate)
         .WithRule(LibprocessFlags.Validate).WithRule(JoinFlags.Validate)
         .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).Replacing(MesosPrograms.Master);
 

@@ -17,7 +17,7 @@ namespace MesosOrleans.Tests.Unit.AgentHost.Containerizers;
 /// </summary>
 internal sealed class ContainerScene : IAsyncDisposable
 {
-    private static readonly string[] Controllers = ["freezer", "cpu", "cpuacct", "memory", "pids"];
+    private static readonly string[] Controllers = ["freezer", "cpu", "cpuacct", "memory", "pids", "devices"];
 
     private readonly string _root = $"mesos_test_{Guid.NewGuid():N}";
     private readonly ConcurrentQueue<IContainer> _containers = [];
@@ -32,7 +32,7 @@ internal sealed class ContainerScene : IAsyncDisposable
         var values = AgentFlags.Set.Parse(["--master=h:1", $"--isolation={isolation}", $"--cgroups_root={_root}", .. flags]);
         _fetcher = new FetcherService(new FetchSettings(), _launcher, TimeProvider.System);
         _spares = new SpareLaunchersService(_launcher, TimeProvider.System);
-        _openIsolators = () => IsolatorHosting.Open(values, TimeProvider.System);
+        _openIsolators = () => IsolatorHosting.Open(values, TimeProvider.System, MesosOrleans.AgentHost.Gpus.GpuInventory.Open(values));
         Isolators = _openIsolators();
         Layout = KernelCgroups.Layout(_root);
     }
