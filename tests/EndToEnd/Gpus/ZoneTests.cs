@@ -38,7 +38,7 @@ public sealed class ZoneTests
 
         async Task<string> Hosts(string id, int copies, string constraint)
         {
-            await marathon.Deploy("POST apps",
+            await marathon.Deploy($"PUT apps/{id}",
                 $$"""{"id": "{{id}}", "cmd": "exec sleep 600", "cpus": 0.1, "instances": {{copies}}, "constraints": [{{constraint}}]}""",
                 201);
             var tasks = (await marathon.Get($"apps/{id}/tasks"))["tasks"]!.AsArray();
