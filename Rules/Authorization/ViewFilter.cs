@@ -70,7 +70,7 @@ public sealed class ViewFilter(Acls acls, string? principal)
             Reservations = [.. slave.Reservations.Where(use => Shows(use.Resource))],
             Operations = [.. slave.Operations.Where(one => Rights.Shows(one.Operation))],
             Tasks = [.. slave.Tasks.Where(task => Find(task.FrameworkId) is { } framework && Shows(task, framework))],
-            Executors = [.. slave.Executors.Where(one => Find(one.FrameworkId) is { } framework && Shows(one, framework))],
+            Executors = [.. slave.Executors.Where(one => Find(one.FrameworkId) is { } framework && Shows(one, framework, slave))],
         };
 
         FrameworkInfo? Find(FrameworkId? id) => id is { } known ? frameworks.GetValueOrDefault(known) : null;
@@ -85,7 +85,7 @@ public sealed class ViewFilter(Acls acls, string? principal)
     // An offer names executors without their users, so it keeps them only for a principal that may view all.
     private ImmutableArray<Offer> Apply(ImmutableArray<Offer> offers, FrameworkInfo framework)
     {
-        var showsAll = Rights.Executors.AllowsAll;
+        var showsAll = WorkOwner.IsShared(framework) ? !HidesAny : Rights.Executors.AllowsAll;
         offers = WorkOwner.IsShared(framework) ? offers.RemoveAll(offer => !Rights.ShowsWorkOf(offer.Role)) : offers;
         return [.. offers.Select(one => one with { Resources = Apply(one.Resources), ExecutorIds = showsAll ? one.ExecutorIds : [] })];
     }
@@ -98,6 +98,14 @@ public sealed class ViewFilter(Acls acls, string? principal)
 
     private bool Shows(TaskSummary task, FrameworkInfo framework) => Rights.HiddenBy(framework, WorkOwner.Of(framework, task)) is null;
 
-    private bool Shows(ExecutorInfo executor, FrameworkInfo framework) =>
-        Shows(framework) && Rights.Executors.Allows(WorkOwner.Of(framework, executor.Command.User, null).User);
+    private bool Shows(ExecutorInfo executor, FrameworkInfo framework, SlaveView slave)
+    {
+        if (!HidesAny || !WorkOwner.IsShared(framework) || executor.Type != ExecutorType.Default)
+            return Shows(framework) && Rights.Executors.Allows(WorkOwner.Of(framework, executor.Command.User, null).User);
+
+        // The executor of a pod names no user, so it belongs to the owners of its tasks.
+        var tasks = slave.Tasks.Where(task => task.FrameworkId == executor.FrameworkId && task.ExecutorId == executor.ExecutorId).ToList();
+        return tasks.Count > 0
+            && tasks.TrueForAll(task => Shows(task, framework) && Rights.Executors.Allows(WorkOwner.Of(framework, task).User));
+    }
 }

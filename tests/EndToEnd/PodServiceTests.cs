@@ -18,7 +18,7 @@ public sealed class PodServiceTests : IAsyncLifetime
             resources: {cpus: 0.1, mem: 32}
             volumeMounts: [{name: site, mountPath: site}, {name: data, mountPath: data}]
           - name: web
-            exec: {command: {shell: echo serving; exec /usr/bin/python3 -m http.server -d site $ENDPOINT_HTTP}}
+            exec: {command: {shell: echo serving; exec /usr/bin/python3 -m http.server -d site $ENDPOINT_HTTP >&2}}
             resources: {cpus: 0.1, mem: 64}
             endpoints: [{name: http}]
             volumeMounts: [{name: site, mountPath: site}]
