@@ -17,12 +17,17 @@ public sealed class LeakSoakTests
         (_, id, port) => [TaskOn(id, "sleep 0.5", null, On("mesos-bridge", (port, 80)))],
         (scene, id, port) => [TaskOn(id, "sleep 0.5", scene.Image, On("mesos-bridge", (port, 80)))],
         (_, id, port) => [TaskOn(id, "true", null, On("masqueraded", (port, 80)), On("mesos-bridge"))],
+        (_, id, _) => [TestFramework.Command(id, "sleep 0.5", "cpus:0.1;mem:32;gpus:1")],
+        Pod,
     ];
 
     [Fact, Trait("Category", "Long"), Trait("Invariant", "6 no orphan")]
     public async Task Nothing_stays_taken_after_200_launches_with_the_agent_killed_at_random_moments()
     {
-        await using var scene = await Start();
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "device nodes and network namespaces need root");
+        using var gpus = await StandInGpus.Create(LaunchesInRound);
+        await using var cgroups = new CgroupRoot();
+        await using var scene = await Start("--isolation=cgroups,gpu/nvidia", gpus.AgentFlag, cgroups.Flag);
         scene.Define("masqueraded.conflist", """
             {'name':'masqueraded','cniVersion':'1.0.0','plugins':[
               {'type':'bridge','isGateway':true,'ipMasq':true,'ipam':{'type':'host-local','subnet':'10.1.0.0/23','dataDir':'LEASES'}},
@@ -45,15 +50,41 @@ public sealed class LeakSoakTests
 
         await framework.End(tasks);
         await scene.NothingIsTaken();
+        await Eventually.Holds("no GPU is taken", () => StandInGpus.Taken($"{scene.Folder}/AgentHost") is []);
         var finished = tasks.Count(task => framework.EndsOf(task).Contains(TaskState.Finished));
         TestContext.Current.TestOutputHelper!.WriteLine($"{finished} of {tasks.Count} tasks finished; {killsWithWork} kills met a network");
         Assert.True(finished > 0 && killsWithWork > 0, $"{finished} tasks finished, and {killsWithWork} kills met a network");
     }
 
+    /// <summary>An init task and a task with an image and a GPU, which share a volume and a network.</summary>
+    private static TaskInfo[] Pod(NetworkScene scene, string id, uint port)
+    {
+        var executor = new ExecutorInfo
+        {
+            ExecutorId = new(id),
+            Type = ExecutorType.Default,
+            Command = CommandInfo.None,
+            Resources = Values.Resources.Parse("cpus:0.1;mem:32"),
+            Container = new() { Type = ContainerType.Mesos, NetworkInfos = [On("mesos-bridge", (port, 80))] },
+        };
+        var volume = $"'volumes':[{Pods.PodCluster.Shared("data", "data")}]";
+        var image = $"'mesos':{{'image':{{'type':'DOCKER','docker':{{'name':'{scene.Image}'}}}}}}";
+        TaskInfo[] tasks =
+        [
+            Pods.PodCluster.Member($"{id}-init", "touch data/ready", volume, "init"),
+            Pods.PodCluster.Member(id, "sleep 0.5; ls $MESOS_SANDBOX/data/ready", $"{image},{volume}", "main") with
+            {
+                Resources = Values.Resources.Parse($"cpus:0.1;mem:32;gpus:1;ports:[{port}-{port}]"),
+            },
+        ];
+        return Array.ConvertAll(tasks, task => task with { Executor = executor, Group = tasks[0].TaskId });
+    }
+
     /// <summary>One offer takes the whole round, so that the tasks of a group stay together.</summary>
     private static async Task Launch(TestFramework framework, List<TaskInfo> tasks)
     {
-        var needed = tasks.Aggregate(Values.Resources.Empty, (sum, task) => sum + task.Resources);
+        var needed = tasks.Aggregate(
+            Values.Resources.Empty, (sum, task) => sum + task.Resources + (task.Executor?.Resources ?? default));
         var offer = await framework.OfferWith(needed);
         framework.Scheduler.Accept(offer, tasks.Select(task => task with { SlaveId = offer.SlaveId }), Filters.None);
     }

@@ -74,7 +74,13 @@ internal sealed partial class NetworkScene : IAsyncDisposable
         _folder.File($"cni/{file}", json.Replace('\'', '"').Replace("LEASES", $"{Folder}/leases", StringComparison.Ordinal));
 
     public Task<TestFramework> Subscribe(bool checkpoint = true) =>
-        TestFramework.Subscribe(Master, new FrameworkInfo { Name = "test", User = "root", Checkpoint = checkpoint });
+        TestFramework.Subscribe(Master, new FrameworkInfo
+        {
+            Name = "test",
+            User = "root",
+            Checkpoint = checkpoint,
+            Capabilities = [new(FrameworkCapabilityType.GpuResources)],
+        });
 
     /// <summary>Starts the agent, also again after its end. It does not wait until the agent is ready.</summary>
     public async Task BeginAgent()
