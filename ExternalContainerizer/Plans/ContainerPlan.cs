@@ -76,7 +76,7 @@ internal sealed record ContainerPlan
     /// <summary><c>host</c>, <c>none</c>, <c>bridge</c> or what else a backend knows; null for the backend's own choice.</summary>
     public string? Network { get; init; }
 
-    /// <summary>The directory with the namespace and the name files of a network that the agent has made; null if it has made none.</summary>
+    /// <summary>The directory with the namespace and name files of the network that the agent has made, if any.</summary>
     public string? NetworkDirectory { get; init; }
 
     public ImmutableArray<PublishedPort> Ports { get; init; } = [];

@@ -243,6 +243,8 @@ public sealed class AgentLedger(Resources total, int window = StatusUpdateStream
         {
             if (_executors.TryGet(framework, executor.ExecutorId, out var running))
             {
+                // A restarted agent knows the default executor with the command that it has filled in.
+                if (running.Type is ExecutorType.Default) running = running with { Command = executor.Command };
                 if (ExecutorCompatibility.Difference(running, executor) is { } difference)
                 {
                     return $"Executor {executor.ExecutorId} is already running with another {difference}";
