@@ -49,7 +49,8 @@ internal sealed partial class NestedEndpoint(
         try
         {
             if (problem is not null) throw new ContainerizerException(problem);
-            if (await authorizer.Authorize(http, ExecActions.Launch | ExecActions.LaunchContainer, id, about!) is not (_, var rights)) return;
+            const ExecActions Needed = ExecActions.Launch | ExecActions.LaunchContainer;
+            if (await authorizer.Authorize(http, Needed, id, about!) is not (_, var rights)) return;
 
             // The masters were asked about the parent's user, so only the executor itself may name another.
             if (!ExecutorCallers.IsExecutor(http) && GroupTasks.IsOtherUser(call.Command, about!.User))
