@@ -190,6 +190,6 @@ internal sealed partial class NestedContainers(
         }
     }
 
-    [LoggerMessage(7600, LogLevel.Warning, "The checkpoint of nested container {Container} cannot be changed: {Reason}")]
+    [LoggerMessage(7620, LogLevel.Warning, "The checkpoint of nested container {Container} cannot be changed: {Reason}")]
     private static partial void LogNotStored(ILogger log, string container, string reason);
 }

@@ -124,7 +124,7 @@ internal sealed partial class NestedEndpoint(
         }
     }
 
-    [LoggerMessage(7602, LogLevel.Information, "Nested container {Container}: principal {Principal} from {Address}: {Command}")]
+    [LoggerMessage(7622, LogLevel.Information, "Nested container {Container}: principal {Principal} from {Address}: {Command}")]
     private static partial void LogLaunch(
         ILogger log, NestedContainerId container, string principal, System.Net.IPAddress? address, string command);
 }

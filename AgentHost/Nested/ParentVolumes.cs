@@ -108,6 +108,6 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
         return current;
     }
 
-    [LoggerMessage(7601, LogLevel.Warning, "The shared volumes in {Directory} cannot be removed: {Reason}")]
+    [LoggerMessage(7621, LogLevel.Warning, "The shared volumes in {Directory} cannot be removed: {Reason}")]
     private static partial void LogLeft(ILogger log, string directory, string reason);
 }

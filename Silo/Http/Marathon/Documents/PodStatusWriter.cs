@@ -33,8 +33,6 @@ internal static class PodStatusWriter
     {
         // The definition says nothing about the ports and resources of an outdated copy.
         var (current, changed) = (copy.ConfigVersion == pod.ConfigVersion ? pod : null, Time(ChangedAt(copy)));
-        var network = Fields(
-            ("name", current?.Task.Container?.NetworkInfos.FirstOrDefault()?.Name), ("addresses", copy.IpAddresses.ToJson(ip => ip)));
         return Fields(
             ("id", copy.InstanceId),
             ("status", isStopping ? "TERMINAL" : StateOf(pod, copy)),
@@ -44,13 +42,24 @@ internal static class PodStatusWriter
             ("agentHostname", copy.Host),
             ("agentId", copy.AgentId),
             ("resources", current is null ? null : PodWriter.WriteResources(current.Task)),
-            ("networks", copy.IpAddresses.IsEmpty ? [] : new JsonArray(network)),
+            ("networks", Networks(current, copy)),
             ("containers", copy.Containers.ToJson(container => Container(current, copy, container))),
             ("specReference", $"/v2/pods{pod.Id}::versions/{Time(copy.Version)}"),
             ("localVolumes", Node(StatusWriter.Task(pod, copy).LocalVolumes)),
             ("role", copy.Role),
             ("lastUpdated", changed),
             ("lastChanged", changed));
+    }
+
+    /// <summary>A copy keeps only a list of addresses. Several networks can be told apart only if each has one address.</summary>
+    private static JsonArray Networks(ServiceDefinition? pod, ServiceTask copy)
+    {
+        var (names, addresses) = ((pod?.Task.Container?.NetworkInfos ?? []).Select(one => one.Name).ToList(), copy.IpAddresses);
+        return addresses.IsEmpty ? []
+            : names.Count == addresses.Length ? [.. names.Zip(addresses, (name, address) => Network(name, [address]))]
+            : [Network(names is [var only] ? only : null, addresses)];
+
+        static JsonNode Network(string? name, IEnumerable<string> own) => Fields(("name", name), ("addresses", own.ToJson(ip => ip)));
     }
 
     /// <summary>A copy that keeps its volumes and waits for its next launch is pending.</summary>
