@@ -50,9 +50,11 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
         return tasks.ConvertAll(task => task with { Executor = executor, Group = tasks[0].TaskId });
     }
 
-    /// <summary>The part of a copy's resources that a container takes.</summary>
+    /// <summary>
+    /// The part of a copy's resources that a container takes. The executor takes the GPUs, because the agent frees them only with it.
+    /// </summary>
     public static Resources? ShareOf(PodContainer container, Resources all, string role) =>
-        all.Where(entry => entry.Disk is null).Find(OfferMatcher.Amounts(container.Task, []), role);
+        all.Where(entry => entry.Disk is null).Find(OfferMatcher.Amounts(container.Task with { Gpus = 0 }, []), role);
 
     private TaskInfo Build(PodContainer container, string id, Resources resources)
     {

@@ -50,6 +50,20 @@ public sealed class PodCopyTests
         Assert.Equal(("web#0", "web#0:b"), (TaskNames.Of(a.TaskId.Value, ""), TaskNames.Of(b.TaskId.Value, "")));
     }
 
+    [Fact]
+    public void The_executor_holds_the_GPUs_so_that_a_finished_container_does_not_offer_them_again()
+    {
+        foreach (var (id, agent) in _world.Agents.ToList())
+            _world.Agents[id] = agent with { Resources = agent.Resources + Resources.Parse("gpus:2") };
+        Launch("{'name':'setup','lifecycle':{'role':'init'},'resources':{'cpus':0.1,'mem':32,'gpus':1}},"
+            + "{'name':'app','resources':{'cpus':0.1,'mem':32,'gpus':1}}");
+        _world.Pass(2);
+
+        Assert.Equal(Resources.Parse("cpus:0.1;mem:32;disk:10;gpus:2"), Task("app").Executor!.Resources);
+        Assert.Equal(Resources.Parse("cpus:0.1;mem:32"), Task("setup").Resources);
+        Assert.Equal("1", Variables(Task("setup"), "MARATHON_CONTAINER_RESOURCE_GPUS"));
+    }
+
     [Theory, InlineData(false, false), InlineData(true, null)]
     public void Containers_have_their_own_cgroups_unless_the_pod_says_otherwise(bool isLegacy, bool? shares)
     {
