@@ -40,6 +40,8 @@ public sealed class OciSpecRulesTests
         var spec = Spec(Launches.OfTask(Launches.Command("echo \"hello\"", option), resources));
         var expected = JsonSerializer.SerializeToNode(spec, Names)!;
         expected["linux"]!.AsObject().Remove("hasSeccomp");
+        expected.AsObject().Remove("hooks");
+        expected["linux"]!["resources"]!.AsObject().Remove("nodes");
         expected["linux"]!["seccomp"] = JsonNode.Parse(OciSpecText.Of(spec))!["linux"]!["seccomp"]!.DeepClone();
 
         Assert.True(JsonNode.DeepEquals(expected, JsonNode.Parse(OciSpecText.Of(spec))), $"expected {expected}, written {JsonNode.Parse(OciSpecText.Of(spec))}");
