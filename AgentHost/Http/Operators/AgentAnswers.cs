@@ -43,7 +43,7 @@ internal static class AgentAnswers
 
     /// <param name="machine">Has most of them; one that has just ended it may have forgotten.</param>
     /// <param name="usage">Of one.</param>
-    public static ContainerPart Container(AgentMachine machine, ContainerUsage usage) => new(usage.Spec.Id)
+    public static ContainerPart Container(AgentMachine machine, ContainerUsage usage) => new(new NestedContainerId(usage.Spec.Id.Value))
     {
         FrameworkId = usage.Spec.FrameworkId,
         ExecutorId = usage.Spec.ExecutorId,

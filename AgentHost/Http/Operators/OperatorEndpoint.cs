@@ -47,15 +47,15 @@ internal static class OperatorEndpoint
                     { Type: AgentCallType.KillContainer } => End(http, callers, containers, call.KillContainer!),
                     { Type: AgentCallType.KillNestedContainer } => End(http, callers, containers, call.KillNestedContainer!),
                     { Type: AgentCallType.PruneImages } => ImagePruning.Serve(http, call.PruneImages),
-                    _ => Read(http, reads, call.Type!.Value, format),
+                    _ => Read(http, reads, call, format),
                 });
             }
         }).WithHelp(Path, "The operator API of Mesos 1.x, by POST: what is on this agent, and some changes. The body is a call, such as {\"type\": \"GET_CONTAINERS\"}.");
 
-    private static async Task Read(HttpContext http, OperatorReads reads, AgentCallType type, MessageFormat format) =>
-        await (await reads.Answer(type, AgentView.RightsOf(http)) is { } answer
+    private static async Task Read(HttpContext http, OperatorReads reads, AgentCall call, MessageFormat format) =>
+        await (await reads.Answer(call, AgentView.RightsOf(http)) is { } answer
         ? ApiCall.Answer(http, AgentResponseCodec.Instance, answer, format)
-        : ApiCall.Refuse(http, StatusCodes.Status501NotImplemented, $"This agent does not know the call {Encoding.UTF8.GetString(AgentCallTypeNames.Of(type, v1: true))}"));
+        : ApiCall.Refuse(http, StatusCodes.Status501NotImplemented, $"This agent does not know the call {Encoding.UTF8.GetString(AgentCallTypeNames.Of(call.Type!.Value, v1: true))}"));
 
     /// <summary>Ends a container from outside: what becomes of its tasks is as if it had ended by itself.</summary>
     private static Task End(HttpContext http, IHttpCallers callers, ContainerRunsService containers, ContainerCall call)

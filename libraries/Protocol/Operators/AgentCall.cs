@@ -63,6 +63,9 @@ internal sealed record AgentCall : IProcessCall
     [Id(19)]
     public BarePart? RemoveResourceProviderConfig { get; init; }
 
+    [Id(20)]
+    public GetContainersCall? GetContainers { get; init; }
+
     [Id(21)]
     public PruneImagesCall? PruneImages { get; init; }
 

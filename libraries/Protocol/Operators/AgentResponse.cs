@@ -131,7 +131,7 @@ internal sealed record ContainersPart
 }
 
 [Message]
-internal sealed record ContainerPart([property: Id(4)] ContainerId ContainerId)
+internal sealed record ContainerPart([property: Id(4)] NestedContainerId ContainerId)
 {
     [Id(1)]
     public FrameworkId? FrameworkId { get; init; }

@@ -22,6 +22,14 @@ internal sealed record LaunchContainerCall([property: Id(1)] NestedContainerId C
     public ImmutableArray<TaskLimit> Limits { get; init; } = [];
 }
 
+/// <summary>mesos.agent.Call.GetContainers. An agent has no standalone containers to show.</summary>
+[Message]
+internal sealed record GetContainersCall
+{
+    [Id(1)]
+    public bool? ShowNested { get; init; }
+}
+
 /// <summary>mesos.agent.Call.PruneImages.</summary>
 [Message]
 internal sealed record PruneImagesCall
