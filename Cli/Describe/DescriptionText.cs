@@ -25,6 +25,8 @@ internal static class DescriptionText
             ("state", TaskTable.State(task)),
             ("reason", Cells.Items(task, "statuses").Select(status => Cells.Of(status, "reason")).LastOrDefault("")),
             ("health", TaskTable.Health(task)),
+            ("addresses", NetworkAddresses(task)),
+            ("group", Group(state, task)),
             ("role", Cells.Of(task, "role")),
             ("user", Cells.Of(task, "user")),
             ("resources", Amounts(task, "resources")),
@@ -45,6 +47,7 @@ internal static class DescriptionText
             ("address", Cells.Address("", "pid").Cell(agent)),
             ("state", Cells.Of(agent, "state")),
             ("age", TaskTable.Age(agent, "registered_time", now)),
+            ("zone", Zone(agent)),
             ("attributes", Cells.Pairs("", "attributes").Cell(agent)),
             ("resources", Amounts(agent, "resources")),
             ("reserved", reserved),
@@ -63,6 +66,26 @@ internal static class DescriptionText
             ? $"\n{Cells.Of(why, "fitting")} of {Cells.Of(why, "agents")} agents fit:\n{string.Concat(causes)}"
             : $"\n{char.ToUpperInvariant(summary[0])}{summary[1..].TrimEnd('.')}.\n";
     }
+
+    /// <summary>The task's addresses on named networks. On the host's network, it has its agent's.</summary>
+    private static string NetworkAddresses(JsonElement task) => string.Join(", ",
+        from status in Cells.Items(task, "statuses").Where(one => one.TryGetProperty("container_status", out _)).TakeLast(1)
+        from network in Cells.Items(status.GetProperty("container_status"), "network_infos")
+        where network.TryGetProperty("name", out _)
+        from address in Cells.Items(network, "ip_addresses")
+        select $"{Cells.Of(address, "ip_address")} on {Cells.Of(network, "name")}");
+
+    /// <summary>The states of all tasks of a pod's copy.</summary>
+    private static string Group(JsonElement state, JsonElement task) =>
+        !Cells.Items(task, "labels").Any(label => Cells.Of(label, "key") == Protocol.PodLabels.Key) ? "" : string.Join(", ",
+            from other in AllListings.Tasks.Rows(state, true)
+            where Array.TrueForAll(["framework_id", "slave_id", "executor_id"], key => Cells.Of(other, key) == Cells.Of(task, key))
+            select $"{Cells.Of(other, "name")} {TaskTable.State(other)}");
+
+    private static string Zone(JsonElement agent) =>
+        agent.TryGetProperty("domain", out var domain) && domain.TryGetProperty("fault_domain", out var place)
+            ? $"{Cells.Of(place.GetProperty("zone"), "name")} in region {Cells.Of(place.GetProperty("region"), "name")}"
+            : "";
 
     private static string Amounts(JsonElement row, string property) =>
         string.Join(';', Cells.Pairs("", property).Cell(row).Split(';').Where(pair => !pair.EndsWith(":0", StringComparison.Ordinal)));

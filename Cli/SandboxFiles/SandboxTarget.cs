@@ -53,7 +53,8 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
     public static SandboxTarget Of(StateDocument state, FoundTask found, string file)
     {
         var slave = state.Slaves.FirstOrDefault(slave => slave.Id == found.Task.SlaveId) ?? throw new CliException(
-            found.Task.State == "TASK_UNREACHABLE" ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
+            TaskFinder.All(state, null).Any(one => one.Task.SlaveId == found.Task.SlaveId && one.Task.State == "TASK_UNREACHABLE")
+            ? $"the agent of task {found.Task.Id} is unreachable; try again when it is back"
             : $"agent {found.Task.SlaveId} has left the cluster, so its sandboxes cannot be read");
         file = PodTasks.IsInPod(found) ? $"{GroupPlace.Of(new TaskId(found.Task.Id))}/{file.TrimStart('/')}" : file;
         var path = Sandboxes.PathOf(new SlaveId(slave.Id), new FrameworkId(found.Framework.Id), new TaskId(found.ExecutorId), file.TrimStart('/'));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Nodes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
@@ -87,6 +88,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
         resources.Check(resources.Has("cpus"), "cpus", "is required");
         resources.Check(resources.Has("mem"), "mem", "is required, in MB");
         var (cpus, mem) = (resources.Number("cpus", 0.001) ?? 0, resources.Number("mem", 1) ?? 0);
+        container.Check(container.Node("image") is not JsonValue, "image", "must be {kind: DOCKER, id: NAME}");
         container.Check(container.Has("exec") || container.Has("image"), "exec", "is required without an image");
         var command = container.Has("exec") ? CheckReader.ReadCommand(container.Object("exec")) : null;
         var labels = ReadLabels(container);
@@ -105,7 +107,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
             Gpus = resources.Integer("gpus") ?? 0,
             Limits = [.. TaskReader.ReadLimit(limits, "cpus", cpus), .. TaskReader.ReadLimit(limits, "mem", mem)],
             Fetch = [.. container.Objects("artifacts").Select(TaskReader.ReadUri)],
-            Container = container.Has("image") ? ReadImage(container.Object("image")) : null,
+            Container = container.Node("image") is { } and not JsonValue ? ReadImage(container.Object("image")) : null,
             KillGracePeriodSeconds = container.Object("lifecycle").Number("killGracePeriodSeconds"),
         };
     }

@@ -14,6 +14,9 @@ internal sealed class TaskGroup(MesosExecutor executor, Func<TaskInfo, IGroupPro
     private readonly List<Member> _members = [];
     private bool _isBroken;
 
+    /// <summary>The message for the tasks that end because of another.</summary>
+    private string _why = OtherEnded;
+
     /// <summary>The tasks of a group arrive one by one, and none starts before the last is here.</summary>
     public bool IsComplete => _members.Count > 0 && _members.Count >= GroupTasks.SizeOf(_members[0].Info);
 
@@ -67,7 +70,7 @@ internal sealed class TaskGroup(MesosExecutor executor, Func<TaskInfo, IGroupPro
         if (member.Phase == MemberPhase.Waiting)
         {
             member.Phase = MemberPhase.Ended;
-            _ = Report(member, new(TaskState.Killed, member.IsKilled ? "Killed before it was started" : OtherEnded));
+            _ = Report(member, new(TaskState.Killed, member.IsKilled ? "Killed before it was started" : _why));
             return;
         }
 
@@ -96,6 +99,7 @@ internal sealed class TaskGroup(MesosExecutor executor, Func<TaskInfo, IGroupPro
         lock (_gate)
         {
             end = member.Phase == MemberPhase.Stopping ? AfterStop(member, end) : end;
+            if (!_isBroken && end.State == TaskState.Failed) _why = $"{OtherEnded}. Task '{task.Name}': {end.Message?.Split('\n')[0]}";
             _isBroken |= end.State != TaskState.Finished || member.IsKilled;
             member.Phase = MemberPhase.Ended;
             _ = Report(member, end);
@@ -110,7 +114,7 @@ internal sealed class TaskGroup(MesosExecutor executor, Func<TaskInfo, IGroupPro
 
         // Like a command task, a task without a container of its own has finished if it exits with 0.
         { State: TaskState.Finished } when GroupTasks.IsolationOf(member.Info) != GroupIsolation.Container => end,
-        _ => new(TaskState.Killed, member.IsKilled ? end.Message : $"{end.Message}. {OtherEnded}"),
+        _ => new(TaskState.Killed, member.IsKilled ? end.Message : $"{end.Message}. {_why}"),
     };
 
     private async Task Report(Member member, ProcessEnd end)

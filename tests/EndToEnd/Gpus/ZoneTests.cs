@@ -31,6 +31,8 @@ public sealed class ZoneTests
         Assert.Equal(["a", "a"], new[] { state, state["leader_info"] }.Select(ZoneOf));
         Assert.Equal(["a", "a", "b", "far"], state["slaves"]!.AsArray().Select(ZoneOf).Order());
 
+        Assert.Contains("far in region us", (await Mesos.Run("describe", $"--master={cluster.Master}", "far")).Printed);
+
         var marathon = new MarathonClient(cluster.Master);
         Assert.Equal("a1 a2 b b", await Hosts("spread", 4, ""));
         Assert.Equal("b b", await Hosts("zoned", 2, """["@zone", "IS", "b"]"""));
