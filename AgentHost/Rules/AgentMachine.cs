@@ -31,7 +31,7 @@ internal sealed class AgentMachine
         _rules = rules;
         _updates = new TaskUpdates(rules, Counters, _deadlines, newUuid);
         Table = new AgentTable(rules, newContainer);
-        Sessions = new ExecutorSessions(rules, Table, _updates);
+        Sessions = new ExecutorSessions(rules, Table, _updates, Shutdown);
         Recovery = new ExecutorRecovery(rules, Table, _updates, _deadlines);
     }
 

@@ -5,7 +5,8 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Executors;
 
 /// <summary>Handles executors' subscriptions, status updates and messages (rules 11.9, 11.12, 11.16, 13.9).</summary>
-internal sealed class ExecutorSessions(AgentRules rules, AgentTable table, TaskUpdates updates)
+internal sealed class ExecutorSessions(
+    AgentRules rules, AgentTable table, TaskUpdates updates, Action<AgentExecutor, string, DateTimeOffset, AgentEffects> shutdown)
 {
     /// <summary>What was said since the agent was started.</summary>
     public AgentTraffic Traffic { get; } = new();
@@ -48,6 +49,12 @@ internal sealed class ExecutorSessions(AgentRules rules, AgentTable table, TaskU
         else
         {
             CatchUp(executor, unacknowledgedTasks, now, effects);
+        }
+
+        // The default executor exits only after a task has ended, so one whose first group was lost would stay forever.
+        if (executor is { Info.Type: ExecutorType.Default, Queued.Count: 0, Launched.Count: 0 })
+        {
+            shutdown(executor, "It has no task to run", now, effects);
         }
 
         executor.Deliver(effects);

@@ -25,6 +25,23 @@ public sealed class AgentMachineGroupTests
         Assert.Equal(["t3"], _connection.Launched);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_default_executor_that_never_got_its_group_is_shut_down_and_a_custom_one_stays(bool isDefault)
+    {
+        var (agent, task, second) = (new AnAgent(), AnAgent.TaskOf("t1"), new AConnection());
+        var executor = isDefault ? task.Executor! with { Type = ExecutorType.Default, Command = CommandInfo.None } : task.Executor;
+        agent.Launch(task with { Group = task.TaskId, Executor = executor });
+        agent.Started(1);
+        agent.Subscribe(_connection);
+        agent.Deliver();
+        Assert.Empty(_connection.Events.OfType<ExecutorEvent.Shutdown>());
+
+        agent.Subscribe(second);
+        agent.Deliver();
+
+        Assert.Equal(isDefault, second.Events.OfType<ExecutorEvent.Shutdown>().Any());
+    }
+
     [Fact]
     public void The_agents_own_executor_is_started_by_the_agents_own_command()
     {
