@@ -215,7 +215,8 @@ public sealed partial class RegistrarGrain
 
     public async Task<AdmitAnswer> MarkUnreachable(SlaveId slave, Guid activation, SlaveRetention? holdings)
     {
-        if (!_admissions.TryApproveRemoval(slave, activation, await GrainFactory.Slave(slave).ConfirmRemoval(activation), RecoveryClock))
+        var isConfirmed = await GrainFactory.Slave(slave).ConfirmRemoval(activation);
+        if (!_admissions.TryApproveTimeout(slave, activation, hasSession: holdings is not null, isConfirmed, RecoveryClock))
         {
             return new AdmitAnswer { Superseded = true };
         }

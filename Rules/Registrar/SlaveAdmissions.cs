@@ -56,6 +56,13 @@ public sealed class SlaveAdmissions(SlaveRecovery recovery, SlaveHolders holders
         return false;
     }
 
+    /// <summary>
+    /// <see cref="TryApproveRemoval"/> for a timeout. Missed pings prove nothing in a session that the agent has given up, as it does when
+    /// a failover leaves two activations. The holders cannot show that, because the same failover clears them.
+    /// </summary>
+    public bool TryApproveTimeout(SlaveId slave, Guid activation, bool hasSession, bool isConfirmed, DateTimeOffset now) =>
+        TryApproveRemoval(slave, activation, isConfirmed && !(hasSession && holders.HasLeft(slave, activation)), now);
+
     /// <summary>The number of each slave's newest registration: 0 if it is unknown, and the highest number for a removed slave.</summary>
     public ImmutableArray<long> ReadSessions(Registry registry, ImmutableArray<SlaveId> slaves) =>
         [.. slaves.Select(slave => registry.Removed.Contains(slave) ? long.MaxValue : holders.SessionOf(slave))];

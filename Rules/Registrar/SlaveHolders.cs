@@ -11,13 +11,17 @@ public sealed class SlaveHolders
 {
     private readonly Dictionary<SlaveId, Epoch> _holders = [];
 
-    // Unlike a holder, the number of an agent's newest registration stays true when a silo is lost.
-    private readonly Dictionary<SlaveId, long> _sessions = [];
+    // Unlike a holder, an agent's newest registration stays true when a silo is lost.
+    private readonly Dictionary<SlaveId, Epoch> _sessions = [];
 
     /// <summary>It registers the slave's agent, under the number of the agent's registration. Says nothing if a later one was registered by then.</summary>
     public void Take(SlaveId slave, Epoch holder)
     {
-        _sessions[slave] = Math.Max(SessionOf(slave), holder.Number);
+        if (SessionOf(slave) <= holder.Number)
+        {
+            _sessions[slave] = holder;
+        }
+
         if (!_holders.TryGetValue(slave, out var before) || before.Number <= holder.Number)
         {
             _holders[slave] = holder;
@@ -25,7 +29,10 @@ public sealed class SlaveHolders
     }
 
     /// <summary>0 if this registrar has seen no registration of the slave.</summary>
-    public long SessionOf(SlaveId slave) => _sessions.GetValueOrDefault(slave);
+    public long SessionOf(SlaveId slave) => _sessions.GetValueOrDefault(slave).Number;
+
+    /// <summary>The agent's newest registration went to another activation, so it has given up any session with this one.</summary>
+    public bool HasLeft(SlaveId slave, Guid activation) => _sessions.TryGetValue(slave, out var newest) && newest.Activation != activation;
 
     public void ForgetSession(SlaveId slave) => _sessions.Remove(slave);
 

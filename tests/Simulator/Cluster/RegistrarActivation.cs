@@ -64,7 +64,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
         () => Cluster.Silos.Slave(slave).Answers(grain => grain.ConfirmRemoval(activation)),
         confirmed =>
         {
-            if (_admissions.TryApproveRemoval(slave, activation, confirmed, RecoveryClock))
+            if (_admissions.TryApproveTimeout(slave, activation, hasSession: holdings is not null, confirmed, RecoveryClock))
                 Change(slave, stored => RetentionRules.TimeOut(stored, holdings, IsOutOfService(slave), World.GetUtcNow()), answer);
             else
                 answer(new AdmitAnswer { Superseded = true });

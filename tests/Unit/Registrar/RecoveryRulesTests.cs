@@ -51,4 +51,17 @@ public sealed class RecoveryRulesTests
         Assert.Equal(expected, new SlaveAdmissions(_recovery, _holders).TryApproveRemoval(ASlave.Id, ASlave.Uuid(asker), isConfirmed, Now));
         Assert.Equal(expected ? 0 : 1, _recovery.Count);
     }
+
+    [Theory, Trait("Invariant", "8 the masters' trouble never ends a task")]
+    [InlineData(1, true, false), InlineData(2, true, true), InlineData(3, false, true)]
+    public void After_a_failover_pings_do_not_time_out_a_session_that_the_agent_has_left(int asker, bool hasSession, bool expected)
+    {
+        _holders.Take(ASlave.Id, new Epoch(ASlave.Uuid(1), 1));
+        _holders.Take(ASlave.Id, new Epoch(ASlave.Uuid(2), 2));
+        new RecoveryRounds(_recovery, _holders).Restart([], [], Now);
+
+        var admissions = new SlaveAdmissions(_recovery, _holders);
+        Assert.Equal(expected, admissions.TryApproveTimeout(ASlave.Id, ASlave.Uuid(asker), hasSession, isConfirmed: true, Now));
+        Assert.Equal(expected ? 0 : 1, _recovery.Count);
+    }
 }
