@@ -8,6 +8,7 @@ using MesosOrleans.Libprocess;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo;
 using MesosOrleans.Silo.Backup;
+using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Libprocess;
 using MesosOrleans.Silo.Membership;
@@ -88,6 +89,7 @@ try
         kestrel.Listen(addresses.Listen, addresses.Http, listen =>
         {
             listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: tls is null);
+            if (tls is not null) ConnectionAdmission.Use(listen, keepsSilent: true);
             PortSharing.Use(listen);
         });
         kestrel.Limits.MaxRequestBodySize = flags.Get(SiloFlags.MaxRequestBody);

@@ -39,6 +39,7 @@ internal static class SiloHosting
         services.AddSingleton<PartitionSupport>();
         services.AddSingleton<Failover.MembershipFence>();
         services.AddSingleton(new Turnstile(static () => ThreadPool.PendingWorkItemCount, SlottedTime.Shared));
+        services.AddSingleton<ConnectionAdmission>();
         services.AddSingleton<MasterInstruments>();
         services.AddSingleton<RegistrarInstruments>();
         services.AddSingleton<IRegistryTimings>(provider => provider.GetRequiredService<RegistrarInstruments>());
@@ -144,6 +145,7 @@ internal static class SiloHosting
                 silo.Configure<SiloConnectionOptions>(connections => UseTls(connections, tls));
             }
 
+            silo.Configure<SiloConnectionOptions>(connections => connections.ConfigureGatewayInboundConnection(JoinBatches.Use));
             GatewayGuard.Stand(silo);
             GatewayPlacement.Use(silo);
         });
@@ -156,6 +158,7 @@ internal static class SiloHosting
         connections.ConfigureSiloInboundConnection(connection => connection.UseTls((stream, cancel) => tls.AsServer(stream, silosOnly: true, cancel)));
         connections.ConfigureGatewayInboundConnection(connection =>
         {
+            ConnectionAdmission.Use(connection, keepsSilent: false);
             if (connection.ApplicationServices.GetService<Trust.NodeConnections>() is { } nodes) nodes.Use(connection, tls);
             else connection.UseTls((stream, cancel) => tls.AsServer(stream, silosOnly: false, cancel));
         });

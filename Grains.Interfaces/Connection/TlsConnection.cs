@@ -9,7 +9,7 @@ namespace MesosOrleans.Connection;
 public static class TlsConnection
 {
     /// <summary>Who does not shake hands by then is not waited for.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>What Orleans writes together is encrypted together, and sent as few records: many messages travel at once. An idle connection has no such buffer.</summary>
     private const int BufferSize = 64 << 10;

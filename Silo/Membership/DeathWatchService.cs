@@ -64,17 +64,7 @@ internal sealed partial class DeathWatchService(
     /// <summary>A connection without a byte is no silo's: were its end a reason to knock, silos would never stop.</summary>
     private static ConnectionDelegate PassOverKnocks(ConnectionDelegate next) => async connection =>
     {
-        var input = connection.Transport.Input;
-        bool speaks;
-        using (var patience = new CancellationTokenSource(Patience))
-        using (patience.Token.Register(input.CancelPendingRead))
-        {
-            var first = (await input.ReadAsync()).Buffer;
-            speaks = !first.IsEmpty;
-            input.AdvanceTo(first.Start);
-        }
-
-        if (speaks)
+        if (await Gateway.FirstBytes.Arrive(connection, Patience))
         {
             await next(connection);
         }

@@ -15,7 +15,7 @@ internal static class TlsListening
             {
                 https.ServerCertificate = tls.Own;
                 https.OnAuthenticate = (_, handshake) =>
-                    (handshake.ServerCertificate, handshake.ServerCertificateContext) = (null, tls.Files.Current.HttpsContext);
+                    (handshake.ServerCertificate, handshake.ServerCertificateContext) = (null, tls.Files.Current.Context);
             });
         }
     }

@@ -41,7 +41,8 @@ public sealed class TlsIdentity : IDisposable
             // Addresses change and silos are alike: that it is one is what counts.
             TargetHost = "",
             ClientCertificateContext = Context(),
-            RemoteCertificateValidationCallback = (_, shown, _, _) => IsSigned(shown) && IsSilo(shown),
+            CertificateChainPolicy = Policy(),
+            RemoteCertificateValidationCallback = (_, shown, chain, errors) => IsSigned(shown, chain, errors) && IsSilo(shown),
         },
         cancel);
 
@@ -65,7 +66,9 @@ public sealed class TlsIdentity : IDisposable
         {
             ServerCertificateContext = Context(),
             ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = (_, shown, _, _) => IsSigned(shown) && (!silosOnly || IsSilo(shown)),
+            CertificateChainPolicy = Policy(),
+            RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
+                IsSigned(shown, chain, errors) && (!silosOnly || IsSilo(shown)),
         },
         cancel);
 
@@ -79,8 +82,7 @@ public sealed class TlsIdentity : IDisposable
         }
     }
 
-    private SslStreamCertificateContext? Context() =>
-        Files.Current is { Own: { } own } current ? SslStreamCertificateContext.Create(own, current.Authorities, offline: true) : null;
+    private SslStreamCertificateContext? Context() => Files.Current is { Own: not null } current ? current.Context : null;
 
     private SocketsHttpHandler Handler(bool followsRedirects, bool refusesAgents) => new()
     {
@@ -124,6 +126,11 @@ public sealed class TlsIdentity : IDisposable
         policy.CustomTrustStore.AddRange(Files.Current.Authorities);
         return policy;
     }
+
+    /// <summary>The handshake has built a chain under <see cref="Policy"/>. If the CA itself has signed, no second one is needed.</summary>
+    private bool IsSigned(X509Certificate? shown, X509Chain? built, SslPolicyErrors errors) =>
+        ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None && built is { ChainElements.Count: 2 })
+        || IsSigned(shown);
 
     private bool IsSigned(X509Certificate? shown)
     {
