@@ -8,18 +8,19 @@ internal sealed partial class RenewalService(
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3), MaxRetryPause = TimeSpan.FromSeconds(30);
 
-    private volatile TaskCompletionSource _changed = new();
+    private volatile TaskCompletionSource _lost = new();
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // The silos close the connections of a removed node.
+        // The silos close all connections of a removed node. If every change of the silos caused a check-in, all agents
+        // would shake hands with the survivors in the middle of a failover.
         _ = master.Connection.Value.ContinueWith(
-            connected => connected.Result.Changed += () => _changed.TrySetResult(), stoppingToken,
+            connected => connected.Result.Lost += () => _lost.TrySetResult(), stoppingToken,
             TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
         var (backoff, problem) = (RetryPause, (string?)null);
         while (!stoppingToken.IsCancellationRequested)
         {
-            _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
             var pause = backoff;
             try
             {
@@ -39,8 +40,8 @@ internal sealed partial class RenewalService(
                 backoff = backoff < MaxRetryPause ? backoff * 1.5 : backoff;
             }
 
-            // The random part keeps agents from calling together after a silo has failed.
-            await Task.WhenAny(Task.Delay(pause, time, stoppingToken), _changed.Task);
+            // The random part keeps agents from calling together after the silos have failed.
+            await Task.WhenAny(Task.Delay(pause, time, stoppingToken), _lost.Task);
             await Task.Delay(TimeSpan.FromSeconds(Random.Shared.NextDouble()), time, stoppingToken);
         }
     }

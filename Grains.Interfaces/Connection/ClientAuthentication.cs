@@ -27,6 +27,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
     private readonly CancellationTokenSource _end = new();
     private readonly SemaphoreSlim _doubted = new(0);
     private volatile string? _token;
+    private volatile TaskCompletionSource? _renewal;
     private Credential? _accepted;
     private Task _keeping = Task.CompletedTask;
 
@@ -59,6 +60,13 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
     /// <inheritdoc/>
     public async Task Invoke(IOutgoingGrainCallContext context)
     {
+        // A call without a token would only be refused, which costs a silo more than taking it.
+        if ((_token, Refusal) is (null, null) && _renewal is { } renewal
+            && !context.TargetId.IsSystemTarget() && context.Grain is not IAuthenticatorGrain)
+        {
+            await renewal.Task.WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         if (_token is not { } token)
         {
             await context.Invoke();
@@ -73,6 +81,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
         catch (NotAuthenticatedException) when (Interlocked.CompareExchange(ref _token, null, token) == token)
         {
             // Whoever made the call makes it again; meanwhile there will be another token.
+            _renewal = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _doubted.Release();
             throw;
         }
@@ -112,6 +121,10 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
                 Refusal = e.Message;
                 LogRefused(log, e.Message);
                 return;
+            }
+            finally
+            {
+                _renewal?.TrySetResult();
             }
         }
     }

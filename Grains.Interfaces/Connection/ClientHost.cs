@@ -18,9 +18,12 @@ internal static class ClientHost
     /// <param name="authentication">Passed by each call; null: the program authenticates as nobody.</param>
     /// <param name="document">Says which cluster it is; not asked before the start.</param>
     /// <param name="changed">Called when gateways were lost or found.</param>
+    /// <param name="lost">Called when the last gateway was lost.</param>
     public static ServiceProvider Prepare(
-        MasterConnectionOptions options, GatewayDirectory directory, IOutgoingGrainCallFilter? authentication, Func<GatewayDocument> document, Action changed)
+        MasterConnectionOptions options, GatewayDirectory directory, IOutgoingGrainCallFilter? authentication,
+        Func<GatewayDocument> document, Action changed, Action? lost = null)
     {
+        var failures = 0L;
         var services = TravellingTypes.Services().AddSingleton(options.Logging).AddSingleton<IGatewayListProvider>(directory);
         services.AddOrleansClient(client => client
             .Configure<ClusterOptions>(cluster =>
@@ -34,7 +37,8 @@ internal static class ClientHost
                 messaging.ResponseTimeout = options.ResponseTimeout;
                 messaging.DropExpiredMessages = true;
             })
-            .Configure<ConnectionOptions>(connections => connections.OpenConnectionTimeout = TimeSpan.FromSeconds(2))
+            // This includes the handshake, which waits for its turn at a busy silo. The directory drops a dead gateway sooner.
+            .Configure<ConnectionOptions>(connections => connections.OpenConnectionTimeout = TlsConnection.Patience)
             .Configure<ClientConnectionOptions>(connections =>
             {
                 if (options.Tls is { } tls)
@@ -44,10 +48,10 @@ internal static class ClientHost
             })
             .UseConnectionRetryFilter(async (_, stop) =>
             {
-                await Task.Delay(RetryPause, stop);
+                await Task.Delay(Backoff.After(failures++, RetryPause), stop);
                 return options.Wait;
             })
-            .AddClusterConnectionLostHandler((_, _) => changed())
+            .AddClusterConnectionLostHandler((_, _) => (changed + lost)())
             .AddGatewayCountChangedHandler((_, _) => changed()));
         // With any filter Orleans takes a longer way for each call.
         if (authentication is not null)

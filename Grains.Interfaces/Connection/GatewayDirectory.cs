@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
@@ -53,20 +54,25 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <summary>How long all that are asked in doubt are waited for.</summary>
     private static readonly TimeSpan Doubting = TimeSpan.FromSeconds(2);
 
+    /// <summary>The least time between two rounds of questions that doubts cause.</summary>
+    private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>After so many questions to one silo all are asked: half a minute without news.</summary>
     private const int QuestionsToOne = 6;
 
     private readonly HttpClient _http;
     private readonly string _scheme;
     private readonly CancellationTokenSource _end = new();
-    private readonly Lock _gate = new();
+    private readonly List<(Uri Master, Task<(Uri Master, GatewayDocument Document)?> Answer)> _owed = [];
     private IReadOnlyList<Uri> _order;
     private IList<Uri> _known = [];
     private string _version = "";
-    private bool _isDoubted;
+    private long _membersVersion;
     private bool _hasLookedUp;
-    private int _questions;
-    private CancellationTokenSource? _question;
+    private volatile TaskCompletionSource _doubt = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Starts at random, so that agents which came together do not ask all silos together.</summary>
+    private int _questions = Random.Shared.Next(QuestionsToOne - 1);
 
     /// <param name="masters">Asked in this order; the first that answers counts.</param>
     /// <param name="tls">How they are asked over TLS; null: they are not.</param>
@@ -105,12 +111,13 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <param name="changed">Called when silos have come or gone.</param>
     public void Watch(Action changed) => _ = Task.Run(async () =>
     {
-        while (!_end.IsCancellationRequested)
+        for (var failures = 0L; !_end.IsCancellationRequested;)
         {
             try
             {
                 var before = _version;
                 await Ask();
+                failures = 0;
                 if (before != _version)
                 {
                     changed();
@@ -118,23 +125,17 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
             }
             catch (Exception e) when (e is MasterUnreachableException or OperationCanceledException or ObjectDisposedException)
             {
-                // All are away, what was asked is in doubt, or this ends. The gateways of before are tried meanwhile.
+                // All are away, or this ends. The gateways of before are tried meanwhile.
+                failures++;
             }
 
             // Silos that do not agree on who there is must not be asked in a circle.
-            await Task.Delay(Pause, CancellationToken.None);
+            await Task.Delay(Backoff.After(failures, Pause), CancellationToken.None);
         }
     });
 
     /// <summary>What was heard last may be wrong: the masters do not answer through these gateways. While this is watched, all silos are asked for newer news.</summary>
-    public void Doubt()
-    {
-        lock (_gate)
-        {
-            _isDoubted = true;
-            _question?.Cancel();
-        }
-    }
+    public void Doubt() => _doubt.TrySetResult();
 
     /// <summary>Asks for the document.</summary>
     /// <exception cref="MasterUnreachableException">No silo answers.</exception>
@@ -149,44 +150,55 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 
     private async Task Ask()
     {
-        using var question = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        bool asksAll;
-        lock (_gate)
+        if (++_questions % QuestionsToOne == 0 && _order.Count > 1 && await FindNewest(_order) is { } newest)
         {
-            (asksAll, _isDoubted) = (_isDoubted || ++_questions % QuestionsToOne == 0, false);
-            _question = asksAll ? null : question;
+            Learn(newest.Master, newest.Document);
+            return;
         }
 
-        try
+        using var superseded = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+        var (askedAt, poll) = (Stopwatch.GetTimestamp(), Fetch(Hold, superseded.Token));
+        while (await Task.WhenAny(poll, _doubt.Task) != poll)
         {
-            await (asksAll ? FetchNewest(question.Token) : Fetch(Hold, question.Token));
-        }
-        finally
-        {
-            lock (_gate)
+            _doubt = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            // The watched silo ends the poll when it has news. Asking it again would take a second connection.
+            var isOverdue = Stopwatch.GetElapsedTime(askedAt) > Hold + Patience;
+            var finding = FindNewest(_order.Skip(isOverdue ? 0 : 1));
+            if (await Task.WhenAny(poll, finding) == poll)
             {
-                _question = null;
+                Doubt();
             }
+            else if (await finding is { } found && (isOverdue || found.Document.MembersVersion > _membersVersion))
+            {
+                await superseded.CancelAsync();
+                await ((Task)poll).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Learn(found.Master, found.Document);
+                return;
+            }
+
+            await Task.WhenAny(poll, Task.Delay(DoubtInterval, superseded.Token));
         }
+
+        await poll;
     }
 
-    /// <summary>Believes the silo that has read the newest membership, of those that answer soon.</summary>
-    private async Task FetchNewest(CancellationToken cancel)
+    /// <summary>The silo that has read the newest membership, of those that answer soon.</summary>
+    private async Task<(Uri Master, GatewayDocument Document)?> FindNewest(IEnumerable<Uri> masters)
     {
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        enough.CancelAfter(Doubting);
-        var newest = await Task.WhenAll(_order.Select(master => AskOrNot(master, enough.Token)));
-        if (newest.OfType<(Uri Master, GatewayDocument Document)>().OrderByDescending(answer => answer.Document.MembersVersion).ToList() is [var best, ..])
-        {
-            Learn(best.Master, best.Document);
-        }
+        // A silo that owes an answer is not asked again, because that would open one more connection to it.
+        _owed.RemoveAll(request => request.Answer.IsCompleted);
+        _owed.AddRange(masters.Except([.. _owed.Select(request => request.Master)]).Select(master => (master, AskOrNot(master))));
+        var asked = _owed.ConvertAll(request => request.Answer);
+        await ((Task)Task.WhenAll(asked)).WaitAsync(Doubting, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asked.Where(answer => answer.IsCompletedSuccessfully).Select(answer => answer.Result)
+            .MaxBy(answer => answer?.Document.MembersVersion);
     }
 
-    private async Task<(Uri Master, GatewayDocument Document)?> AskOrNot(Uri master, CancellationToken cancel)
+    private async Task<(Uri Master, GatewayDocument Document)?> AskOrNot(Uri master)
     {
         try
         {
-            return await Ask(master, TimeSpan.Zero, cancel);
+            return await Ask(master, TimeSpan.Zero);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException or InvalidOperationException or JsonException)
         {
@@ -207,11 +219,11 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
         {
             if (waiting.TryDequeue(out var next))
             {
-                asked.Add(Ask(next, hold, enough.Token));
+                asked.Add(Ask(next, hold));
             }
 
             IEnumerable<Task> patience = waiting.Count > 0 ? [Task.Delay(hold + Patience, enough.Token)] : [];
-            if (await Task.WhenAny([.. asked, .. patience]) is not Task<(Uri Master, GatewayDocument Document)> answer)
+            if (await Task.WhenAny([.. asked, .. patience]).WaitAsync(cancel) is not Task<(Uri Master, GatewayDocument Document)> answer)
             {
                 cancel.ThrowIfCancellationRequested();
                 continue;
@@ -249,18 +261,19 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
         throw new MasterUnreachableException(Configured, first!);
     }
 
-    private async Task<(Uri Master, GatewayDocument Document)> Ask(Uri master, TimeSpan hold, CancellationToken cancel)
+    /// <summary>An unwanted request runs to its end. Cancelling it would close its connection, and cost the silo a handshake.</summary>
+    private async Task<(Uri Master, GatewayDocument Document)> Ask(Uri master, TimeSpan hold)
     {
         var question = hold > TimeSpan.Zero
             ? string.Create(CultureInfo.InvariantCulture, $"master/gateways?known={_version}&wait={hold.TotalMilliseconds:0}ms")
             : "master/gateways";
-        var answer = await _http.GetFromJsonAsync(new Uri(master, question), GatewayJson.Default.GatewayDocument, cancel);
+        var answer = await _http.GetFromJsonAsync(new Uri(master, question), GatewayJson.Default.GatewayDocument, _end.Token);
         return answer is { Gateways.Count: > 0 } ? (master, answer) : throw new InvalidOperationException("it has no gateways yet");
     }
 
     private void Learn(Uri answered, GatewayDocument document)
     {
-        _version = document.Version ?? "";
+        (_version, _membersVersion) = (document.Version ?? "", document.MembersVersion);
         _known = [.. document.Gateways.Select(gateway => IPEndPoint.Parse(gateway).ToGatewayUri())];
         var told = (document.Masters ?? []).Select(master => new Uri($"{_scheme}://{master}/"));
         _order = [answered, .. told.Concat(Configured).Where(master => master != answered).Distinct()];

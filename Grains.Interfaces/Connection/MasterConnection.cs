@@ -59,6 +59,9 @@ public sealed partial class MasterConnection : IAsyncDisposable
     /// <summary>Raised when silos or gateways were lost or found: a session may be in doubt, and a call that is under way may never be answered.</summary>
     public event Action? Changed;
 
+    /// <summary>Raised when the last connection to a gateway has closed.</summary>
+    internal event Action? Lost;
+
     /// <summary>Grains are reached through it.</summary>
     public IClusterClient Client { get; }
 
@@ -89,7 +92,10 @@ public sealed partial class MasterConnection : IAsyncDisposable
         GatewayDocument? document = null;
         // In a new process both take long, and neither needs the other.
         var preparing = Task.Run(
-            () => ClientHost.Prepare(options, directory, credential is null ? null : authentication, () => document!, () => connection?.Changed?.Invoke()), CancellationToken.None);
+            () => ClientHost.Prepare(
+                options, directory, credential is null ? null : authentication, () => document!, () => connection?.Changed?.Invoke(),
+                () => connection?.Lost?.Invoke()),
+            CancellationToken.None);
         try
         {
             (document, var foundAt) = await FirstAnswer(directory, options, cancel);
@@ -158,8 +164,8 @@ public sealed partial class MasterConnection : IAsyncDisposable
                     LogWaiting(options.Logging.CreateLogger<MasterConnection>(), e.Message);
                 }
 
-                var isQuick = attempt < QuickAttempts && directory.Configured is [{ IsLoopback: true }];
-                await Task.Delay(isQuick ? QuickRetryPause : ClientHost.RetryPause, cancel);
+                var failures = attempt - (directory.Configured is [{ IsLoopback: true }] ? QuickAttempts : 0);
+                await Task.Delay(failures < 0 ? QuickRetryPause : Backoff.After(failures, ClientHost.RetryPause), cancel);
             }
         }
     }

@@ -29,6 +29,26 @@ public sealed class GatewayDirectoryTests
         Assert.Equal("10.0.0.2", Assert.Single(await directory.GetGateways()).Host);
     }
 
+    [Fact]
+    public async Task A_doubt_finds_newer_news_and_costs_the_watched_silo_no_second_connection()
+    {
+        using var stale = new Silo(1, "10.0.0.1:30000") { HoldsPolls = true };
+        using var newer = new Silo(2, "10.0.0.2:30000") { HoldsPolls = true };
+        using var directory = new GatewayDirectory([stale.Address, newer.Address]);
+        stale.Open();
+        await directory.Fetch(TestContext.Current.CancellationToken);
+        var moved = new TaskCompletionSource();
+        directory.Watch(() => moved.TrySetResult());
+        await stale.Polled.Task.WaitAsync(TestContext.Current.CancellationToken);
+
+        newer.Open();
+        directory.Doubt();
+        await moved.Task.WaitAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal("10.0.0.2", Assert.Single(await directory.GetGateways()).Host);
+        Assert.Single(stale.Connections);
+    }
+
     /// <summary>Answers at once, as one with news does.</summary>
     private sealed class Silo : IDisposable
     {
@@ -51,6 +71,13 @@ public sealed class GatewayDirectoryTests
 
         public Uri Address { get; }
 
+        /// <summary>A request that waits for news gets no answer.</summary>
+        public bool HoldsPolls { get; init; }
+
+        public TaskCompletionSource Polled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public HashSet<int> Connections { get; } = [];
+
         /// <summary>Until then who asks waits.</summary>
         public void Open() => _ = Serve();
 
@@ -63,6 +90,13 @@ public sealed class GatewayDirectoryTests
                 try
                 {
                     var asked = await _listener.GetContextAsync();
+                    Connections.Add(asked.Request.RemoteEndPoint.Port);
+                    if (HoldsPolls && asked.Request.QueryString["wait"] is not null)
+                    {
+                        Polled.TrySetResult();
+                        continue;
+                    }
+
                     asked.Response.ContentType = "application/json";
                     asked.Response.Close(_document, willBlock: false);
                 }

@@ -1,0 +1,12 @@
+namespace MesosOrleans.Connection;
+
+/// <summary>Exponential backoff with jitter, so that the agents of a cluster do not retry in step while its silos start.</summary>
+internal static class Backoff
+{
+    /// <summary>The mean of the longest pause. A client needs about this long to notice a silo that has come back.</summary>
+    public static readonly TimeSpan Max = TimeSpan.FromSeconds(1);
+
+    /// <summary>The pause after so many failures in a row, counted from 0.</summary>
+    public static TimeSpan After(long failures, TimeSpan first) =>
+        TimeSpan.FromTicks((long)Math.Min(first.Ticks * Math.Pow(1.5, failures), Max.Ticks)) * (0.5 + Random.Shared.NextDouble());
+}
