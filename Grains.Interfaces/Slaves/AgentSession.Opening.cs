@@ -62,12 +62,20 @@ public sealed partial class AgentSession
             _session = session;
             RetryLater();
             (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _recovered, _time.GetUtcNow());
-            registration = _ledger.Registration(_info) with { Again = _recovered || _registered.Task.IsCompleted, IsFirst = isFirst, Number = _number, History = history };
-            registration = registration with { FirstNumber = _firstNumber ??= _number };
+            registration = _ledger.Registration(_info) with
+            {
+                Again = _recovered || _registered.Task.IsCompleted,
+                IsFirst = isFirst,
+                Number = _number,
+                FirstNumber = _firstNumber ??= _number,
+                History = history,
+                IsAfterReboot = _isAfterReboot,
+                EnforcesLimits = EnforcesLimits,
+                TakesSecrets = TakesSecrets,
+                NestsContainers = NestsContainers,
+            };
         }
 
-        registration = registration with { IsAfterReboot = _isAfterReboot, EnforcesLimits = EnforcesLimits, TakesSecrets = TakesSecrets };
-        registration = registration with { NestsContainers = NestsContainers };
         try
         {
             var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);

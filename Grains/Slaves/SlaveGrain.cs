@@ -100,7 +100,11 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         // A silo calls for a Mesos agent, and has authenticated it.
         var principal = Caller.Principal ?? (registration.Info.LibprocessAddress is null ? null : registration.Info.Principal);
         var marked = AgentEligibility.Mark(registration.Info, _settings);
-        registration = registration with { Info = marked with { Id = Id, Principal = principal } };
+        if (!ReferenceEquals(marked, registration.Info) || (marked.Id, marked.Principal) != (Id, principal))
+        {
+            registration = registration with { Info = marked with { Id = Id, Principal = principal } };
+        }
+
         if (SlaveValidation.Judge(registration) is { } unsound)
         {
             throw new InvalidOperationException(unsound);

@@ -20,11 +20,14 @@ internal static class AgentEligibility
         _ => null,
     };
 
-    public static SlaveInfo Mark(SlaveInfo info, MasterSettings settings) => info with
+    public static SlaveInfo Mark(SlaveInfo info, MasterSettings settings)
     {
-        NeedsGpuCapability = info.AssignsGpus && settings.FiltersGpuResources,
-        IsRemote = info.Domain?.FaultDomain is { } own && settings.Domain?.FaultDomain is { } home && own.Region != home.Region,
-    };
+        var needsGpus = info.AssignsGpus && settings.FiltersGpuResources;
+        var isRemote = info.Domain?.FaultDomain is { } own && settings.Domain?.FaultDomain is { } home && own.Region != home.Region;
+        return (info.NeedsGpuCapability, info.IsRemote) == (needsGpus, isRemote)
+            ? info
+            : info with { NeedsGpuCapability = needsGpus, IsRemote = isRemote };
+    }
 
     public static AgentRestrictions RestrictionsOf(SlaveInfo info) => Of(info.NeedsGpuCapability, info.IsRemote);
 

@@ -114,7 +114,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         Operations.Register(registration, effects);
         Work.Restore(registration, effects);
         _untold.UnionWith(Users);
-        _history = [.. registration.History.Where(task => frameworks.Contains(task.FrameworkId)).Select(Work.OfThisSlave)];
+        _history = registration.History.IsEmpty ? [] : HistoryOf(registration.History, frameworks);
         if (registration.IsFirst)
         {
             Hear(effects);
@@ -142,7 +142,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             effects.Facts.Add((framework, List(framework)));
         }
 
-        foreach (var ended in _history.GroupBy(task => task.FrameworkId))
+        foreach (var ended in _history.IsEmpty ? [] : _history.GroupBy(task => task.FrameworkId))
         {
             effects.Facts.Add((ended.Key, new SlaveFact.History([.. ended])));
         }
@@ -401,4 +401,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             Epoch, [.. entries.Select(entry => entry.Task)], [.. entries.SelectMany(entry => entry.Pending)])
         { Operations = Operations.Of(framework), Principal = Foreign?.Principals.GetValueOrDefault(framework) };
     }
+
+    private ImmutableArray<TaskSummary> HistoryOf(ImmutableArray<TaskSummary> shown, ImmutableArray<FrameworkId> frameworks) =>
+        [.. shown.Where(task => frameworks.Contains(task.FrameworkId)).Select(Work.OfThisSlave)];
 }

@@ -68,7 +68,7 @@ public static class SlaveValidation
 
     /// <summary>True if operations can have made <paramref name="total"/> from <paramref name="resources"/>.</summary>
     internal static bool IsConversionOf(Resources resources, Resources total) =>
-        Unsound(total) is null && total.Flatten() == resources.Flatten();
+        Unsound(total) is null && (total == resources || total.Flatten() == resources.Flatten());
 
     internal static string? Unsound(Resources resources)
     {
@@ -77,7 +77,9 @@ public static class SlaveValidation
             return "entries that are out of order or repeated";
         }
 
-        foreach (var entry in resources.Entries)
+        // Listing the three common numbers allocates, so they are listed only to name a wrong one.
+        var areCommonSound = resources.Common is ( >= 0 and <= MilliMax, >= 0 and <= MilliMax, >= 0 and <= MilliMax);
+        foreach (var entry in areCommonSound ? resources.Others : resources.Entries)
         {
             if (!entry.IsAllocatable || (entry.Type == ValueType.Scalar && entry.Milli > MilliMax))
             {
