@@ -15,6 +15,9 @@ internal interface IPeer
     /// <summary>Returns when the agent can take tasks.</summary>
     Task Start();
 
+    /// <summary>Instead of <see cref="Start"/>: starts a master and an agent as production would, and returns the agent's PID.</summary>
+    Task<int> StartApart();
+
     Task ListAgents();
 
     /// <summary>Runs <c>sh -c true</c> as a task.</summary>
@@ -22,4 +25,10 @@ internal interface IPeer
 
     /// <summary>Runs that many such tasks as one job.</summary>
     Task RunJob(int count);
+
+    /// <summary>Release 0.1.0 has none.</summary>
+    Task<bool> HasServices();
+
+    /// <summary>Creates or updates a service, and returns when all its copies count as healthy.</summary>
+    Task Deploy(PeerService service);
 }

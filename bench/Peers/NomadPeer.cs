@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace MesosOrleans.Bench.Peers;
@@ -35,19 +37,18 @@ internal sealed class NomadPeer(PeerProgram nomad, HttpClient http) : IPeer
 
     public async Task Start()
     {
-        // Nomad calls Docker and Consul once even with both turned off, and a network namespace does not hide Docker's Unix socket.
-        var nowhere = $"unix://{Path.GetFullPath("absent.sock")}";
-        Environment.SetEnvironmentVariable("DOCKER_HOST", nowhere);
-        Environment.SetEnvironmentVariable("CONSUL_HTTP_ADDR", nowhere);
-        await File.WriteAllTextAsync("nomad.hcl", Configuration);
-        var agent = nomad.Run("agent", "-dev", "-config=nomad.hcl");
-        while (!await IsReady())
-        {
-            if (await Task.WhenAny(agent, Task.Delay(PollInterval)) == agent)
-            {
-                throw new BenchException($"Nomad ended before it was ready:\n{await agent}");
-            }
-        }
+        await Configure();
+        await UntilReady(nomad.Run("agent", "-dev", "-config=nomad.hcl"));
+    }
+
+    public async Task<int> StartApart()
+    {
+        await Configure();
+        var server = await StartAgent("server", 4646, "-bootstrap-expect=1");
+        var client = await StartAgent("client", 5646, "-servers=127.0.0.1:4647", "-network-interface=lo");
+        var pid = client.Id;
+        await UntilReady(Task.WhenAny(nomad.Finish(server), nomad.Finish(client)).Unwrap());
+        return pid;
     }
 
     public Task ListAgents() => nomad.Run("node", "status");
@@ -57,9 +58,7 @@ internal sealed class NomadPeer(PeerProgram nomad, HttpClient http) : IPeer
     public async Task RunJob(int count)
     {
         var id = $"job-{++_jobs}";
-        using var job = new StringContent(Job(id, count));
-        using var submitted = await http.PostAsync(new Uri(Api, "jobs"), job);
-        await Read(submitted);
+        await Submit(Job(id, count));
         for (var index = 0L; ;)
         {
             // Nomad holds this query until the summary changes, so no polling interval counts against it.
@@ -78,6 +77,71 @@ internal sealed class NomadPeer(PeerProgram nomad, HttpClient http) : IPeer
 
             index = (long)summary["ModifyIndex"]!;
         }
+    }
+
+    public Task<bool> HasServices() => Task.FromResult(true);
+
+    public async Task Deploy(PeerService service)
+    {
+        var submitted = (long)(await Submit(NomadService.Job(service)))["JobModifyIndex"]!;
+        for (var index = submitted; ;)
+        {
+            using var answer = await http.GetAsync(new Uri(Api, $"job/{service.Name}/deployments?index={index}"));
+            var own = (await Read(answer)).AsArray().FirstOrDefault(one => (long)one!["JobSpecModifyIndex"]! == submitted);
+            switch ((string?)own?["Status"])
+            {
+                case "successful":
+                    return;
+                case "failed" or "cancelled":
+                    throw new BenchException($"a deployment failed on Nomad: {own!["StatusDescription"]}");
+            }
+
+            index = long.Parse(answer.Headers.GetValues("X-Nomad-Index").Single(), CultureInfo.InvariantCulture);
+        }
+    }
+
+    private static Task Configure()
+    {
+        // Nomad calls Docker and Consul once even with both turned off, and a network namespace does not hide Docker's Unix socket.
+        var nowhere = $"unix://{Path.GetFullPath("absent.sock")}";
+        Environment.SetEnvironmentVariable("DOCKER_HOST", nowhere);
+        Environment.SetEnvironmentVariable("CONSUL_HTTP_ADDR", nowhere);
+        return File.WriteAllTextAsync("nomad.hcl", Configuration);
+    }
+
+    private async Task<Process> StartAgent(string role, int port, params string[] flags)
+    {
+        await File.WriteAllTextAsync($"{role}.hcl", $$"""
+            ports { http = {{port}} }
+            advertise {
+              http = "127.0.0.1"
+              rpc  = "127.0.0.1"
+              serf = "127.0.0.1"
+            }
+            plugin "raw_exec" {
+              config { enabled = true }
+            }
+            """);
+        string[] own = [$"-{role}", $"-config={role}.hcl", $"-data-dir={Path.GetFullPath(role)}"];
+        return nomad.Start(["agent", "-bind=127.0.0.1", "-config=nomad.hcl", .. own, .. flags]);
+    }
+
+    private async Task UntilReady(Task<string> agent)
+    {
+        while (!await IsReady())
+        {
+            if (await Task.WhenAny(agent, Task.Delay(PollInterval)) == agent)
+            {
+                throw new BenchException($"Nomad ended before it was ready:\n{await agent}");
+            }
+        }
+    }
+
+    private async Task<JsonNode> Submit(string job)
+    {
+        using var content = new StringContent(job);
+        using var answer = await http.PostAsync(new Uri(Api, "jobs"), content);
+        return await Read(answer);
     }
 
     private async Task<bool> IsReady()

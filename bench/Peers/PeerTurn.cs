@@ -12,18 +12,18 @@ namespace MesosOrleans.Bench.Peers;
 /// Takes all measures of one new cluster. The bench runs itself as the first process of new network, mount and PID namespaces. So the
 /// cluster reaches only its own loopback, and the kernel removes its processes and mounts when the turn ends.
 /// </summary>
-internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int IdleSeconds)
+internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Copies, int IdleSeconds)
 {
     public const string Command = "peer-turn";
 
     /// <summary>A short measure is the median of this many repetitions.</summary>
-    private const int Repetitions = 5;
+    public const int Repetitions = 5;
 
     /// <summary>Nomad would create a cgroup for each task and leave their parents behind. <c>mesos local</c> creates none.</summary>
     private const string Setup =
         "ip link set lo up && { ! mountpoint -q /sys/fs/cgroup || umount --lazy /sys/fs/cgroup; } && exec \"$@\"";
 
-    private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(15);
 
     /// <summary>Other variables could tune a runtime, or point a program at a real cluster.</summary>
     private static readonly string[] InheritedVariables = ["PATH", "DOTNET_ROOT"];
@@ -31,7 +31,13 @@ internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Id
     private static bool IsIsolated => Environment.ProcessId == 1 && NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(device => device.GetIPProperties().UnicastAddresses).All(own => IPAddress.IsLoopback(own.Address));
 
-    public async Task<PeerFigures> RunIsolated(CancellationToken cancel)
+    /// <summary>The turn measures an <see cref="IdleAgent"/>, and not a local cluster.</summary>
+    public bool IsAgentAlone { get; init; }
+
+    public async Task<PeerFigures> Run(CancellationToken cancel) =>
+        await RunIsolated<PeerFigures>(cancel) with { Agent = await (this with { IsAgentAlone = true }).RunIsolated<IdleAgent>(cancel) };
+
+    private async Task<T> RunIsolated<T>(CancellationToken cancel)
     {
         using var folder = new TemporaryFolder();
         string[] arguments =
@@ -58,11 +64,11 @@ internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Id
         await turn.WaitForExitAsync(CancellationToken.None);
         cancel.ThrowIfCancellationRequested();
         return turn.ExitCode == 0
-            ? JsonSerializer.Deserialize<PeerFigures>(printed)!
+            ? JsonSerializer.Deserialize<T>(printed)!
             : throw new BenchException($"{Program} could not be measured; the reason is above");
     }
 
-    /// <summary>The entry point inside the namespaces. It prints the <see cref="PeerFigures"/>.</summary>
+    /// <summary>The entry point inside the namespaces. It prints the figures as JSON.</summary>
     public static async Task<int> RunInside(string turn)
     {
         ParentWatch.Start(() => Environment.Exit(1));
@@ -84,22 +90,30 @@ internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Id
         }
     }
 
-    private async Task<PeerFigures> Measure()
+    private async Task<object> Measure()
     {
         using var http = new HttpClient { Timeout = StepTimeout };
         var program = new PeerProgram(Program);
         IPeer peer = Kind == PeerKind.Nomad ? new NomadPeer(program, http) : new MesosPeer(program);
         // This untimed call keeps the bench's own first process start out of the figures.
         await program.Run("version");
+        if (IsAgentAlone)
+        {
+            return await IdleAgent.Measure(await peer.StartApart().WaitAsync(StepTimeout), TimeSpan.FromSeconds(IdleSeconds));
+        }
+
         var start = await Time(peer.Start, 1);
         await Task.Delay(TimeSpan.FromSeconds(IdleSeconds));
         var memory = Math.Round(GroupMemory.Bytes(OtherProcesses()) / 1048576.0, 1);
         var list = await Time(peer.ListAgents, Repetitions);
         var command = await Time(peer.RunCommand, Repetitions);
-        return new PeerFigures(await Time(() => peer.RunJob(Count), 1), command, list, start, memory);
+        return new PeerFigures(await Time(() => peer.RunJob(Count), 1), command, list, start, memory)
+        {
+            Services = await peer.HasServices() ? await new PeerServices(peer, Copies).Measure() : null,
+        };
     }
 
-    private static async Task<double> Time(Func<Task> step, int repetitions)
+    public static async Task<double> Time(Func<Task> step, int repetitions)
     {
         var seconds = new List<double>();
         while (seconds.Count < repetitions)
@@ -112,7 +126,7 @@ internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Id
         return PeersReport.Median(seconds);
     }
 
-    private static IEnumerable<int> OtherProcesses() =>
+    public static IEnumerable<int> OtherProcesses() =>
         from folder in new DirectoryInfo("/proc").EnumerateDirectories()
         where folder.Name.All(char.IsAsciiDigit)
         let pid = int.Parse(folder.Name, CultureInfo.InvariantCulture)

@@ -20,12 +20,15 @@ internal static class PeersBench
     private static readonly Flag<int> Count =
         Flag.Integer("count", 300, "Number of commands in the job.", min: 1, max: 5000).FromCommandLineOnly();
 
+    private static readonly Flag<int> Copies = Flag.Integer(
+        "copies", 100, "Number of copies to start. The rolling update has a fifth as many.", min: 1, max: 200).FromCommandLineOnly();
+
     private static readonly Flag<int> IdleSeconds =
         Flag.Integer("idle", 10, "Seconds that a new cluster idles before its memory is read.", max: 600).FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos bench peers", "Compares start time, idle memory and command latency with Nomad's. Needs root.",
-        [Release, Nomad, Runs, Count, IdleSeconds]);
+        "mesos bench peers", "Compares commands, services, start time and idle costs with Nomad's. Needs root.",
+        [Release, Nomad, Runs, Count, Copies, IdleSeconds]);
 
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
@@ -38,20 +41,25 @@ internal static class PeersBench
             throw new FlagException("this benchmark runs each cluster in its own namespaces; run it as root on Linux");
         }
 
+        if (!(Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, "busybox"))))
+        {
+            throw new FlagException("the copies of the services run 'busybox httpd'; install busybox");
+        }
+
         using var scratch = new TemporaryFolder();
         nomad ??= await InstallNomad(cancel);
         mesos ??= await BuildRelease(Path.Combine(scratch.Path, "release"), cancel);
 
-        var (runs, count, idle) = (flags.Get(Runs), flags.Get(Count), flags.Get(IdleSeconds));
+        var (runs, count, copies, idle) = (flags.Get(Runs), flags.Get(Count), flags.Get(Copies), flags.Get(IdleSeconds));
         List<PeerFigures> ours = [], theirs = [];
         for (var run = 1; run <= runs; run++)
         {
             await Console.Error.WriteLineAsync($"run {run} of {runs}");
-            ours.Add(await new PeerTurn(PeerKind.Mesos, mesos, count, idle).RunIsolated(cancel));
-            theirs.Add(await new PeerTurn(PeerKind.Nomad, nomad, count, idle).RunIsolated(cancel));
+            ours.Add(await new PeerTurn(PeerKind.Mesos, mesos, count, copies, idle).Run(cancel));
+            theirs.Add(await new PeerTurn(PeerKind.Nomad, nomad, count, copies, idle).Run(cancel));
         }
 
-        var report = new PeersReport(count, ours, theirs);
+        var report = new PeersReport(count, copies, ours, theirs);
         Console.Write(report.Table());
         return report.Json();
     }

@@ -15,9 +15,10 @@ public sealed class PeersBenchTests : IDisposable
         var cgroups = NomadCgroups();
         await using var bench = Start($"exec dotnet '{TestProgram.PathOf("Cli")}' \"$@\"");
 
-        Assert.True(await bench.Exit() == 0, bench.Output);
+        Assert.True(await bench.Exit(TimeSpan.FromMinutes(5)) == 0, bench.Output);
         var figures = JsonNode.Parse(bench.Printed.Split('\n')[^1])!;
-        Assert.All(["job_s", "command_s", "list_s", "start_s", "idle_mb"], key => Assert.True((double)figures[key]!["ratio"]! > 0));
+        string[] keys = ["job_s", "command_s", "list_s", "start_s", "idle_mb", "copies_s", "update_s", "replace_s", "agent_mb"];
+        Assert.All(keys, key => Assert.True((double)figures[key]!["ratio"]! > 0));
         Assert.All(["ours", "nomad"], side => Assert.InRange((double)figures["idle_mb"]![side]![0]!, 30, 1000));
         Assert.Equal(cgroups, NomadCgroups());
         AssertNothingIsLeft();
@@ -72,7 +73,7 @@ public sealed class PeersBenchTests : IDisposable
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "namespaces need root");
         ShellScript.Write(Path.Combine(_release.Path, "bin"), "mesos", mesos);
         TestProgram.Variables.Value = new Dictionary<string, string> { ["TMPDIR"] = _temporary.Path };
-        return TestProgram.Start("Bench", "peers", $"--release={_release.Path}", "--runs=1", "--count=3", "--idle=0");
+        return TestProgram.Start("Bench", "peers", $"--release={_release.Path}", "--runs=1", "--count=3", "--copies=2", "--idle=0");
     }
 
     private void AssertNothingIsLeft()

@@ -7,6 +7,7 @@ public sealed class PeersReportTests
 {
     private readonly PeersReport _report = new(
         300,
+        100,
         ours: [new(9, 0.1, 0.02, 3, 150), new(1, 0.1, 0.02, 3, 150), new(2, 0.1, 0.02, 3, 150)],
         nomad: [new(20, 0.4, 0.1, 2, 120), new(10, 0.4, 0.1, 2, 120), new(90, 0.4, 0.1, 2, 120)]);
 
@@ -26,4 +27,15 @@ public sealed class PeersReportTests
     [Fact]
     public void The_JSON_keeps_each_turn() =>
         Assert.Equal("""{"ours":[9,1,2],"nomad":[20,10,90],"ratio":0.1}""", _report.Json()["job_s"]!.ToJsonString());
+
+    [Fact]
+    public void A_measure_that_one_side_lacks_is_left_out_and_one_that_Nomad_has_as_zero_gets_no_ratio()
+    {
+        var ours = new PeerFigures(1, 1, 1, 1, 1) { Agent = new(100, 0.5) };
+        var json = new PeersReport(300, 100, [ours], [ours with { Services = new(1, 1, 1), Agent = new(50, 0) }]).Json();
+
+        Assert.False(json.ContainsKey("copies_s"));
+        Assert.Equal(2, (double)json["agent_mb"]!["ratio"]!);
+        Assert.Null(json["agent_cpu_percent"]!["ratio"]);
+    }
 }
