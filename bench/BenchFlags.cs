@@ -20,6 +20,9 @@ internal static class BenchFlags
     public static readonly Flag<bool> Secure = Flag.Bool(
         "secure", false, "Enables all authentication, ACL checks and TLS.").FromCommandLineOnly();
 
+    public static readonly Flag<bool> OwnConnections = Flag.Bool(
+        "own_connections", false, "Gives each emulated agent its own connections and login, as a real agent has.").FromCommandLineOnly();
+
     public static readonly Flag<string> Kind = Flag.Choice(
         "kind", "noop",
         "'noop' uses emulated agents to measure only the masters. With real agents, 'executor' finishes each task at once and "
@@ -132,7 +135,7 @@ internal static class BenchFlags
 
     public static readonly FlagSet Failover = new(
         "mesos bench failover", "Kills the leader repeatedly, and times the return of offers, admissions and all agents.",
-        [Rounds, FailoverSlaves, FailoverTasks, FailoverFrameworks, TasksPerOffer, Verbose]);
+        [Rounds, FailoverSlaves, FailoverTasks, FailoverFrameworks, TasksPerOffer, OwnConnections, Secure, Verbose]);
 
     public static readonly Flag<int> ChaosSeconds =
         Flag.Integer("seconds", 120, "Duration of the failures, in seconds.", min: 1).FromCommandLineOnly();
@@ -185,8 +188,13 @@ internal static class BenchFlags
     public static readonly Flag<bool> FloorOfSlaves = Flag.Bool(
         "floor", false, "Makes one empty grain call per agent instead of registering, to measure the minimum cost.").FromCommandLineOnly();
 
-    public static readonly FlagSet Slaves = new("mesos bench slaves",
-        "Times the simultaneous registration of emulated agents.", [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves]);
+    public static readonly Flag<bool> Restart = Flag.Bool(
+        "restart", false, "Then runs a task on each agent, kills and restarts all silos, and times the agents' return.")
+        .FromCommandLineOnly();
+
+    public static readonly FlagSet Slaves = new(
+        "mesos bench slaves", "Times the simultaneous registration of emulated agents.",
+        [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves, Silos, OwnConnections, Secure, Restart]);
 
     public static readonly FlagSet Memory =
         new("mesos bench memory", "Measures silo memory per idle agent, running task and ended task.", [StateSlaves, StateTasks]);

@@ -9,6 +9,7 @@ return args switch
     ["sim", .. var simulated] => SimulationCommand.Run(simulated),
     ["fuzz", .. var fuzzed] => FuzzCommand.Run(fuzzed, FuzzTargets.All, Console.Out),
     [Flooder.Command, var master] => await Flooder.Run(master),
+    [FleetProcess.Command, var plan] => await FleetProcess.Run(plan),
     [InstantExecutor.Command] => await InstantExecutor.Run(),
     [PeerTurn.Command, var turn] => await PeerTurn.RunInside(turn),
     _ => await BenchCommand.Run(args),

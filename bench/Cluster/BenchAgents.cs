@@ -43,7 +43,7 @@ internal sealed class BenchAgents : IAsyncDisposable
     /// <summary>The connections that so many emulated agents share.</summary>
     public static Task<MasterConnection[]> Connect(string master, int count, CancellationToken cancel, BenchSecurity? security = null)
     {
-        var options = new MasterConnectionOptions { Credential = security?.Credential, Tls = security?.Tls };
+        var options = security?.Options;
         return Task.WhenAll(Enumerable.Range(0, Math.Max(Math.Min(count, Connections), count / AgentsPerConnection)).Select(_ => MasterConnection.Connect(master, options, cancel)));
     }
 

@@ -30,6 +30,9 @@ internal sealed class BenchProgram : IAsyncDisposable
 
     public int Pid => _process.Id;
 
+    /// <summary>What its HTTP endpoints require.</summary>
+    public BenchSecurity Security { get; set; } = BenchSecurity.Off;
+
     /// <summary>Resident memory now, in megabytes. Safe for several threads.</summary>
     public double ResidentMegabytes
     {

@@ -27,22 +27,29 @@ internal sealed class BenchSilos : IAsyncDisposable
     /// <summary>Ends when all serve.</summary>
     /// <param name="count">How many silos.</param>
     /// <param name="replicas">How many PostgreSQL servers keep the log; 0: where it is kept by itself.</param>
+    /// <param name="security">Null: off.</param>
     /// <param name="flags">For each silo.</param>
-    public static async Task<BenchSilos> Start(int count = 1, int replicas = 0, params string[] flags)
+    public static async Task<BenchSilos> Start(int count = 1, int replicas = 0, BenchSecurity? security = null, params string[] flags)
     {
         var silos = new BenchSilos();
         try
         {
             silos._logs = await LogServers.Start(replicas);
-            string[] all = ["--logging_level=WARNING", .. silos._logs.SiloFlags, .. flags];
+            string[] all = ["--logging_level=WARNING", .. silos._logs.SiloFlags, .. security?.SiloFlags ?? [], .. flags];
             if (count > 1)
             {
                 silos._database = await PostgresServer.Start();
                 all = [.. all, $"--cluster_database={await silos._database.CreateDatabase("mesos")}"];
             }
 
-            foreach (var port in count > 1 ? FreePorts.Next(count) : [0])
-                silos._silos.Add(await BenchProgram.OpenSilo(port, all));
+            for (var i = 0; i < count; i++)
+            {
+                // A restarted silo has the same ports, as it has under a service manager.
+                string[] ports = [$"--silo_port={FreePorts.Next()}", $"--gateway_port={FreePorts.Next()}"];
+                silos._silos.Add(await BenchProgram.OpenSilo(FreePorts.Next(), [.. all, .. ports]));
+                silos._silos[i].Security = security ?? BenchSecurity.Off;
+            }
+
             return silos;
         }
         catch
@@ -51,6 +58,8 @@ internal sealed class BenchSilos : IAsyncDisposable
             throw;
         }
     }
+
+    public Task WhileAllLive(Task work) => SiloWatch.WhileAllLive(_silos, work);
 
     public async ValueTask DisposeAsync()
     {

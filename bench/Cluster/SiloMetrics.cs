@@ -8,7 +8,7 @@ internal static class SiloMetrics
     /// <summary>The sum of a metric over all its labels, or over those lines that hold a text.</summary>
     public static async Task<double> Sum(BenchProgram silo, string name, string label, CancellationToken cancel)
     {
-        using var http = new HttpClient();
+        using var http = silo.Security.NewClient(TimeSpan.FromMinutes(2));
         var sum = 0.0;
         foreach (var line in (await http.GetStringAsync(new Uri(silo.Address, "/metrics"), cancel)).Split('\n'))
         {

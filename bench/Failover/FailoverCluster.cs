@@ -17,17 +17,20 @@ internal sealed class FailoverCluster : IAsyncDisposable
     private readonly int[] _ports = FreePorts.Next(SiloCount);
     private readonly BenchProgram?[] _silos = new BenchProgram?[SiloCount];
     private readonly List<BenchProgram> _agents = [];
+    private readonly BenchSecurity _security;
     private LogServers _logs = null!;
     private PostgresServer _server = null!;
     private string _database = "";
 
-    public HttpClient Http { get; } = new() { Timeout = TimeSpan.FromSeconds(20) };
+    private FailoverCluster(BenchSecurity security) => (_security, Http) = (security, security.NewClient(TimeSpan.FromSeconds(20)));
+
+    public HttpClient Http { get; }
 
     public string Masters => string.Join(',', _ports.Select(port => $"127.0.0.1:{port}"));
 
-    public static async Task<FailoverCluster> Start()
+    public static async Task<FailoverCluster> Start(BenchSecurity? security = null)
     {
-        var cluster = new FailoverCluster();
+        var cluster = new FailoverCluster(security ?? BenchSecurity.Off);
         try
         {
             cluster._logs = await LogServers.Start(LogServerCount);
@@ -35,7 +38,8 @@ internal sealed class FailoverCluster : IAsyncDisposable
             cluster._database = await cluster._server.CreateDatabase("mesos");
             await Task.WhenAll(Enumerable.Range(0, SiloCount).Select(cluster.StartSilo));
             var agents = Enumerable.Range(0, AgentCount).Select(_ => BenchProgram.Agent(
-                cluster.Masters, "--resources=cpus:64;mem:65536;disk:65536", "--registration_backoff_factor=50ms"));
+                cluster.Masters,
+                ["--resources=cpus:64;mem:65536;disk:65536", "--registration_backoff_factor=50ms", .. cluster._security.AgentFlags]));
             cluster._agents.AddRange(await Task.WhenAll(agents));
             return cluster;
         }
@@ -60,6 +64,12 @@ internal sealed class FailoverCluster : IAsyncDisposable
 
     public int PortOf(int silo) => _ports[silo];
 
+    public Uri Address(int port, string path) => new($"{(_security.Tls is null ? "http" : "https")}://127.0.0.1:{port}{path}");
+
+    /// <summary>Fails if a silo exits meanwhile, other than the one that the bench has killed.</summary>
+    public Task WhileAllLive(Task work, int killed = -1) =>
+        SiloWatch.WhileAllLive(_silos.Where((_, silo) => silo != killed).OfType<BenchProgram>(), work);
+
     public void Kill(int silo) => _silos[silo]!.Kill9();
 
     /// <summary>Starts a silo after its end and waits until all see all.</summary>
@@ -78,7 +88,7 @@ internal sealed class FailoverCluster : IAsyncDisposable
     {
         foreach (var port in _ports.Where((_, index) => index != silo))
         {
-            while ((await Get(new Uri($"http://127.0.0.1:{port}/master/gateways"), cancel))["masters"]!.AsArray().Count == SiloCount)
+            while ((await Get(Address(port, "/master/gateways"), cancel))["masters"]!.AsArray().Count == SiloCount)
             {
                 await Task.Delay(Look, cancel);
             }
@@ -89,7 +99,7 @@ internal sealed class FailoverCluster : IAsyncDisposable
     public async Task Active(int slaves, int exceptSilo, CancellationToken cancel)
     {
         var port = _ports[(exceptSilo + 1) % SiloCount];
-        while ((double)(await Get(new Uri($"http://127.0.0.1:{port}/metrics/snapshot"), cancel))["master/slaves_active"]! < slaves)
+        while ((double)(await Get(Address(port, "/metrics/snapshot"), cancel))["master/slaves_active"]! < slaves)
         {
             // The snapshot grows with the frameworks, and the other silos' values change only once a second.
             await Task.Delay(Look * 5, cancel);
@@ -101,7 +111,7 @@ internal sealed class FailoverCluster : IAsyncDisposable
     {
         foreach (var port in _ports)
         {
-            while ((await Get(new Uri($"http://127.0.0.1:{port}/master/gateways"), cancel))["masters"]!.AsArray().Count < SiloCount)
+            while ((await Get(Address(port, "/master/gateways"), cancel))["masters"]!.AsArray().Count < SiloCount)
             {
                 await Task.Delay(Look, cancel);
             }
@@ -145,8 +155,11 @@ internal sealed class FailoverCluster : IAsyncDisposable
         Http.Dispose();
     }
 
-    private async Task StartSilo(int silo) => _silos[silo] = await BenchProgram.OpenSilo(
-        _ports[silo], ["--quiet", $"--cluster_database={_database}", .. _logs.SiloFlags]);
+    private async Task StartSilo(int silo)
+    {
+        string[] flags = ["--quiet", $"--cluster_database={_database}", .. _logs.SiloFlags, .. _security.SiloFlags, .. AgentFleet.SiloFlags];
+        (_silos[silo] = await BenchProgram.OpenSilo(_ports[silo], flags)).Security = _security;
+    }
 
     private async Task<JsonNode> Get(Uri address, CancellationToken cancel) => (await Http.GetFromJsonAsync<JsonNode>(address, cancel))!;
 }

@@ -34,9 +34,16 @@ internal static class FailoverCommand
             throw new FlagException($"--frameworks={frameworkCount} needs at least as many --tasks");
         }
 
+        var isOwn = flags.Get(BenchFlags.OwnConnections);
+        if (isOwn && slaveCount == 0)
+        {
+            throw new FlagException("--own_connections is for emulated agents: give --slaves too");
+        }
+
         var doubleUsed = 0;
-        await using var cluster = await FailoverCluster.Start();
-        await using var connection = await MasterConnection.Connect(cluster.Masters, cancel: cancel);
+        using var security = new BenchSecurity(flags.Get(BenchFlags.Secure), isOwn ? slaveCount : 0);
+        await using var cluster = await FailoverCluster.Start(security);
+        await using var connection = await MasterConnection.Connect(cluster.Masters, security.Options, cancel);
         await using var framework = await FailoverFramework.Start(connection, LongTasks, cancel);
         var room = HeldTasks.RoomFor(slaveCount == 0 ? 0 : (taskCount / slaveCount) + 2);
         await using var newcomers = new BenchAgents();
@@ -47,8 +54,10 @@ internal static class FailoverCommand
             held[i] = newcomers.Add(await HeldTasks.Subscribe(connection, (taskCount + i) / frameworkCount, perOffer).WaitAsync(cancel));
         }
 
-        await using var crowd = await BenchAgents.Emulated(cluster.Masters, slaveCount, room, cancel);
-        await Task.WhenAll(held.Select(tasks => tasks.AllRunning)).WaitAsync(cancel);
+        await using IAsyncDisposable crowd = isOwn
+            ? await AgentFleet.Registered(cluster, slaveCount, room, security, cancel)
+            : await BenchAgents.Emulated(cluster.Masters, slaveCount, room, cancel, security);
+        await cluster.WhileAllLive(Task.WhenAll(held.Select(tasks => tasks.AllRunning)).WaitAsync(cancel));
         var places = new GrainPlaces(connection.Client, cluster);
         for (var round = 0; round < rounds; round++)
         {
@@ -68,10 +77,14 @@ internal static class FailoverCommand
             var (admitted, found) = (After(agent.Registered), After(cluster.Gone(victim, limit.Token)));
             await cluster.Program(victim).Exited(limit.Token);
             var reconciled = After(Reconcile(held, limit.Token));
-            var offered = Stopwatch.GetElapsedTime(killed, await framework.Runs(killed, slaves, limit.Token)).TotalSeconds;
+            var ran = framework.Runs(killed, slaves, limit.Token);
+            await cluster.WhileAllLive(ran, victim);
+            var offered = Stopwatch.GetElapsedTime(killed, await ran).TotalSeconds;
             var admission = Stopwatch.GetElapsedTime(killed, await admitted.WaitAsync(limit.Token)).TotalSeconds;
             var dead = Stopwatch.GetElapsedTime(killed, await found).TotalSeconds;
-            var back = Stopwatch.GetElapsedTime(killed, await After(cluster.Active(FailoverCluster.AgentCount + slaveCount + round + 1, victim, limit.Token))).TotalSeconds;
+            var active = After(cluster.Active(FailoverCluster.AgentCount + slaveCount + round + 1, victim, limit.Token));
+            await cluster.WhileAllLive(Task.WhenAll(active, reconciled), victim);
+            var back = Stopwatch.GetElapsedTime(killed, await active).TotalSeconds;
             recoveries.Add(Math.Max(back, Stopwatch.GetElapsedTime(killed, await reconciled).TotalSeconds));
             var used = await usage.End(limit.Token);
             cpu.Add(used.CpuSeconds);

@@ -35,7 +35,7 @@ internal sealed class GrainPlaces(IGrainFactory grains, FailoverCluster cluster)
         }
     }
 
-    private Uri Address => new($"http://127.0.0.1:{cluster.PortOf(0)}{GrainPlacesFilter.Path}");
+    private Uri Address => cluster.Address(cluster.PortOf(0), GrainPlacesFilter.Path);
 
     private async Task<Dictionary<string, int>> All(CancellationToken cancel) => (await cluster.Http.GetFromJsonAsync<Dictionary<string, int>>(Address, cancel))!;
 

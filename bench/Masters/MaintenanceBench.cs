@@ -34,7 +34,7 @@ internal sealed class MaintenanceBench(HttpClient http, IAsyncEnumerator<Schedul
             File.SetUnixFileMode(credentials, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
 
-        await using var silos = await BenchSilos.Start(1, flags.Get(BenchFlags.Replicas), $"--credentials={credentials}");
+        await using var silos = await BenchSilos.Start(1, flags.Get(BenchFlags.Replicas), flags: $"--credentials={credentials}");
         await using var agents = await BenchAgents.Emulated(silos.Masters, large + small, BenchAgents.Each, cancel);
         await using var scheduler = await MesosScheduler.Subscribe(silos.Masters, new FrameworkInfo { Name = "holder" }, cancel: cancel);
         await using var events = scheduler.Events(cancel).GetAsyncEnumerator(cancel);

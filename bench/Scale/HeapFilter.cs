@@ -16,7 +16,7 @@ internal sealed class HeapFilter : IStartupFilter
     /// <summary>Asks a silo that was started with <see cref="StartupHook"/>.</summary>
     public static async Task<HeapState> Ask(BenchProgram silo, CancellationToken cancel)
     {
-        using var http = new HttpClient { Timeout = TimeSpan.FromMinutes(2) };
+        using var http = silo.Security.NewClient(TimeSpan.FromMinutes(2));
         return await http.GetFromJsonAsync<HeapState>(new Uri(silo.Address, Path), cancel);
     }
 

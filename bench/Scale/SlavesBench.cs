@@ -17,24 +17,38 @@ internal static class SlavesBench
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {
         var (count, replicas) = (flags.Get(BenchFlags.AgentCount), flags.Get(BenchFlags.Replicas));
-        await using var silos = await BenchSilos.Start(replicas: replicas);
+        var (isFloor, isOwn) = (flags.Get(BenchFlags.FloorOfSlaves), flags.Get(BenchFlags.OwnConnections));
+        Validate(flags);
+        using var security = new BenchSecurity(flags.Get(BenchFlags.Secure), isOwn ? count : 0);
+        await using var silos = await BenchSilos.Start(flags.Get(BenchFlags.Silos), replicas, security, AgentFleet.SiloFlags);
+        var each = flags.Get(BenchFlags.Restart) ? RestartBench.Agent : BenchAgents.Each;
+        await using var fleet = isOwn ? await AgentFleet.Start(silos.Masters, count, each, security, cancel) : null;
         // What is connected to the silo ends with this process: the farewell of so many would take longer than the bench.
-        await Subscribe(silos.Masters, flags.Get(BenchFlags.WaitingFrameworks), cancel);
-        var before = await HeapFilter.Ask(silos.First, cancel);
-        var paused = await SiloMetrics.PausedSeconds(silos.First, cancel);
-        var (cpu, first) = (silos.CpuSeconds, await SiloMetrics.Messages(silos.First, cancel));
+        await Subscribe(silos.Masters, flags.Get(BenchFlags.WaitingFrameworks), security, cancel);
+        var before = await SiloTotals.Before(silos, cancel);
+        var (cpu, agentsCpu) = (silos.CpuSeconds, fleet?.CpuSeconds);
         var begin = TimeProvider.System.GetTimestamp();
-        // As an agent does at its start, and within the measured time.
-        StartProfile.Begin();
-        PutOffCollections(count);
-        var isFloor = flags.Get(BenchFlags.FloorOfSlaves);
-        var connecting = isFloor ? await CallOnce(silos.Masters, count, cancel) : (await BenchAgents.Emulated(silos.Masters, count, BenchAgents.Each, cancel)).Connecting;
+        var connecting = TimeSpan.Zero;
+        if (fleet is not null)
+        {
+            await silos.WhileAllLive(fleet.Register(cancel));
+        }
+        else
+        {
+            // As an agent does at its start, and within the measured time.
+            StartProfile.Begin();
+            PutOffCollections(count);
+            connecting = isFloor
+                ? await CallOnce(silos.Masters, count, security, cancel)
+                : (await BenchAgents.Emulated(silos.Masters, count, each, cancel, security)).Connecting;
+        }
+
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
         StartProfile.End();
-        var (spent, last, megabytes) = (silos.CpuSeconds - cpu, await SiloMetrics.Messages(silos.First, cancel), silos.ResidentMegabytes);
-        paused = await SiloMetrics.PausedSeconds(silos.First, cancel) - paused;
-        var after = await HeapFilter.Ask(silos.First, cancel);
-        return new JsonObject
+        var (spent, megabytes) = (silos.CpuSeconds - cpu, silos.ResidentMegabytes);
+        agentsCpu = fleet?.CpuSeconds - agentsCpu;
+        var after = await SiloTotals.After(silos, cancel);
+        var figures = new JsonObject
         {
             ["bench"] = "slaves",
             ["count"] = count,
@@ -43,12 +57,36 @@ internal static class SlavesBench
             [isFloor ? "floor_s" : "registered_s"] = Math.Round(seconds, 3),
             ["connect_s"] = Math.Round(connecting.TotalSeconds, 3),
             ["silo_us"] = Math.Round(1e6 * spent / count, 1),
-            ["silo_paused_s"] = Math.Round(paused, 3),
-            ["grain_calls"] = Math.Round((last.Calls - first.Calls) / count, 2),
+            ["silo_paused_s"] = Math.Round(after.PausedSeconds - before.PausedSeconds, 3),
+            ["grain_calls"] = Math.Round((after.Calls - before.Calls) / count, 2),
             ["silo_rss_mb"] = megabytes,
-            ["kb_per_slave"] = Math.Round((after.InUse - before.InUse) / 1024.0 / count, 2),
-            ["allocated_kb_per_slave"] = Math.Round((after.Allocated - before.Allocated) / 1024.0 / count, 2),
+            ["kb_per_slave"] = Math.Round((after.Heap.InUse - before.Heap.InUse) / 1024.0 / count, 2),
+            ["allocated_kb_per_slave"] = Math.Round((after.Heap.Allocated - before.Heap.Allocated) / 1024.0 / count, 2),
         };
+        if (agentsCpu is { } used)
+        {
+            figures["agent_us"] = Math.Round(1e6 * used / count, 1);
+        }
+
+        if (flags.Get(BenchFlags.Restart))
+        {
+            await RestartBench.Run(silos, count, security, figures, cancel);
+        }
+
+        return figures;
+    }
+
+    private static void Validate(FlagValues flags)
+    {
+        if (flags.Get(BenchFlags.FloorOfSlaves) && (flags.Get(BenchFlags.OwnConnections) || flags.Get(BenchFlags.Restart)))
+        {
+            throw new FlagException("--floor registers no agents: leave out --own_connections and --restart");
+        }
+
+        if (flags.Get(BenchFlags.Restart) && flags.Get(BenchFlags.WaitingFrameworks) > 0)
+        {
+            throw new FlagException("--frameworks would hold the offers that --restart needs for its tasks: leave out one of them");
+        }
     }
 
     /// <summary>
@@ -58,21 +96,21 @@ internal static class SlavesBench
     private static void PutOffCollections(int count) => _ = GC.TryStartNoGCRegion(Math.Min(ConnectionsBytes + ((long)count * AgentBytes), TakenBytesMax));
 
     /// <summary>What no registration can do without: connections, and for each slave one call that makes its grain. Answers how long the connecting took.</summary>
-    private static async Task<TimeSpan> CallOnce(string masters, int count, CancellationToken cancel)
+    private static async Task<TimeSpan> CallOnce(string masters, int count, BenchSecurity security, CancellationToken cancel)
     {
         var begin = TimeProvider.System.GetTimestamp();
-        var connections = await BenchAgents.Connect(masters, count, cancel);
+        var connections = await BenchAgents.Connect(masters, count, cancel, security);
         var connecting = TimeProvider.System.GetElapsedTime(begin);
         await Task.WhenAll(Enumerable.Range(0, count).Select(i => connections[i % connections.Length].Client.Slave(new SlaveId($"floor-{i}")).Confirm(Epoch.None))).WaitAsync(cancel);
         return connecting;
     }
 
-    private static async Task Subscribe(string masters, int count, CancellationToken cancel)
+    private static async Task Subscribe(string masters, int count, BenchSecurity security, CancellationToken cancel)
     {
         MasterConnection? connection = null;
         for (var i = 0; i < count; i++)
         {
-            connection ??= await MasterConnection.Connect(masters, cancel: cancel);
+            connection ??= await MasterConnection.Connect(masters, security.Options, cancel);
             _ = Listen(await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "waiting" }));
         }
 

@@ -26,8 +26,8 @@ internal static class TasksCommand
         // Half of the baseline before and half after, since other work of the machine comes and goes.
         var before = kind == "command" ? await SpawnBench.Run((count + 1) / 2) : null;
         using var security = new BenchSecurity(flags.Get(BenchFlags.Secure));
-        await using var silos = await BenchSilos.Start(flags.Get(BenchFlags.Silos), flags: security.SiloFlags);
-        await using var connection = await MasterConnection.Connect(silos.Masters, new MasterConnectionOptions { Credential = security.Credential, Tls = security.Tls }, cancel);
+        await using var silos = await BenchSilos.Start(flags.Get(BenchFlags.Silos), security: security);
+        await using var connection = await MasterConnection.Connect(silos.Masters, security.Options, cancel);
         await using var cluster = isReal
             ? await BenchAgents.Real(silos.Masters, agents, BenchAgents.Each, flags.Get(IsolationFlags.Isolation), cancel, security)
             : await BenchAgents.Emulated(silos.Masters, agents, BenchAgents.Each, cancel, security);

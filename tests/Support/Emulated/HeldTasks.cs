@@ -60,8 +60,8 @@ internal sealed class HeldTasks : IAsyncDisposable
         return held;
     }
 
-    public static async Task<HeldTasks> Subscribe(MasterConnection connection, int count, int perOffer) =>
-        new(await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = Name }), count, perOffer);
+    public static async Task<HeldTasks> Subscribe(MasterConnection connection, int count, int perOffer, double failoverSeconds = 0) => new(
+        await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = Name, FailoverTimeout = failoverSeconds }), count, perOffer);
 
     /// <summary>Asks about a task that does not exist. The masters answer only when they know all tasks of the framework.</summary>
     public Task Reconcile()

@@ -1,0 +1,55 @@
+using System.Text.Json;
+using MesosOrleans.Connection;
+using MesosOrleans.Sessions;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Bench;
+
+/// <summary>One process of an <see cref="AgentFleet"/>. It connects at the first line of its input, and exits at the end of it.</summary>
+internal sealed record FleetProcess(string Masters, int First, int Count, string Each, SecurityFiles? Files)
+{
+    public const string Command = "agent-fleet", Ready = "ready", Registered = "registered";
+
+    /// <summary>Building a client takes much CPU. If all were built at once, their calls would time out in this process.</summary>
+    private const int StartsAtOnce = 50;
+
+    public static async Task<int> Run(string json)
+    {
+        var plan = JsonSerializer.Deserialize<FleetProcess>(json)!;
+        var bench = plan.Files?.LoadCredential();
+        var options = Enumerable.Range(plan.First, plan.Count).Select(agent => new MasterConnectionOptions
+        {
+            Wait = true,
+            Credential = bench is null ? null : SecurityFiles.LoginOf(agent, bench),
+            Tls = plan.Files?.LoadTls(),
+        }).ToList();
+        Console.WriteLine(Ready);
+        if (Console.ReadLine() is null)
+        {
+            return 0;
+        }
+
+        var closed = Task.Factory.StartNew(Console.In.ReadToEnd, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var agents = new EmulatedAgent[plan.Count];
+        var registering = Parallel.ForAsync(
+            0, plan.Count, new ParallelOptions { MaxDegreeOfParallelism = StartsAtOnce },
+            async (index, _) => agents[index] = await plan.Register(options[index], index));
+        if (await Task.WhenAny(registering, closed) == registering)
+        {
+            await registering;
+            Console.WriteLine(Registered);
+            await closed;
+            GC.KeepAlive(agents);
+        }
+
+        return 0;
+    }
+
+    private async Task<EmulatedAgent> Register(MasterConnectionOptions options, int index)
+    {
+        var connection = await MasterConnection.Connect(Masters, options);
+        var agent = new EmulatedAgent(connection, First + index, Resources.Parse(Each), SlottedTime.Shared);
+        await agent.Registered;
+        return agent;
+    }
+}
