@@ -192,9 +192,12 @@ internal static class BenchFlags
         "restart", false, "Then runs a task on each agent, kills and restarts all silos, and times the agents' return.")
         .FromCommandLineOnly();
 
+    public static readonly Flag<int> IdleSeconds = Flag.Integer(
+        "idle", 0, "Seconds for which the silos' CPU is measured once all agents are registered.", max: 3600).FromCommandLineOnly();
+
     public static readonly FlagSet Slaves = new(
         "mesos bench slaves", "Times the simultaneous registration of emulated agents.",
-        [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves, Silos, OwnConnections, Secure, Restart]);
+        [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves, Silos, OwnConnections, Secure, IdleSeconds, Restart]);
 
     public static readonly FlagSet Memory =
         new("mesos bench memory", "Measures silo memory per idle agent, running task and ended task.", [StateSlaves, StateTasks]);

@@ -8,6 +8,10 @@ internal static class BenchRuns
     /// <summary>So many that three silos, each of which optimizes its code by itself, are measured at their work.</summary>
     private const string FullSpeed = $"{Hundred} --count=500000 --warm-up=100000";
 
+    private const string SecureFailover = "failover --rounds=1 --own_connections --secure";
+
+    private const string SmallFailover = $"{SecureFailover} --slaves=200 --tasks=2000";
+
     private const string Fewer = "--count=30000 --warm-up=20000";
 
     public static readonly IReadOnlyList<BenchRun> All =
@@ -89,6 +93,10 @@ internal static class BenchRuns
         new("slaves --count=50000 --replicas=3", "--count=10000",
             new Measure("slaves register over three replicas, s", "registered_s", 20),
             new Measure("the silo's memory then, MB", "silo_rss_mb", 2048)),
+        new("slaves --count=1000 --own_connections --secure --idle=60 --restart", "--count=50 --idle=1",
+            new Measure("agents with their own TLS connections: silo CPU for a login, µs", "silo_us"),
+            new Measure("silo CPU for an idle one, µs a second", "idle_silo_us_per_s"),
+            new Measure("all return to a restarted silo, s", "returned_s")),
         new("launches", "--slaves=2000 --frameworks=20 --seconds=5",
             new Measure("slaves that always run a task: launches a second, of 1,667", "launches_per_s", 1650, true),
             new Measure("launch to RUNNING, p99, ms", "p99_ms", 250),
@@ -125,6 +133,10 @@ internal static class BenchRuns
         new("failover --rounds=5 --slaves=1000 --tasks=10000", "--rounds=1 --slaves=100 --tasks=1000",
             new Measure("it offers again among many slaves and tasks, p50, s", "offer_again_p50_s", 4),
             new Measure("all slaves have a session again, s", "all_slaves_p50_s", 10)),
+        new(SmallFailover, "--slaves=20 --tasks=20",
+            new Measure("recovery with their own TLS connections, s", "recovered_p50_s")),
+        new($"{SecureFailover} --slaves=2000 --tasks=20000", "--slaves=200 --tasks=200",
+            new Measure("with ten times the agents, of that", "recovered_p50_s", 12) { Of = SmallFailover }),
         new("flood", "--seconds=3",
             new Measure("launches of others while a framework floods, p50, of before", "ratio_p50", 2)),
         new("state", "--slaves=1000 --tasks=10000",

@@ -68,6 +68,14 @@ internal static class SlavesBench
             figures["agent_us"] = Math.Round(1e6 * used / count, 1);
         }
 
+        if (flags.Get(BenchFlags.IdleSeconds) is > 0 and var idle)
+        {
+            cpu = silos.CpuSeconds;
+            await silos.WhileAllLive(Task.Delay(TimeSpan.FromSeconds(idle), cancel));
+            figures["idle_silo_us_per_s"] = Math.Round(1e6 * (silos.CpuSeconds - cpu) / count / idle, 1);
+            figures["idle_silo_rss_mb"] = silos.ResidentMegabytes;
+        }
+
         if (flags.Get(BenchFlags.Restart))
         {
             await RestartBench.Run(silos, count, security, figures, cancel);

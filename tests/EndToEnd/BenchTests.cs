@@ -19,9 +19,10 @@ public sealed class BenchTests
     [Fact]
     public async Task Agents_with_their_own_connections_and_logins_return_after_a_restart_with_their_tasks()
     {
-        var figures = await Run("slaves", "--count=20", "--own_connections", "--secure", "--restart");
+        var figures = await Run("slaves", "--count=20", "--own_connections", "--secure", "--idle=1", "--restart");
 
         Assert.Equal(0, (int)figures["lost"]!);
+        Assert.True((double)figures["idle_silo_rss_mb"]! > 0);
         // Each agent has logged in, which takes three calls.
         Assert.True((double)figures["grain_calls"]! >= 5, figures.ToJsonString());
     }
