@@ -21,7 +21,7 @@ if [ -z "${SKIP_GENERICS:-}" ]; then
 fi
 
 rm -rf "${folder:?}"
-mkdir -p "$folder"/{bin,libexec}
+mkdir -p "$folder"/{bin,examples,libexec}
 for project in Silo AgentHost Cli; do
     dotnet publish "$project/$project.csproj" "${with[@]}" -p:UseAppHost=false -o "$folder/$project"
 done
@@ -34,6 +34,7 @@ rm -r "$folder/native"
 dotnet publish ExternalContainerizer/ExternalContainerizer.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/libexec"
 cp deploy/bin/mesos "$folder/bin/mesos"
 cp -r deploy/systemd deploy/install.sh deploy/certificates.sh docs LICENSE README.md CONTRIBUTING.md SECURITY.md CHANGELOG.md "$folder"
+cp -r examples/shop "$folder/examples"
 printf 'mesos-orleans %s\ncommit %s\n' "$version" "$commit" > "$folder/VERSION"
 deploy/packages/trim.sh "$folder"
 

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Text.Json.Nodes;
 using MesosOrleans.Tests.Support;
 using Xunit;
 
@@ -17,7 +16,7 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_archive_has_the_docs_and_only_this_systems_libraries_and_runs_a_service()
+    public async Task The_archive_has_the_docs_and_only_this_systems_libraries_and_runs_the_shop()
     {
         await Run($"{Unpack}; unpacked/install.sh agent --root=root");
 
@@ -29,14 +28,14 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
         Assert.Contains("MESOS_MASTER=", await Run("cat root/etc/mesos-orleans/agent"), StringComparison.Ordinal);
         Assert.Equal("# Getting started", await Run("head -1 unpacked/docs/getting-started/tutorial.md"));
         Assert.Matches(@"^unpacked/Silo/runtimes/linux-\S+$", await Run("ls -d unpacked/*/runtimes/*"));
-        await RunsAService(Mesos);
+        await RunsTheShop(Mesos, "root/opt/mesos-orleans/examples/shop/shop.yaml");
     }
 
     [Fact]
-    public async Task The_deb_runs_a_service_keeps_its_flags_in_an_upgrade_and_is_purged_whole()
+    public async Task The_deb_runs_the_shop_keeps_its_flags_in_an_upgrade_and_is_purged_whole()
     {
         await Run($"mkdir -p root/var/lib/dpkg; {Dpkg} -i \"$packages\"/*.deb");
-        await RunsAService("root/usr/bin/mesos");
+        await RunsTheShop("root/usr/bin/mesos", "root/opt/mesos-orleans/examples/shop/shop.yaml");
 
         await Run($"echo MESOS_PORT=5150 > root/etc/mesos-orleans/silo; {Dpkg} -i \"$packages\"/*.deb");
         Assert.Equal("MESOS_PORT=5150\n600", await Run("cd root/etc/mesos-orleans; cat silo; stat -c %a silo"));
@@ -45,10 +44,10 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
     }
 
     [Fact]
-    public async Task The_dotnet_tool_runs_a_service()
+    public async Task The_dotnet_tool_runs_the_shop()
     {
         await Run("DOTNET_CLI_HOME=$PWD dotnet tool install --tool-path tools --source \"$packages\" MesosOrleans.Tool");
-        await RunsAService("tools/mesos");
+        await RunsTheShop("tools/mesos", _folder.File("example.yaml", Routes.ShopTests.Shop));
     }
 
     [Fact]
@@ -82,19 +81,24 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
         Assert.Equal(3, Directory.GetFiles(release.Path, "*.snupkg").Length);
     }
 
-    private async Task RunsAService(string mesos)
+    private async Task RunsTheShop(string mesos, string shop)
     {
         Assert.DoesNotMatch("(?m)^ +(bench|sim|fuzz) ", await Run($"{mesos} help"));
         await using var local = TestProgram.StartCommand(
-            ["env", "-C", _folder.Path, mesos, "local", "--agents=1", "--port=0", $"--work_dir={_folder.Path}/cluster"]);
+            ["env", "-C", _folder.Path, mesos, "local", "--agents=1", "--port=0"]);
         var master = await local.Line("ready: http://");
+        var port = FreePorts.Next();
         await Run(
-            $"{mesos} service run --master={master} --name=web --resources='cpus:0.1;mem:64' --health_path=/ --timeout=2mins "
-            + "--command='echo served > index.html; exec busybox httpd -f -p $HOST:$PORT0'");
+            $"""
+            export MESOS_MASTER={master}
+            echo swordfish | {mesos} secret set shop-password
+            sed s/8080/{port}/ {shop} | {mesos} service run --timeout=3mins -
+            {mesos} job start shop/report
+            """);
 
-        var copy = JsonNode.Parse(await Run($"{mesos} describe web --master={master} --json"))!["service"]!["tasks"]![0]!;
         using var http = new HttpClient();
-        Assert.Equal("served\n", await http.GetStringAsync(new Uri($"http://{copy["host"]}:{copy["ports"]![0]}/")));
+        using var order = await http.PostAsync(new Uri($"http://127.0.0.1:{port}/orders"), content: null);
+        Assert.Equal("orders: 1\n", await order.Content.ReadAsStringAsync());
         Assert.NotEmpty(await http.GetStringAsync(new Uri($"http://{master}/_content/MudBlazor/MudBlazor.min.css")));
         local.Signal("TERM");
         Assert.Equal(0, await local.Exit());
