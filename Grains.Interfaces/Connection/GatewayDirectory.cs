@@ -60,12 +60,17 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <summary>After so many questions to one silo all are asked: half a minute without news.</summary>
     private const int QuestionsToOne = 6;
 
+    /// <summary>The addresses of so many silos that have left are kept, and asked when no other answers.</summary>
+    private const int FormerMax = 8;
+
     private readonly HttpClient _http;
     private readonly string _scheme;
     private readonly CancellationTokenSource _end = new();
     private readonly List<(Uri Master, Task<(Uri Master, GatewayDocument Document)?> Answer)> _owed = [];
     private IReadOnlyList<Uri> _order;
+    private IReadOnlyList<Uri> _former = [];
     private IList<Uri> _known = [];
+    private string? _clusterId;
     private string _version = "";
     private long _membersVersion;
     private bool _hasLookedUp;
@@ -179,10 +184,19 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
             await Task.WhenAny(poll, Task.Delay(DoubtInterval, superseded.Token));
         }
 
-        await poll;
+        try
+        {
+            await poll;
+        }
+        catch (MasterUnreachableException) when (_former.Count > 0)
+        {
+            // Silos that die one after the other leave only the last one on the list, and another may be the first to come back.
+            if (await FindNewest(_former) is not { } returned) throw;
+            Learn(returned.Master, returned.Document);
+        }
     }
 
-    /// <summary>The silo that has read the newest membership, of those that answer soon.</summary>
+    /// <summary>The silo of this cluster that has read the newest membership, of those that answer soon.</summary>
     private async Task<(Uri Master, GatewayDocument Document)?> FindNewest(IEnumerable<Uri> masters)
     {
         // A silo that owes an answer is not asked again, because that would open one more connection to it.
@@ -191,6 +205,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
         var asked = _owed.ConvertAll(request => request.Answer);
         await ((Task)Task.WhenAll(asked)).WaitAsync(Doubting, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return asked.Where(answer => answer.IsCompletedSuccessfully).Select(answer => answer.Result)
+            .Where(answer => _clusterId is null || answer?.Document.ClusterId == _clusterId)
             .MaxBy(answer => answer?.Document.MembersVersion);
     }
 
@@ -273,10 +288,12 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 
     private void Learn(Uri answered, GatewayDocument document)
     {
-        (_version, _membersVersion) = (document.Version ?? "", document.MembersVersion);
+        (_clusterId, _version, _membersVersion) = (document.ClusterId, document.Version ?? "", document.MembersVersion);
         _known = [.. document.Gateways.Select(gateway => IPEndPoint.Parse(gateway).ToGatewayUri())];
         var told = (document.Masters ?? []).Select(master => new Uri($"{_scheme}://{master}/"));
+        var before = _order;
         _order = [answered, .. told.Concat(Configured).Where(master => master != answered).Distinct()];
+        _former = [.. before.Union(_former).Except(_order).Take(FormerMax)];
     }
 }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using System.Text.Json;
 using MesosOrleans.Connection;
 using Xunit;
@@ -49,16 +48,36 @@ public sealed class GatewayDirectoryTests
         Assert.Single(stale.Connections);
     }
 
+    [Fact]
+    public async Task A_silo_that_had_left_is_found_when_it_is_the_only_one_to_come_back()
+    {
+        using var returned = new Silo(1, "10.0.0.2:30000");
+        using var foreign = new Silo(9, "10.0.0.3:30000") { Cluster = "another" };
+        using var last = new Silo(5, "10.0.0.1:30000") { Masters = [foreign.Address.Authority, returned.Address.Authority] };
+        using var directory = new GatewayDirectory([last.Address]);
+        last.Open();
+        await directory.Fetch(TestContext.Current.CancellationToken);
+        last.Masters = [];
+        await directory.Fetch(TestContext.Current.CancellationToken);
+
+        last.Dispose();
+        foreign.Open();
+        returned.Open();
+        var moved = new TaskCompletionSource<IList<Uri>>();
+        directory.Watch(() => moved.TrySetResult(directory.GetGateways().Result));
+
+        Assert.Equal("10.0.0.2", Assert.Single(await moved.Task.WaitAsync(TestContext.Current.CancellationToken)).Host);
+    }
+
     /// <summary>Answers at once, as one with news does.</summary>
     private sealed class Silo : IDisposable
     {
         private readonly HttpListener _listener = new();
-        private readonly byte[] _document;
+        private readonly GatewayDocument _document;
 
         public Silo(long membersVersion, string gateway)
         {
-            _document = Encoding.UTF8.GetBytes(JsonSerializer.Serialize(
-                new GatewayDocument("cluster", "service", [gateway], [], $"{membersVersion}", membersVersion), GatewayJson.Default.GatewayDocument));
+            _document = new GatewayDocument("", "service", [gateway], [], $"{membersVersion}", membersVersion);
             using (var probe = new TcpListener(IPAddress.Loopback, 0))
             {
                 probe.Start();
@@ -70,6 +89,10 @@ public sealed class GatewayDirectoryTests
         }
 
         public Uri Address { get; }
+
+        public string Cluster { get; init; } = "cluster";
+
+        public string[] Masters { get; set; } = [];
 
         /// <summary>A request that waits for news gets no answer.</summary>
         public bool HoldsPolls { get; init; }
@@ -98,7 +121,9 @@ public sealed class GatewayDirectoryTests
                     }
 
                     asked.Response.ContentType = "application/json";
-                    asked.Response.Close(_document, willBlock: false);
+                    var document = _document with { ClusterId = Cluster, Masters = Masters };
+                    var bytes = JsonSerializer.SerializeToUtf8Bytes(document, GatewayJson.Default.GatewayDocument);
+                    asked.Response.Close(bytes, willBlock: false);
                 }
                 catch (Exception e) when (e is HttpListenerException or ObjectDisposedException or IOException)
                 {
