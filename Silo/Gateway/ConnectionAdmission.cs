@@ -10,6 +10,8 @@ namespace MesosOrleans.Silo.Gateway;
 /// </summary>
 internal sealed class ConnectionAdmission
 {
+    private const byte TlsHandshake = 0x16;
+
     private readonly LinkedList<TaskCompletionSource<bool>> _waiting = [];
     private readonly Lock _gate = new();
     private bool _isAdmitting;
@@ -26,8 +28,9 @@ internal sealed class ConnectionAdmission
         var admission = connections.ApplicationServices.GetRequiredService<ConnectionAdmission>();
         connections.Use(next => async connection =>
         {
-            var hasSent = await FirstBytes.Arrive(connection, TlsConnection.Patience);
-            if (hasSent ? await admission.Admit(connection.ConnectionClosed) : keepsSilent)
+            // Plain text does not wait, because a libprocess sender may close right after its message, which still counts.
+            var first = await FirstBytes.Peek(connection, TlsConnection.Patience);
+            if (first == TlsHandshake ? await admission.Admit(connection.ConnectionClosed) : first is not null || keepsSilent)
             {
                 await next(connection);
             }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -5,8 +6,8 @@ namespace MesosOrleans.Silo.Gateway;
 
 internal static class FirstBytes
 {
-    /// <summary>Waits until the peer has sent something, and leaves that unread. False if it closes or stays silent.</summary>
-    public static async Task<bool> Arrive(ConnectionContext connection, TimeSpan timeout)
+    /// <summary>Waits until the peer has sent something, and returns the first byte unread. Null if it closes or stays silent.</summary>
+    public static async Task<byte?> Peek(ConnectionContext connection, TimeSpan timeout)
     {
         var input = connection.Transport.Input;
         var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
@@ -15,13 +16,13 @@ internal static class FirstBytes
         try
         {
             var first = (await input.ReadAsync(limit.Token)).Buffer;
-            var hasSent = !first.IsEmpty;
+            var sent = new SequenceReader<byte>(first).TryPeek(out var value) ? value : (byte?)null;
             input.AdvanceTo(first.Start);
-            return hasSent;
+            return sent;
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)
         {
-            return false;
+            return null;
         }
     }
 }

@@ -64,7 +64,7 @@ internal sealed partial class DeathWatchService(
     /// <summary>A connection without a byte is no silo's: were its end a reason to knock, silos would never stop.</summary>
     private static ConnectionDelegate PassOverKnocks(ConnectionDelegate next) => async connection =>
     {
-        if (await Gateway.FirstBytes.Arrive(connection, Patience))
+        if (await Gateway.FirstBytes.Peek(connection, Patience) is not null)
         {
             await next(connection);
         }

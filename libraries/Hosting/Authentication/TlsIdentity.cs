@@ -66,6 +66,8 @@ public sealed class TlsIdentity : IDisposable
         {
             ServerCertificateContext = Context(),
             ClientCertificateRequired = true,
+            // HTTPS uses the same context, and its sessions have no client certificate.
+            AllowTlsResume = false,
             CertificateChainPolicy = Policy(),
             RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
                 IsSigned(shown, chain, errors) && (!silosOnly || IsSilo(shown)),
