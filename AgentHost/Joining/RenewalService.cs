@@ -36,7 +36,15 @@ internal sealed partial class RenewalService(
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
-                if (problem != e.Message) LogFailed(log, master.Tls!.Own!.NotAfter.ToUniversalTime(), problem = e.Message);
+                // A new token does not help in an outage. A silo with an unknown CA fails later, in the handshake.
+                var isOutage = e is MasterUnreachableException
+                {
+                    InnerException: not HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError },
+                };
+                var (expires, isNew) = (master.Tls!.Own!.NotAfter.ToUniversalTime(), problem != (isOutage ? "" : e.Message));
+                problem = isOutage ? "" : e.Message;
+                if (isNew && isOutage) LogOutage(log, e.Message, expires);
+                else if (isNew) LogFailed(log, expires, e.Message);
                 backoff = backoff < MaxRetryPause ? backoff * 1.5 : backoff;
             }
 
@@ -49,4 +57,7 @@ internal sealed partial class RenewalService(
     [LoggerMessage(7311, LogLevel.Warning, "The certificate, which is valid until {Expires:u}, cannot be renewed now: {Reason}. "
         + "An agent that has missed a change of the CA needs a new token in --join")]
     private static partial void LogFailed(ILogger log, DateTime expires, string reason);
+
+    [LoggerMessage(7312, LogLevel.Warning, "The agent keeps trying to check in: {Reason}. Its certificate lasts until {Expires:u}")]
+    private static partial void LogOutage(ILogger log, string reason, DateTime expires);
 }
