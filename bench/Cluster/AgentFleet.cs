@@ -36,8 +36,8 @@ internal sealed class AgentFleet : IAsyncDisposable
             {
                 var plan = new FleetProcess(masters, first, Math.Min(perProcess, count - first), $"{each}", security.Files);
                 string[] arguments = [typeof(AgentFleet).Assembly.Location, FleetProcess.Command, JsonSerializer.Serialize(plan)];
-                fleet._processes.Add(
-                    Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!);
+                fleet._processes.Add(Process.Start(
+                    new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!);
             }
 
             await fleet.Expect(FleetProcess.Ready, cancel);

@@ -50,7 +50,10 @@ internal sealed class BenchSecurity : IDisposable
 
     public MasterConnectionOptions Options => new() { Credential = Credential, Tls = Tls };
 
-    public string[] SiloFlags => Credential is null ? [] : ["--authenticate", "--authenticate_slaves", "--authenticate_http", $"--credentials={AllLogins}", $"--acls={Rules.Trim()}", .. _tls];
+    public string[] SiloFlags => Credential is null ? [] :
+    [
+        "--authenticate", "--authenticate_slaves", "--authenticate_http", $"--credentials={AllLogins}", $"--acls={Rules.Trim()}", .. _tls,
+    ];
 
     public string[] AgentFlags => Credential is null ? [] : [$"--credential={Path}", "--authenticate_http", .. _tls];
 

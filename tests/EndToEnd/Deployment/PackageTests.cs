@@ -87,7 +87,8 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
         await using var local = TestProgram.StartCommand(
             ["env", "-C", _folder.Path, mesos, "local", "--agents=1", "--port=0"]);
         var master = await local.Line("ready: http://");
-        var port = FreePorts.Next();
+        // An agent does not publish a port that it offers to tasks.
+        var port = Enumerable.Range(0, 2000).Select(_ => FreePorts.Next()).First(free => free < 31000);
         await Run(
             $"""
             export MESOS_MASTER={master}
