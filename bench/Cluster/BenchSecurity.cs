@@ -55,7 +55,8 @@ internal sealed class BenchSecurity : IDisposable
         "--authenticate", "--authenticate_slaves", "--authenticate_http", $"--credentials={AllLogins}", $"--acls={Rules.Trim()}", .. _tls,
     ];
 
-    public string[] AgentFlags => Credential is null ? [] : [$"--credential={Path}", "--authenticate_http", .. _tls];
+    public string[] AgentFlags =>
+        Credential is null ? [] : [$"--credential={Path}", "--authenticate_http", $"--http_credentials={Path}", .. _tls];
 
     private string Path => System.IO.Path.Combine(_folder!.FullName, "credential");
 
