@@ -16,13 +16,17 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
     private const int LargeBodyBytes = 64 << 10;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>With several silos, one that takes longer to connect is asked after the others.</summary>
+    private static readonly TimeSpan FirstConnectTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(1);
 
     /// <summary>A command that waits outlasts a failover, but a script must not hang on a cluster that is gone.</summary>
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(10);
 
-    private readonly HttpClient _http = NewClient(tls);
+    private readonly HttpClient _http = NewClient(tls, ConnectTimeout), _firstTry = NewClient(tls, FirstConnectTimeout);
     private IReadOnlyList<Uri>? _silos;
     private LocalLogin? _local;
 
@@ -69,7 +73,16 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
     }
 
     /// <summary>Asks one silo, again while it is busy. The caller disposes the response, and handles a failed connection.</summary>
-    public async Task<HttpResponseMessage> SendTo(Uri silo, SiloRequest request, CancellationToken cancel)
+    public Task<HttpResponseMessage> SendTo(Uri silo, SiloRequest request, CancellationToken cancel) =>
+        SendTo(_http, silo, request, cancel);
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _firstTry.Dispose();
+    }
+
+    private async Task<HttpResponseMessage> SendTo(HttpClient http, Uri silo, SiloRequest request, CancellationToken cancel)
     {
         var login = credential ?? (_local?.Address == silo ? _local.Credential : null);
         for (var retries = 0; ; retries++)
@@ -81,7 +94,7 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
             try
             {
                 var until = request.IsStream ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
-                var response = await _http.SendAsync(message, until, deadline.Token);
+                var response = await http.SendAsync(message, until, deadline.Token);
                 if (Refresh is not null && request != LoginRefresh.Request) await Refresh.Follow(this, silo, response, cancel);
                 if (response.IsSuccessStatusCode) return response;
                 using (response) refusal = await SiloAnswer.Of(response, deadline.Token);
@@ -100,12 +113,10 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
         }
     }
 
-    public void Dispose() => _http.Dispose();
-
-    private static HttpClient NewClient(TlsIdentity? tls)
+    private static HttpClient NewClient(TlsIdentity? tls, TimeSpan connectTimeout)
     {
         var handler = tls?.SiloHandler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
-        handler.ConnectTimeout = ConnectTimeout;
+        handler.ConnectTimeout = connectTimeout;
         // An event stream never ends, so an abandoned one is closed and not drained.
         handler.MaxResponseDrainSize = 0;
         return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
@@ -134,12 +145,20 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
         Exception? outage = null, notFound = null;
         var isRead = request.Method == HttpMethod.Get;
         var silos = _local is { } local ? [local.Address] : _silos ??= await locator.Resolve(cancel);
-        foreach (var silo in silos)
+        var tries = new Queue<(Uri Silo, HttpClient Http)>(silos.Select(silo => (silo, silos.Count > 1 ? _firstTry : _http)));
+        while (tries.TryDequeue(out var next))
         {
+            var (silo, http) = next;
             try
             {
-                using var response = await SendTo(silo, request, cancel);
+                using var response = await SendTo(http, silo, request, cancel);
                 return await SiloAnswer.Of(response, cancel);
+            }
+            catch (HttpRequestException e) when (http == _firstTry
+                && e is { HttpRequestError: HttpRequestError.ConnectionError, InnerException: OperationCanceledException })
+            {
+                tries.Enqueue((silo, _http));
+                _silos = _silos is { } known ? [.. known.OrderBy(one => one == silo)] : null;
             }
             catch (SiloException e) when (isRead && e.Status is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests)
             {

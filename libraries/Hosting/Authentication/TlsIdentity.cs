@@ -159,6 +159,8 @@ public sealed class TlsException(string message, Exception? inner = null) : Exce
             + (cause is IOException || cause.Message.Contains("frame", StringComparison.Ordinal)
                 ? " If the server speaks plain HTTP, remove --tls_ca and https://"
                 : cause.Message.Contains("certificate chain", StringComparison.Ordinal) ? "; give its CA with --tls_ca" : ""),
+        HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } =>
+            "this machine cannot resolve the name; check DNS or /etc/hosts",
         HttpRequestException { InnerException: IOException }
             or HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } =>
             "the server closed the connection without an HTTP answer; if it uses TLS, give --tls_ca or run 'mesos login'",

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using MesosOrleans.Api;
 using MesosOrleans.Cli;
@@ -29,6 +30,33 @@ public sealed class SiloTransportTests
 
         Assert.Equal("second", (await transport.Send(new(HttpMethod.Get, "x"), default)).Text);
         await Assert.ThrowsAnyAsync<CliException>(() => transport.Send(new(HttpMethod.Post, "x", [1]), default));
+    }
+
+    [Fact]
+    public async Task A_change_passes_a_silo_that_takes_no_connection()
+    {
+        // The kernel drops further attempts once the queue of a listener is full.
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start(backlog: 0);
+        using var filler = new TcpClient();
+        await filler.ConnectAsync((IPEndPoint)silent.LocalEndpoint);
+        await using var second = await Serve(http => Answer(http, 200, "second"));
+        using var transport = new SiloTransport(new($"{silent.LocalEndpoint},{second.Urls.Single()}"), null, null, TimeProvider.System);
+
+        // The request allows less time than a single silo gets to connect.
+        var answer = await transport.Send(new(HttpMethod.Post, "x", [1]) { Timeout = TimeSpan.FromSeconds(9.5) }, default);
+
+        Assert.Equal("second", answer.Text);
+    }
+
+    [Fact]
+    public void A_name_that_does_not_resolve_is_named_as_the_cause()
+    {
+        var failure = new HttpRequestException(HttpRequestError.NameResolutionError, "Resource temporarily unavailable (m1:5050)");
+
+        var message = new MasterUnreachableException([new("http://m1:5050")], failure).Message;
+
+        Assert.Contains("m1:5050 (this machine cannot resolve the name; check DNS or /etc/hosts)", message, StringComparison.Ordinal);
     }
 
     [Theory, InlineData("""{"message":"locked"}""", "locked"), InlineData("{broken", "{broken")]
