@@ -82,7 +82,8 @@ internal sealed class ProblemReader(
             }
             catch (Exception e)
             {
-                unread.Enqueue((name, e is TimeoutException || viewer.HidesAny ? "the registry or a silo does not answer" : e.Message));
+                var isOutage = e is TimeoutException or OrleansException;
+                unread.Enqueue((name, isOutage || viewer.HidesAny ? "the registry or a silo does not answer" : e.Message));
                 return otherwise;
             }
         }

@@ -39,6 +39,10 @@ internal sealed class WorkProblems(ProblemFacts facts)
 
     private static bool IsCurrent(ServiceStatus service, ServiceTask copy) => copy.ConfigVersion == service.Definition.ConfigVersion;
 
+    /// <summary>A failure from before the last change does not explain missing copies, once a ready copy has taken its place.</summary>
+    private static bool IsOver(ServiceStatus service, TaskFailure failure) => failure.At < service.Definition.Version
+        && service.Tasks.Any(copy => copy.Index == failure.Task.Index && IsReady(service, copy));
+
     private static Evidence? Ended(TaskFailure? failure, DateTimeOffset since) => failure is { Task: var task } && failure.At >= since
         ? new($"copy {task.Index} on {task.Host} has ended: {task.Message ?? task.State.WireName()}", task)
         : null;
@@ -88,7 +92,8 @@ internal sealed class WorkProblems(ProblemFacts facts)
         if (hasWaited && facts.WhyWaiting(service.Definition.Id) is { } why) return new(why);
         var recent = new[] { service.Definition.ConfigVersion, facts.Now - LoopWindow }.Max();
         return FailingCheck(service)
-            ?? (service.LastFailure is { } failure && IsCurrent(service, failure.Task) ? Ended(failure, recent) : null);
+            ?? (service.LastFailure is { } failure && IsCurrent(service, failure.Task) && !IsOver(service, failure)
+                ? Ended(failure, recent) : null);
     }
 
     private Evidence? FailingCheck(ServiceStatus service)

@@ -173,7 +173,8 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
 
         // Agents that share an address, as those of 'mesos local' do, need only one router on the port.
         var others = chosen.FindAll(one => !serving.Contains(one.Address));
-        var problem = chosen is [] ? "no connected agent matches 'agents'"
+        var problem = Subscribers.Count == 0 ? "no agent has asked the masters for routes; 'mesos agents' shows whether any is connected"
+            : chosen is [] ? "no connected agent matches 'agents'"
             : _rows.Any(one =>
                 one.Key != service && one.Value.Row.Claims.Any(its => its.Since > claim.Since && its.Publication.ConflictsWith(route)))
                 ? "a service from after the restored backup has this address"

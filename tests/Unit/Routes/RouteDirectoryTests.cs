@@ -49,6 +49,17 @@ public sealed class RouteDirectoryTests
     }
 
     [Fact]
+    public void The_choice_of_agents_is_blamed_only_when_other_agents_are_connected()
+    {
+        var route = new Publication { Port = 80, Protocol = "http", Agents = [new("hostname", "edge")] };
+        _directory.ApplyServices(new(default, new() { ["/web"] = Row("/web", 1, new RouteClaim(route, "*", 0)) }, ["/web"]), Now);
+
+        Assert.StartsWith("no agent has asked", _directory.Addresses("/web", Now)[0].Problem, StringComparison.Ordinal);
+        Pull("inner");
+        Assert.Equal("no connected agent matches 'agents'", _directory.Addresses("/web", Now)[0].Problem);
+    }
+
+    [Fact]
     public void An_agent_keeps_a_newer_certificate_off_its_disk_and_reports_it()
     {
         using var folder = new TemporaryFolder();

@@ -24,6 +24,17 @@ public sealed class ProblemRulesTests
     }
 
     [Fact]
+    public void A_replaced_copy_is_not_blamed_while_the_service_scales_up()
+    {
+        _world.Deploy(ServiceWorld.App("v1", 1));
+        _world.Report(_world.Running[^1], TaskState.Failed);
+        _world.Pass(20);
+        _world.Invariant = () => Assert.Empty(ProblemRules.Of(Facts));
+
+        Assert.Equal(DeploymentState.Succeeded, _world.Deploy(ServiceWorld.App("v1", 3)).State);
+    }
+
+    [Fact]
     public void A_crash_loop_shows_while_the_copy_is_up_and_ends_when_it_stays_up()
     {
         _world.Deploy(ServiceWorld.App("v1", 1));
