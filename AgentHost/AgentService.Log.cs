@@ -6,8 +6,13 @@ internal sealed partial class AgentService
     private static partial void LogStopped(ILogger log);
 
     [LoggerMessage(102, LogLevel.Error, "The masters shut this slave down: {Reason}. Its tasks have ended. "
-        + "Start the agent again to register anew; a machine that is DOWN needs 'mesos maintenance up' first")]
+        + "Start the agent again to register anew; a machine that is DOWN needs 'mesos maintenance up' first, "
+        + "and a removed node needs --join with a new token")]
     private static partial void LogShutDown(ILogger log, string reason);
+
+    [LoggerMessage(112, LogLevel.Error, "The masters refused this agent's login: {Reason}. "
+        + "Correct its --credential, or give --join with a new token if its node was removed")]
+    private static partial void LogRefused(ILogger log, string reason);
 
     [LoggerMessage(104, LogLevel.Information, "--recover=cleanup ended all tasks of agent {SlaveId}; the next start registers a new agent")]
     private static partial void LogCleanedUp(ILogger log, string slaveId);

@@ -90,7 +90,7 @@ internal sealed partial class AgentService(
         {
             // As Mesos: the slave shuts down (rule 19.4). What it ran stays for another start with another credential.
             await Console.Error.WriteLineAsync($"mesos agent: {e.Message}");
-            LogShutDown(_log, e.Message);
+            LogRefused(_log, e.Message);
             End(1);
         }
         catch (ContainerizerException e)

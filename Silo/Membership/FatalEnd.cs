@@ -10,13 +10,20 @@ internal sealed partial class FatalEnd(ILogger<FatalEnd> log) : IFatalErrorHandl
 {
     private const int ExitCode = 1;
 
+    /// <summary>Orleans's reason begins with these words and goes on with the whole membership table.</summary>
+    private const string DeclaredDead = "I have been told I am dead";
+
+    private const string Advice = "The other silos got no answer from this one and have taken over its work. Start it again. "
+        + "If this repeats, check its load and network, or raise --silo_probe_timeout on all silos";
+
     public bool IsUnexpected(Exception exception) => exception is not (OperationCanceledException or ObjectDisposedException);
 
     public void OnFatalException(object? sender, string? context, Exception? exception)
     {
         var reason = context ?? exception?.Message ?? "no reason was given";
         LogEnd(log, exception, reason);
-        Console.Error.WriteLine($"mesos silo: this silo stops after a fatal error: {reason}");
+        var shown = reason.StartsWith(DeclaredDead, StringComparison.Ordinal) ? $"{DeclaredDead}. {Advice}" : reason;
+        Console.Error.WriteLine($"mesos silo: this silo stops after a fatal error: {shown}");
         _exit(ExitCode);
     }
 

@@ -72,6 +72,6 @@ internal sealed class NodeRoutes(MarathonRequest request, AccessStore store)
             [(RecordKinds.Node.Name, node.Id), .. node.Names.Select(name => (RecordKinds.NodeName.Name, name))]);
         foreach (var agent in agents) await _grains.Slave(agent.Id!.Value).MarkGone(agent);
         return await request.Publish($"Removed the node {node.Id} at {node.Names[0]}"
-            + (token is null ? ". Revoke any token that it knows." : $", and revoked the token {token} that it joined with."));
+            + (token is null ? ". Revoke any token that it knows." : $". The token {token} that it joined with is no longer valid."));
     }
 }

@@ -111,7 +111,7 @@ public sealed class SeveralSilosTests(SeveralSilosTests.ThreeSilos shared) : ICl
 
         Assert.Equal(1, await cluster.Silos[sleeper].Exit());
         Assert.Contains(
-            "mesos silo: this silo stops after a fatal error: I have been told I am dead",
+            "mesos silo: this silo stops after a fatal error: I have been told I am dead. The other silos got no answer",
             cluster.Silos[sleeper].Errors, StringComparison.Ordinal);
         await framework.Finish("after");
         Assert.NotEqual(sleeper, await cluster.LeaderSeenBy(witness));
