@@ -8,5 +8,8 @@ internal static class Backoff
 
     /// <summary>The pause after so many failures in a row, counted from 0.</summary>
     public static TimeSpan After(long failures, TimeSpan first) =>
-        TimeSpan.FromTicks((long)Math.Min(first.Ticks * Math.Pow(1.5, failures), Max.Ticks)) * (0.5 + Random.Shared.NextDouble());
+        Jitter(TimeSpan.FromTicks((long)Math.Min(first.Ticks * Math.Pow(1.5, failures), Max.Ticks)));
+
+    /// <summary>A random pause with this mean.</summary>
+    public static TimeSpan Jitter(TimeSpan pause) => pause * (0.5 + Random.Shared.NextDouble());
 }

@@ -1,3 +1,5 @@
+using MesosOrleans.Connection;
+
 namespace MesosOrleans.Sessions;
 
 /// <summary>
@@ -164,22 +166,19 @@ internal sealed class SessionKeeper
         if (!changed.IsCompleted)
         {
             using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            await Task.WhenAny(Task.Delay(Spread(pause), _time, over.Token), changed);
+            await Task.WhenAny(Task.Delay(Backoff.Jitter(pause), _time, over.Token), changed);
             await over.CancelAsync();
             cancel.ThrowIfCancellationRequested();
         }
 
         if (changed.IsCompleted)
         {
-            await Task.Delay(Spread(PauseMin), _time, cancel);
+            await Task.Delay(Backoff.Jitter(PauseMin), _time, cancel);
             return PauseMin;
         }
 
         return pause * 2 < PauseMax ? pause * 2 : PauseMax;
     }
-
-    /// <summary>So that many sessions do not return at the same moment after the loss of a silo.</summary>
-    private static TimeSpan Spread(TimeSpan pause) => pause * (0.5 + Random.Shared.NextDouble());
 
     /// <exception cref="TimeoutException">The silos changed first; its outcome is unknown.</exception>
     private static async Task<T> Unless<T>(Task changed, Task<T> attempt)

@@ -1,4 +1,5 @@
 using MesosOrleans.Connection;
+using MesosOrleans.Libprocess;
 using Microsoft.AspNetCore.Connections;
 
 namespace MesosOrleans.Silo.Gateway;
@@ -10,8 +11,6 @@ namespace MesosOrleans.Silo.Gateway;
 /// </summary>
 internal sealed class ConnectionAdmission
 {
-    private const byte TlsHandshake = 0x16;
-
     private readonly LinkedList<TaskCompletionSource<bool>> _waiting = [];
     private readonly Lock _gate = new();
     private bool _isAdmitting;
@@ -30,7 +29,8 @@ internal sealed class ConnectionAdmission
         {
             // Plain text does not wait, because a libprocess sender may close right after its message, which still counts.
             var first = await FirstBytes.Peek(connection, TlsConnection.Patience);
-            if (first == TlsHandshake ? await admission.Admit(connection.ConnectionClosed) : first is not null || keepsSilent)
+            var isTls = first == PortSharing.TlsHandshake;
+            if (isTls ? await admission.Admit(connection.ConnectionClosed) : first is not null || keepsSilent)
             {
                 await next(connection);
             }

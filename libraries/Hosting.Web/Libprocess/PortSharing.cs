@@ -14,7 +14,7 @@ namespace MesosOrleans.Libprocess;
 /// </summary>
 internal sealed class PortSharing(LibprocessTransport transport, TimeProvider time)
 {
-    private const byte TlsHandshake = 0x16;
+    public const byte TlsHandshake = 0x16;
 
     /// <summary>Adds libprocess, and TLS if the options have it, to a listener.</summary>
     public static void Use(ListenOptions listen)
