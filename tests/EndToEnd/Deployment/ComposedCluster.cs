@@ -77,13 +77,17 @@ internal sealed partial class ComposedCluster(string composer) : IAsyncDisposabl
     {
         await Run(
             """
-            mkdir "$0/mesos" && cd "$2" && cp -r docker-compose.yml .dockerignore deploy docs LICENSE *.md Directory.Build.props \
-                "$0/mesos"
+            mkdir "$0/mesos" && cd "$2"
+            cp -r --parents docker-compose.yml .dockerignore deploy docs examples/shop LICENSE *.md Directory.Build.props "$0/mesos"
             rm -rf "$0/mesos/deploy/secrets" && "$0/mesos/deploy/secrets.sh"
             tests/EndToEnd/Deployment/stand-ins.sh "$0" "$2/artifacts/bin"
             """);
         var file = Path.Combine(Checkout, "docker-compose.yml");
-        await File.WriteAllTextAsync(file, Ports().Replace(await File.ReadAllTextAsync(file), ""));
+        // As in TestSilos: the silos share their cores with other tests, and must not vote each other dead.
+        const string Cluster = "    MESOS_CLUSTER: compose\n";
+        var text = (await File.ReadAllTextAsync(file))
+            .Replace(Cluster, Cluster + "    MESOS_SILO_PROBE_TIMEOUT: 2secs\n", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(file, Ports().Replace(text, ""));
         _engine = TestProgram.StartCommand(
         [
             "dockerd", "--iptables=false", "--ip6tables=false", "--bridge=none", "--host", $"unix://{_folder.Path}/docker.sock", "--data-root", $"{_folder.Path}/data",
