@@ -22,7 +22,7 @@ internal sealed class FailoverCluster : IAsyncDisposable
     private PostgresServer _server = null!;
     private string _database = "";
 
-    private FailoverCluster(BenchSecurity security) => (_security, Http) = (security, security.NewClient(TimeSpan.FromSeconds(20)));
+    private FailoverCluster(BenchSecurity security) => (_security, Http) = (security, security.NewClient(TimeSpan.FromMinutes(2)));
 
     public HttpClient Http { get; }
 

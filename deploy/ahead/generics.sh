@@ -22,7 +22,8 @@ recorded deploy/ahead/record.sh "$MESOS_ROOT"/artifacts/bin/{Silo,AgentHost,Cli}
 bench tasks --kind=executor --agents=1 --checkpoint --count=2000 --warm-up=200
 if compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || command -v initdb > /dev/null; then
     bench slaves --count=2000 --replicas=3
-    bench failover --rounds=3 --slaves=20 --tasks=100
+    # A busy build machine must not make the silos vote each other dead.
+    MESOS_SILO_PROBE_TIMEOUT=5secs bench failover --rounds=3 --slaves=20 --tasks=100
 else
     mesos_say "  PostgreSQL is not installed, so the lists leave out the methods of a failover"
     bench slaves --count=2000 --replicas=0
