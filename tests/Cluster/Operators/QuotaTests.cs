@@ -99,13 +99,14 @@ public sealed class QuotaTests(QuotaTests.Site site) : IClassFixture<QuotaTests.
     [Fact, Trait("Category", "Long")]
     public async Task Quota_and_weights_hold_through_a_failover_while_an_agent_is_not_back()
     {
+        await using var tasks = new MarkedTasks();
         await using var own = new Site();
         await own.InitializeAsync();
         Assert.Equal(OK, await own.Update(Ada, Limit("db", 5)));
         Assert.Equal(OK, (await own.Send(Ada, "PUT /weights", """[{"role":"ads","weight":7}]""")).Status);
         await using var framework = await TestFramework.Subscribe(
             own.Cluster.Master, new FrameworkInfo { Name = "db", Role = "db", Checkpoint = true, FailoverTimeout = 600 });
-        await framework.Launch(TestFramework.Command("db", "sleep 600", "cpus:3;mem:1024"));
+        await framework.Launch(TestFramework.Command("db", tasks.Sleep(), "cpus:3;mem:1024"));
         await framework.Reaches("db", TaskState.Running);
 
         await own.Cluster.Silo.Kill9();
