@@ -19,13 +19,16 @@ public sealed class NativeCliTests : IDisposable
         cp -r "$2/deploy/bin" bin
         """;
 
+    private const string Listings =
+        "for what in agents tasks frameworks roles machines quota volumes; do mesos $what; mesos $what --json; done | shape";
+
     /// <summary>Scripts with their exit codes. The filter <c>shape</c> removes times and measurements, which differ between runs.</summary>
     private static readonly (string Script, int Code)[] Uses =
     [
         ("mesos help; mesos help execute; mesos completion bash; mesos version | tail -1", 0),
         ("mesos exeqte; mesos execute --nam=x", 2),
         ("mesos config master $MESOS_MASTER && env -u MESOS_MASTER mesos resolve --json && mesos config", 0),
-        ("for what in agents tasks frameworks roles machines quota volumes; do mesos $what; mesos $what --json; done | shape", 0),
+        (Listings, 0),
         ("mesos ps --json | grep -c keeper && mesos ls 1 | shape && mesos cat 1 stdout && mesos logs 1", 0),
         ("echo typed | mesos exec -i 1 -- sh -c 'cat; exit 3'", 3),
         ("mesos execute --name=größe --command='echo größe; exit 7'", 7),
@@ -60,6 +63,12 @@ public sealed class NativeCliTests : IDisposable
         foreach (var (script, code) in Uses)
         {
             var (expected, actual) = (await Run("managed", master, script), await Run("bin", master, script));
+            // The keeper briefly holds an offer every few seconds, which only one listing may show. A real difference shows each time.
+            for (var repeats = 0; script == Listings && actual != expected && repeats < 5; repeats++)
+            {
+                (expected, actual) = (await Run("managed", master, script), await Run("bin", master, script));
+            }
+
             Assert.True(expected.Code == code && actual == expected, $"{script}\nmanaged: {expected}\nnative: {actual}");
         }
 
