@@ -21,8 +21,10 @@ public sealed class UnifiedHierarchyTests
     public Task An_OCI_container_gets_the_weight_of_a_plain_task_on_cgroups_v2() =>
         Passes("--filter-class *.OciContainerTests --filter-method *Shares_and_quota*", "Containers");
 
+    /// <summary>User-mode Linux counts the time of system calls as user time, so the test of system time would wait forever.</summary>
     private static string Of(params Type[] classes) => $"--filter-class {string.Join(' ', classes.Select(type => type.FullName))} "
-        + $"--filter-not-trait {KernelCgroups.Trait}={KernelCgroups.OnlyV1}";
+        + $"--filter-not-trait {KernelCgroups.Trait}={KernelCgroups.OnlyV1} "
+        + $"--filter-not-method *.{nameof(CgroupIsolationTests.Time_in_the_kernel_is_counted_as_such)}";
 
     private static async Task Passes(string filter, string suite = "Unit")
     {
