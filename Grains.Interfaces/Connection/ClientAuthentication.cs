@@ -13,8 +13,14 @@ namespace MesosOrleans.Connection;
 /// <param name="log">Told what goes wrong.</param>
 internal sealed partial class ClientAuthentication(Func<Credential>? credential, TimeProvider time, ILogger log) : IOutgoingGrainCallFilter, IAsyncDisposable
 {
-    /// <summary>An exchange that takes longer is given up, and another one begun (rule 19.4).</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>
+    /// The timeout of each call of an exchange (rule 19.4). A busy gateway holds each of the three calls for 2 s, so a timeout for the
+    /// whole exchange would let nobody log in.
+    /// </summary>
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The longest time that an exchange takes.</summary>
+    private static readonly TimeSpan LoginWaitMax = 3 * StepTimeout;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -64,7 +70,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
         if ((_token, Refusal) is (null, null) && _renewal is { } renewal
             && !context.TargetId.IsSystemTarget() && context.Grain is not IAuthenticatorGrain)
         {
-            await renewal.Task.WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await renewal.Task.WaitAsync(LoginWaitMax, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (_token is not { } token)
@@ -150,7 +156,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
             cancel.ThrowIfCancellationRequested();
             try
             {
-                var session = await Exchange(grains, source()).WaitAsync(Patience, time, cancel);
+                var session = await Exchange(grains, source(), cancel);
                 _token = session?.Text;
                 return session?.Lifetime ?? TimeSpan.FromMinutes(1);
             }
@@ -163,20 +169,20 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
         }
     }
 
-    private async Task<SessionToken?> Exchange(IGrainFactory grains, Credential shown)
+    private async Task<SessionToken?> Exchange(IGrainFactory grains, Credential shown, CancellationToken cancel)
     {
         var authenticator = grains.GetGrain<IAuthenticatorGrain>(Guid.NewGuid());
         var authenticatee = new Authenticatee(shown, RandomNumberGenerator.GetHexString(32, lowercase: true));
-        var move = authenticatee.Start(await authenticator.Mechanisms());
+        var move = authenticatee.Start(await authenticator.Mechanisms().WaitAsync(StepTimeout, time, cancel));
         while (true)
         {
             switch (move)
             {
                 case AuthenticateeMove.Start start:
-                    move = authenticatee.Hear(await authenticator.Start(start.Mechanism, start.Data));
+                    move = authenticatee.Hear(await authenticator.Start(start.Mechanism, start.Data).WaitAsync(StepTimeout, time, cancel));
                     break;
                 case AuthenticateeMove.Step step:
-                    move = authenticatee.Hear(await authenticator.Step(step.Data));
+                    move = authenticatee.Hear(await authenticator.Step(step.Data).WaitAsync(StepTimeout, time, cancel));
                     break;
                 case AuthenticateeMove.Authenticated done:
                     _accepted = shown;

@@ -30,6 +30,35 @@ public sealed class ClientAuthenticationTests
     }
 
     [Fact]
+    public async Task A_login_succeeds_when_a_busy_gateway_holds_each_of_its_calls()
+    {
+        _masters.Delay = () => Task.Delay(Turnstile.WaitMax, _time);
+        await using var authentication = new ClientAuthentication(() => Known, _time, NullLogger.Instance);
+
+        var beginning = authentication.Begin(_masters, CancellationToken.None);
+        await PassHeldCalls();
+        await beginning.Soon();
+
+        Assert.Equal(1, _masters.Exchanges);
+    }
+
+    [Fact]
+    public async Task After_a_refusal_a_call_waits_for_the_new_login_even_at_a_busy_gateway()
+    {
+        await using var authentication = new ClientAuthentication(() => Known, _time, NullLogger.Instance);
+        await authentication.Begin(_masters, CancellationToken.None);
+        _masters.Delay = () => Task.Delay(Turnstile.WaitMax, _time);
+        var (refused, next) = (new RecordedCall(new NotAuthenticatedException("restarted")), new RecordedCall());
+        await Assert.ThrowsAsync<NotAuthenticatedException>(() => authentication.Invoke(refused));
+
+        var calling = authentication.Invoke(next);
+        await PassHeldCalls();
+        await calling.Soon();
+
+        Assert.Equal(("session 1", "session 2"), (refused.Token, next.Token));
+    }
+
+    [Fact]
     public async Task At_half_of_its_lifetime_a_session_is_followed_by_another()
     {
         await using var authentication = new ClientAuthentication(() => Known, _time, NullLogger.Instance);
@@ -128,6 +157,14 @@ public sealed class ClientAuthenticationTests
         Assert.Equal(2, _masters.Authenticated);
     }
 
+    private async Task PassHeldCalls()
+    {
+        for (var call = 0; call < 3; call++)
+        {
+            await Passes(Turnstile.WaitMax);
+        }
+    }
+
     /// <summary>The pause before the next attempt begins a moment after the time-out: time is moved until it is over.</summary>
     private async Task Passes(Task beginning) => await PassesUntil(beginning);
 
@@ -169,6 +206,8 @@ public sealed class ClientAuthenticationTests
 
         /// <summary>Whom they know.</summary>
         public Credential Principal { get; set; } = Known;
+
+        public Func<Task> Delay { get; set; } = () => Task.CompletedTask;
 
         public int Exchanges { get; private set; }
 
@@ -232,7 +271,7 @@ public sealed class ClientAuthenticationTests
         {
             if (_lost != message)
             {
-                return Task.CompletedTask;
+                return Delay();
             }
 
             _lost = null;
