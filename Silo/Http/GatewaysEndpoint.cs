@@ -32,14 +32,9 @@ internal static class GatewaysEndpoint
         var changed = silos.Changed;
         if (known == silos.Version && longest > TimeSpan.Zero)
         {
-            try
-            {
-                await changed.WaitAsync(longest < WaitMax ? longest : WaitMax, time, cancelled);
-            }
-            catch (TimeoutException)
-            {
-                // There is no news: the same again.
-            }
+            // Most polls time out, and each agent sends one every few seconds, so the timeout must not throw.
+            await changed.WaitAsync(longest < WaitMax ? longest : WaitMax, time, cancelled)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         http.Response.Headers[ApiHeaders.Features] = ApiHeaders.AllFeatures;
