@@ -9,7 +9,7 @@ namespace MesosOrleans.Slaves;
 /// <summary>How an agent comes by its session, and finds out whether it stands.</summary>
 public sealed partial class AgentSession
 {
-    private volatile bool _takesMachineReports;
+    private volatile bool _takesMachineReports, _isOutageLogged;
     private long? _firstNumber, _warnedAt;
 
     /// <summary>Where reports about the machine go. Null while there is no session that takes them.</summary>
@@ -101,7 +101,7 @@ public sealed partial class AgentSession
             }
 
             LogRegistered(_log, _info.Id.Value.Value, answer.Epoch.ToString(), registration.Tasks.Length);
-            _warnedAt = null;
+            (_warnedAt, _isOutageLogged) = (null, false);
             _registered.TrySetResult();
             return AgentSessionRules.SilenceTimeout(answer.PingInterval);
         }
@@ -112,7 +112,17 @@ public sealed partial class AgentSession
         }
     }
 
-    private async Task<Receipt> Confirm() => _session?.Standing is { } epoch ? await Answer(Slave.Confirm(epoch), Knock) : Receipt.UnknownSession;
+    private async Task<Receipt> Confirm()
+    {
+        var receipt = _session?.Standing is { } epoch ? await Answer(Slave.Confirm(epoch), Knock) : Receipt.UnknownSession;
+        if (receipt == Receipt.Taken && _isOutageLogged)
+        {
+            _isOutageLogged = false;
+            LogReachable(_log);
+        }
+
+        return receipt;
+    }
 
     private Task<AdmitAnswer> Admit() => _connection.Client.Registrar().Admit(_registrationId, _info);
 
@@ -159,7 +169,7 @@ public sealed partial class AgentSession
     private LogLevel OutageLevel()
     {
         if (_warnedAt is { } at && _time.GetElapsedTime(at) < TimeSpan.FromMinutes(1)) return LogLevel.Debug;
-        _warnedAt = _time.GetTimestamp();
+        (_warnedAt, _isOutageLogged) = (_time.GetTimestamp(), true);
         return LogLevel.Warning;
     }
 
@@ -188,4 +198,7 @@ public sealed partial class AgentSession
 
     [LoggerMessage(EventId = 3, Message = "The masters have not answered yet, waiting for them")]
     private static partial void LogOverdue(ILogger log, LogLevel level);
+
+    [LoggerMessage(31, LogLevel.Information, "The masters answer again")]
+    private static partial void LogReachable(ILogger log);
 }
