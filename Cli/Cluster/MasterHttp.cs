@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.Authentication;
@@ -125,5 +126,17 @@ internal sealed class MasterHttp : IDisposable
 
     public void Dispose() => Transport.Dispose();
 
-    private async Task<T> Read<T>(string path, JsonTypeInfo<T> type, CancellationToken cancel) => (await Get(path, cancel)).Read(type);
+    /// <summary>A silo without a leader answers with an empty state, as in Mesos. That is an outage, not an empty cluster.</summary>
+    private async Task<T> Read<T>(string path, JsonTypeInfo<T> type, CancellationToken cancel)
+    {
+        var answer = await Get(path, cancel);
+        var document = answer.Read(type);
+        var hasNoLeader = document is StateDocument { Pid.Length: > 0, Leader: null }
+            || (path is "master/state.json" or "master/state" && document is JsonElement { ValueKind: JsonValueKind.Object } state
+                && state.TryGetProperty("pid", out _) && !state.TryGetProperty("leader", out _));
+        const string Reason = "the silo knows no leader, as during a failover; try again, or run 'mesos status'";
+        return hasNoLeader
+            ? throw new MasterUnreachableException([answer.Url], new HttpRequestException(Reason, null, HttpStatusCode.ServiceUnavailable))
+            : document;
+    }
 }

@@ -301,5 +301,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
 public sealed class MasterUnreachableException(IReadOnlyList<Uri> masters, Exception inner) : Exception(
     $"no master answers at {string.Join(", ", masters.Select(master => master.Authority))} ({TlsException.ReasonOf(inner)})"
     + (inner is HttpRequestException { InnerException: System.Security.Authentication.AuthenticationException or IOException }
+        or HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }
+        or HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable }
         ? ""
         : "; is it running? 'mesos silo' starts one, --master=HOST:PORT names another"), inner);

@@ -115,7 +115,7 @@ internal static class JoinClient
             }
             catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
-                outage = e;
+                outage = e is OperationCanceledException ? new TimeoutException("the connection or the answer timed out", e) : e;
             }
         }
 

@@ -189,7 +189,7 @@ internal sealed class SessionKeeper
         }
 
         _ = attempt.ContinueWith(late => _ = late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        throw new TimeoutException("the silos changed before there was an answer");
+        throw new TimeoutException("the connection or the silos changed before there was an answer");
     }
 }
 
