@@ -1,3 +1,4 @@
+using MesosOrleans.Failover;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
@@ -90,6 +91,7 @@ internal sealed class FrameworkChannels(
     {
         try
         {
+            ReplyRoute.Repair(grain.GrainContext, log);
             if (await line.Observer.Ping(line.Epoch) == Receipt.Taken)
             {
                 grain.Lifecycle.RecordHeartbeat(line.Epoch);

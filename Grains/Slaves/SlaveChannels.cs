@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
@@ -90,6 +91,7 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
         var questions = grain.Machine!.Questions;
         try
         {
+            ReplyRoute.Repair(grain.GrainContext, log);
             if (await agent.Observer.Ping(agent.Epoch) == Receipt.Taken && agent == Agent)
             {
                 grain.Machine.Back(questions);

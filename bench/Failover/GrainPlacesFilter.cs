@@ -4,21 +4,26 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Orleans.Core.Internal;
+using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Placement;
 
 namespace MesosOrleans.Bench.Failover;
 
 /// <summary>In a silo of the bench: tells over HTTP where the grains are, and moves them. <see cref="GrainPlaces"/> asks it.</summary>
-internal sealed class GrainPlacesFilter(IGrainFactory grains) : IStartupFilter
+internal sealed class GrainPlacesFilter(IGrainFactory grains, IGrainDirectoryCache cache) : IStartupFilter
 {
     /// <summary>GET: an object of HTTP ports by grain. POST <c>?grain=ID&amp;port=PORT</c>: moves a grain to the silo with that HTTP port.</summary>
     public const string Path = "/bench/places";
+
+    /// <summary>With the same query: gives this silo's directory cache that place for the grain, without moving the grain.</summary>
+    public const string CachePath = "/bench/cached-place";
 
     private readonly IManagementGrain _management = grains.GetGrain<IManagementGrain>(0);
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
         app.Map(Path, places => places.Run(Answer));
+        app.Map(CachePath, places => places.Run(context => Cache(context.Request.Query)));
         next(app);
     };
 
@@ -33,6 +38,13 @@ internal sealed class GrainPlacesFilter(IGrainFactory grains) : IStartupFilter
         {
             await context.Response.WriteAsJsonAsync(await Read(), context.RequestAborted);
         }
+    }
+
+    private async Task Cache(IQueryCollection asked)
+    {
+        var port = int.Parse(asked["port"]!, CultureInfo.InvariantCulture);
+        var silo = (await Silos()).First(one => one.Value == port).Key;
+        cache.AddOrUpdate(new GrainAddress { GrainId = GrainId.Parse(asked["grain"]!), SiloAddress = silo }, 0);
     }
 
     /// <summary>The silos themselves are asked: what they remember of each other may be old.</summary>
