@@ -104,6 +104,15 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
         }
     }
 
+    /// <summary>
+    /// A ping without a session makes the agent call <see cref="ISlaveGrain.Confirm"/>. Orleans forwards that call even if the gateway has
+    /// a stale cache and loses the agent's replies. A Mesos agent's grain would take the ping for a regular one.
+    /// </summary>
+    public void RequestConfirmation()
+    {
+        if (grain.Machine!.Info.LibprocessAddress is null) Agent?.Observer.Ping(Epoch.None).Ignore();
+    }
+
     /// <summary>There is no agent any more that these could reach.</summary>
     public void CountLost(ImmutableArray<FrameworkCall> calls)
     {

@@ -377,7 +377,12 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     {
         if (Machine is { OfferCount: > 0, Offered: var offered } && offered != _onOffer?.Resources) _onOffer = (offered, _time.GetUtcNow());
         var plan = _registry.Monitor.Probe(_downtime.HasGrown(ref _downtimeSeen));
-        if (plan.Disconnected) LogSilent(_log, Id.Value);
+        if (plan.Disconnected)
+        {
+            LogSilent(_log, Id.Value);
+            _channels.RequestConfirmation();
+        }
+
         if (plan.Action == ProbeAction.AwaitAgent) _registry.WakeMesosAgent();
         if (plan.Action == ProbeAction.Remove) _registry.CountTimeout(wasQueued: false);
         return Task.CompletedTask;
