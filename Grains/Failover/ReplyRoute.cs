@@ -13,8 +13,10 @@ internal static partial class ReplyRoute
     /// <summary>Drops this silo's cache entry for the grain if it names another silo. The directory then decides again.</summary>
     public static void Repair(IGrainContext grain, ILogger log)
     {
-        var cache = grain.ActivationServices.GetRequiredService<IGrainDirectoryCache>();
-        if (cache.LookUp(grain.GrainId, out var cached, out _) && cached.SiloAddress is { } silo && !silo.Equals(grain.Address.SiloAddress))
+        // Orleans does not expose its default cache, so a silo without a custom one has nothing to repair.
+        if (grain.ActivationServices.GetService<IGrainDirectoryCache>() is { } cache
+            && cache.LookUp(grain.GrainId, out var cached, out _) && cached.SiloAddress is { } silo
+            && !silo.Equals(grain.Address.SiloAddress))
         {
             cache.Remove(grain.GrainId);
             LogStale(log, grain.GrainId, silo);
