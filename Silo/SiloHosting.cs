@@ -38,6 +38,8 @@ internal static class SiloHosting
         services.AddSingleton<PoolClient>();
         services.AddSingleton<PartitionSupport>();
         services.AddSingleton<Failover.MembershipFence>();
+        services.AddSingleton<Failover.ReplyRoute>();
+        services.AddGrainService<Failover.DirectoryCacheService>();
         services.AddSingleton(new Turnstile(static () => ThreadPool.PendingWorkItemCount, SlottedTime.Shared));
         services.AddSingleton<ConnectionAdmission>();
         services.AddSingleton<MasterInstruments>();

@@ -1,28 +1,27 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Orleans.Runtime.GrainDirectory;
+using Orleans.Metadata;
+using Orleans.Runtime.Services;
 
 namespace MesosOrleans.Failover;
 
 /// <summary>
-/// Keeps a client's replies flowing to a grain. The gateway routes a reply by its directory cache, and the wrong silo drops it without
-/// correcting that cache. An idle client sends only replies, and still hears the pings, so it would be removed without noticing anything.
+/// Keeps a client's replies flowing to a grain. A gateway routes a reply by its directory cache, and the wrong silo drops it. Forwarded
+/// calls do not correct that cache either, because their answers can reach the client through another gateway.
 /// </summary>
-internal static partial class ReplyRoute
+public sealed class ReplyRoute(IServiceProvider services, IClusterManifestProvider manifests, GrainInterfaceTypeResolver interfaces)
+    : GrainServiceClient<IDirectoryCacheService>(services)
 {
-    /// <summary>Drops this silo's cache entry for the grain if it names another silo. The directory then decides again.</summary>
-    public static void Repair(IGrainContext grain, ILogger log)
+    private readonly GrainInterfaceType _service = interfaces.GetGrainInterfaceType(typeof(IDirectoryCacheService));
+
+    /// <summary>Tells every silo where the grain runs, because the grain cannot know which gateway its client uses.</summary>
+    internal void Announce(IGrainContext grain)
     {
-        // Orleans does not expose its default cache, so a silo without a custom one has nothing to repair.
-        if (grain.ActivationServices.GetService<IGrainDirectoryCache>() is { } cache
-            && cache.LookUp(grain.GrainId, out var cached, out _) && cached.SiloAddress is { } silo
-            && !silo.Equals(grain.Address.SiloAddress))
+        var silos = manifests.Current.Silos;
+        if (silos.Count < 2) return;
+
+        foreach (var (silo, manifest) in silos)
         {
-            cache.Remove(grain.GrainId);
-            LogStale(log, grain.GrainId, silo);
+            // A silo of an earlier release would log an error for each message.
+            if (manifest.Interfaces.ContainsKey(_service)) GetGrainService(silo).Verify(grain.Address).Ignore();
         }
     }
-
-    [LoggerMessage(4620, LogLevel.Warning, "The directory cache placed {Grain} on {Silo}, but it runs here; the silo looks it up again")]
-    private static partial void LogStale(ILogger log, GrainId grain, SiloAddress silo);
 }

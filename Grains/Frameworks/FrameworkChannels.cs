@@ -12,8 +12,8 @@ namespace MesosOrleans.Frameworks;
 
 /// <summary>A framework grain's outboxes to its scheduler and to slaves.</summary>
 internal sealed class FrameworkChannels(
-    FrameworkGrain grain, FrameworkStore store, InverseOfferBook inverseOffers, IGrainFactory grains, MasterInstruments instruments,
-    TimeProvider time, ILogger log)
+    FrameworkGrain grain, FrameworkStore store, InverseOfferBook inverseOffers, IGrainFactory grains, ReplyRoute replies,
+    MasterInstruments instruments, TimeProvider time, ILogger log)
 {
     /// <summary>
     /// Messages are dropped while so much waits for whom they are for: they are not reliable, and must not crowd out what is.
@@ -23,6 +23,7 @@ internal sealed class FrameworkChannels(
     private readonly Backlog _callsToSlaves = new();
     private readonly SlaveLookup _lookup = new(slaves => grains.Registrar().FindUnknown(slaves));
     private bool _isClosed;
+    private bool _awaitsPingReply;
 
     public SchedulerLine? Scheduler { get; private set; }
 
@@ -35,6 +36,7 @@ internal sealed class FrameworkChannels(
     public SchedulerLine OpenScheduler(Epoch epoch, ISchedulerObserver scheduler, bool speaksHttp, bool replacesAnother)
     {
         Scheduler?.Events.Close();
+        replies.Announce(grain.GrainContext);
         if (replacesAnother) TellFormer(Scheduler!);
         return Scheduler = new(epoch, scheduler, SchedulerOutbox(epoch, scheduler), speaksHttp);
     }
@@ -91,8 +93,11 @@ internal sealed class FrameworkChannels(
     {
         try
         {
-            ReplyRoute.Repair(grain.GrainContext, log);
-            if (await line.Observer.Ping(line.Epoch) == Receipt.Taken)
+            if (_awaitsPingReply) replies.Announce(grain.GrainContext);
+            _awaitsPingReply = true;
+            var receipt = await line.Observer.Ping(line.Epoch);
+            _awaitsPingReply = false;
+            if (receipt == Receipt.Taken)
             {
                 grain.Lifecycle.RecordHeartbeat(line.Epoch);
             }

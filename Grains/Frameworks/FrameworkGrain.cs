@@ -61,6 +61,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         AuthorizationService authorization,
         MasterInstruments instruments,
         PartitionSupport upgrade,
+        ReplyRoute replies,
         TimeProvider time,
         ILogger<FrameworkGrain> log)
     {
@@ -78,7 +79,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
         _launches = new LaunchTimes(instruments.Latency.Launch, time);
         // Calls and their answers, beside the starts of tasks and the news of them.
         _allowance = new TokenBucket(burst: 100_000, perSecond: 20_000, time);
-        _channels = new(this, _state, _inverseOffers, GrainFactory, instruments, time, log);
+        _channels = new(this, _state, _inverseOffers, GrainFactory, replies, instruments, time, log);
         Record = new(this, _state, _channels, GrainFactory, downtime, time, log);
         _allocator = new Pump(TellAllocator, time, e => LogFailed(log, Id.Value, "report to the allocator", e));
         _offersEnd = new Pump(() => GrainFactory.Allocator().RemoveFramework(Id), time, e => LogFailed(log, Id.Value, "removal from the allocator", e));

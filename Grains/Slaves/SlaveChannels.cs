@@ -11,7 +11,8 @@ using static MesosOrleans.Slaves.SlaveLog;
 namespace MesosOrleans.Slaves;
 
 /// <summary>A slave grain's outboxes to its agent and to frameworks.</summary>
-internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, MasterInstruments instruments, TimeProvider time, ILogger log)
+internal sealed class SlaveChannels(
+    SlaveGrain grain, IGrainFactory grains, ReplyRoute replies, MasterInstruments instruments, TimeProvider time, ILogger log)
 {
     /// <summary>
     /// Messages are dropped while so much waits for whom they are for: they are not reliable, and must not crowd out what is.
@@ -19,6 +20,7 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
     private const int MessagesWaitingMax = 10_000;
 
     private ImmutableArray<FrameworkId> _heldFor = [];
+    private bool _awaitsPingReply;
 
     public AgentLine? Agent { get; private set; }
 
@@ -27,6 +29,7 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
     public void OpenAgent(Epoch epoch, IAgentObserver agent)
     {
         CloseAgent();
+        replies.Announce(grain.GrainContext);
         Agent = new(epoch, agent, new(
             batch => agent.Deliver(epoch, batch), _ => LogSessionEnded(log, grain.Id.Value, epoch.ToString()), time,
             e => LogFailed(log, grain.Id.Value, "commands to the agent", e))
@@ -91,8 +94,11 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
         var questions = grain.Machine!.Questions;
         try
         {
-            ReplyRoute.Repair(grain.GrainContext, log);
-            if (await agent.Observer.Ping(agent.Epoch) == Receipt.Taken && agent == Agent)
+            if (_awaitsPingReply) replies.Announce(grain.GrainContext);
+            _awaitsPingReply = true;
+            var receipt = await agent.Observer.Ping(agent.Epoch);
+            _awaitsPingReply = false;
+            if (receipt == Receipt.Taken && agent == Agent)
             {
                 grain.Machine.Back(questions);
                 Heard(agent.Epoch);
@@ -105,8 +111,8 @@ internal sealed class SlaveChannels(SlaveGrain grain, IGrainFactory grains, Mast
     }
 
     /// <summary>
-    /// A ping without a session makes the agent call <see cref="ISlaveGrain.Confirm"/>. Orleans forwards that call even if the gateway has
-    /// a stale cache and loses the agent's replies. A Mesos agent's grain would take the ping for a regular one.
+    /// A ping without a session makes the agent call <see cref="ISlaveGrain.Confirm"/>. Unlike a reply, a call arrives even if the
+    /// directory has lost this activation. A Mesos agent's grain would take the ping for a regular one.
     /// </summary>
     public void RequestConfirmation()
     {

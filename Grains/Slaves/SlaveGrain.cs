@@ -42,7 +42,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public SlaveGrain(
         MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterDowntime downtime, MasterInstruments instruments,
-        PartitionSupport partitions, TimeProvider time, ILogger<SlaveGrain> log)
+        PartitionSupport partitions, ReplyRoute replies, TimeProvider time, ILogger<SlaveGrain> log)
     {
         _settings = settings;
         _identity = identity;
@@ -52,7 +52,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         _time = time;
         _log = log;
         Gauges = new(instruments);
-        _channels = new(this, GrainFactory, instruments, time, log);
+        _channels = new(this, GrainFactory, replies, instruments, time, log);
         _ledger = new(this, _channels, pool, new(settings.OfferTimeout), time, log);
         _registry = new(this, _channels, _ledger, GrainFactory, pool, partitions, settings, instruments, time, log);
     }

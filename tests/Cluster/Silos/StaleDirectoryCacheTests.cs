@@ -1,4 +1,10 @@
 using System.Net;
+using MesosOrleans.Connection;
+using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Scheduling;
+using MesosOrleans.Sessions;
+using MesosOrleans.Slaves;
 using MesosOrleans.Tests.Support;
 using Xunit;
 
@@ -6,24 +12,80 @@ namespace MesosOrleans.Tests.Cluster;
 
 public sealed class StaleDirectoryCacheTests
 {
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Fact]
-    public async Task An_idle_agent_stays_active_when_the_silo_of_its_grain_has_cached_another_place_for_it()
+    public async Task Idle_clients_keep_their_sessions_when_every_silo_has_cached_a_wrong_place_for_their_grains()
+    {
+        await using var cluster = await Start("--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=25");
+        await using var connection = await MasterConnection.Connect(cluster.Masters, cancel: Cancel);
+        await using var scheduler = await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "idle" });
+        var framework = (await scheduler.Events(Cancel).OfType<SchedulerEvent.Subscribed>().FirstAsync(Cancel)).FrameworkId;
+        // Offers would correct the caches on their way.
+        scheduler.Suppress();
+        var (idle, dying) = (await cluster.StartAgent(), await cluster.StartAgent());
+        string[] grains = [$"slave/{(await cluster.GetOf(idle, "/state.json"))["id"]}", $"framework/{framework}"];
+
+        // The other agent's removal is the clock. Metrics call no agent's or framework's grain, and so cannot correct a cache.
+        await dying.Kill9();
+        foreach (var grain in grains) await Misplace(cluster, grain);
+
+        await Eventually.Holds("an agent has missed all of its pings", async () => await Metric("master/slave_removals") > 0);
+        Assert.Equal(
+            (1, 1, 1),
+            (await Metric("master/slave_removals"), await Metric("master/slaves_active"), await Metric("master/frameworks_active")));
+        Assert.All(grains, grain => Assert.True(CountCorrections(cluster, grain) >= 2, $"only one silo or none corrected {grain}"));
+
+        async Task<double> Metric(string name) => (double)(await cluster.Get(0, "/metrics/snapshot"))[name]!;
+    }
+
+    [Fact]
+    public async Task A_new_session_corrects_the_caches_of_other_silos_before_any_ping()
+    {
+        await using var cluster = await Start("--slave_ping_timeout=10mins");
+        await using var connection = await MasterConnection.Connect(cluster.Masters, cancel: Cancel);
+        var info = new SlaveInfo { Hostname = "played" };
+        var id = (await connection.Client.Registrar().Admit(Guid.NewGuid(), info)).SlaveId!.Value;
+        var (slave, agent) = (connection.Client.Slave(id), new QuietAgent());
+        var registration = new AgentRegistration { Info = info with { Id = id }, Number = 1, IsFirst = true };
+        var observer = connection.Client.CreateObjectReference<IAgentObserver>(agent);
+        await slave.Register(registration, observer);
+        await Misplace(cluster, $"slave/{id}");
+
+        await slave.Register(registration with { Number = 2, IsFirst = false }, observer);
+
+        await Eventually.Holds("a silo has corrected its cache", () => CountCorrections(cluster, $"slave/{id}") > 0);
+        GC.KeepAlive(agent);
+    }
+
+    private static async Task<TestSilos> Start(params string[] flags)
     {
         TestProgram.Variables.Value = new Dictionary<string, string> { ["DOTNET_STARTUP_HOOKS"] = TestProgram.PathOf("Bench") };
-        await using var cluster = await TestSilos.Start(2, agents: 0, "--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=8");
-        TestProgram.Variables.Value = null;
-        var (idle, dying) = (await cluster.StartAgent(), await cluster.StartAgent());
-        var grain = $"slave/{(await cluster.GetOf(idle, "/state.json"))["id"]}";
+        var cluster = await TestSilos.Start(3, agents: 0, flags);
+        await Eventually.Holds("all silos know each other", async () =>
+            (await Task.WhenAll(cluster.Running().Select(cluster.MembersSeenBy))).All(seen => seen.Count == 3));
+        return cluster;
+    }
+
+    /// <summary>Each silo gets a wrong entry. One forwarded call corrects two of them at most.</summary>
+    private static async Task Misplace(TestSilos cluster, string grain)
+    {
+        var home = (int)(await cluster.Get(0, "/bench/places"))[grain]!;
         int[] ports = [.. cluster.Running().Select(silo => IPEndPoint.Parse(cluster.AddressOf(silo)).Port)];
-        var home = Array.IndexOf(ports, (int)(await cluster.Get(0, "/bench/places"))[grain]!);
+        foreach (var silo in cluster.Running())
+        {
+            var wrong = ports[silo] == home ? ports.First(port => port != home) : ports[silo];
+            await cluster.Read(silo, $"/bench/cached-place?grain={grain}&port={wrong}");
+        }
+    }
 
-        await cluster.Read(home, $"/bench/cached-place?grain={grain}&port={ports[1 - home]}");
+    private static int CountCorrections(TestSilos cluster, string grain) =>
+        cluster.Silos.Count(silo => silo.Output.Contains($"The directory cache placed {grain} on", StringComparison.Ordinal));
 
-        // The other agent's removal is the clock. Metrics call no agent's grain, and so cannot correct the cache.
-        await dying.Kill9();
-        await Eventually.Holds("an agent has missed all of its pings", async () => await Metric("master/slave_removals") > 0);
-        Assert.Equal((1, 1), (await Metric("master/slave_removals"), await Metric("master/slaves_active")));
+    private sealed class QuietAgent : IAgentObserver
+    {
+        public Task<Receipt> Deliver(Epoch epoch, Batch<AgentCommand> commands) => Task.FromResult(Receipt.Taken);
 
-        async Task<double> Metric(string name) => (double)(await cluster.Get(home, "/metrics/snapshot"))[name]!;
+        public Task<Receipt> Ping(Epoch epoch) => Task.FromResult(Receipt.Taken);
     }
 }
