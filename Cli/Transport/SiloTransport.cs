@@ -164,6 +164,10 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
             {
                 outage ??= e;
             }
+            catch (SiloException e) when (e.Answer.Refusal == ApiHeaders.Starting && tries.Count > 0)
+            {
+                outage ??= e;
+            }
             catch (SiloException e) when (request.TriesNextOnNotFound && e.Status == HttpStatusCode.NotFound)
             {
                 notFound ??= e;

@@ -33,6 +33,20 @@ public sealed class SiloTransportTests
     }
 
     [Fact]
+    public async Task A_change_passes_a_silo_that_is_still_starting()
+    {
+        await using var first = await Serve(http =>
+        {
+            http.Response.Headers[ApiHeaders.Refusal] = ApiHeaders.Starting;
+            return Answer(http, 503, "not yet");
+        });
+        await using var second = await Serve(http => Answer(http, 200, "second"));
+        using var transport = TransportTo(TimeProvider.System, first, second);
+
+        Assert.Equal("second", (await transport.Send(new(HttpMethod.Post, "x", [1]), default)).Text);
+    }
+
+    [Fact]
     public async Task A_change_passes_a_silo_that_takes_no_connection()
     {
         // The kernel drops further attempts once the queue of a listener is full.
