@@ -56,7 +56,8 @@ internal sealed partial class WakerService(
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
-                LogFailed(log, what, e);
+                // Calls fail as a matter of course while this silo shuts down.
+                if (!lifetime.ApplicationStopping.IsCancellationRequested) LogFailed(log, what, e);
             }
 
             using var rest = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
