@@ -40,6 +40,7 @@ internal sealed class ListCommand
             rows = await SlaveStates.Read(master, rows, interrupt.Token);
         }
 
+        if (_listing == AllListings.Tasks) await RecoveryWarning.Print("tasks", document, master, interrupt.Token);
         foreach (var (flag, property) in _filters)
         {
             if (values.Get(flag) is { } part)

@@ -16,12 +16,7 @@ internal static class SlaveStates
     public static async Task<IEnumerable<JsonElement>> Read(MasterHttp master, IEnumerable<JsonElement> rows, CancellationToken cancel)
     {
         var documents = await Task.WhenAll(TryRead(master, "master/slaves", cancel), TryRead(master, "master/machines?brief=true", cancel));
-        if (documents[0] is { } known && Cells.Items(known, "recovered_slaves").Count() is > 0 and var awaited)
-        {
-            await Console.Error.WriteLineAsync(
-                $"mesos agents: the list is incomplete, because the masters still wait for {awaited} of the agents after a failover");
-        }
-
+        if (documents[0] is { } known) await RecoveryWarning.Print("agents", known);
         return documents[0] is { } agents ? Add(rows, agents, documents[1]?.Deserialize(MachinesJson.Wire.MachinesView) ?? new()) : rows;
     }
 

@@ -27,6 +27,7 @@ public sealed class LeaderlessCommandTests
         await replica.Restart();
         await Eventually.Holds("the list says that it lacks the agent", async () =>
             await Run(["agents"]) is (0, _, var output) && output.Contains("still wait for 1 of", StringComparison.Ordinal));
+        Assert.Contains("mesos tasks: the list is incomplete", (await Run(["tasks"])).Output, StringComparison.Ordinal);
 
         async Task<(int Exit, string Printed, string Output)> Run(string[] words)
         {
