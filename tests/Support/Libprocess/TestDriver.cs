@@ -11,6 +11,8 @@ internal sealed class TestDriver(string master, bool isLegacy = false, TlsIdenti
 {
     public static readonly FrameworkInfo Plain = new() { Name = "driver", User = Environment.UserName };
 
+    private readonly HashSet<Guid?> _acknowledged = [];
+
     public TestPeer Peer { get; } =
         new(isLegacy ? "scheduler(1)" : $"scheduler-{Guid.NewGuid()}", $"master@{master}") { IsLegacy = isLegacy, Tls = tls };
 
@@ -91,13 +93,22 @@ internal sealed class TestDriver(string master, bool isLegacy = false, TlsIdenti
             Acknowledge = new(update.SlaveId!.Value, update.Status.TaskId, [.. update.Uuid!.Value.ToByteArray(bigEndian: true)]),
         });
 
-    /// <summary>Waits for an update, and acknowledges it if it names a PID.</summary>
+    /// <summary>Waits for an update, and acknowledges it if it names a PID. Like libmesos, it also acknowledges repeats.</summary>
     public async Task<StatusUpdateMessage> Reaches(string task, ToldState state, bool acknowledges = true)
     {
-        var message = await Peer.Receive(
-            TaskMessages.StatusUpdate, it => it.Update.Status.TaskId.Value == task && it.Update.Status.State == state);
-        await (acknowledges && message.Pid is not null ? Acknowledge(message.Update) : Task.CompletedTask);
-        return message;
+        while (true)
+        {
+            // An acknowledgement can be lost with a silo, and the task's next update waits behind the repeat.
+            var message = await Peer.Receive(TaskMessages.StatusUpdate, it => it.Update.Status.TaskId.Value == task
+                && (it.Update.Status.State == state || (acknowledges && _acknowledged.Contains(it.Update.Uuid))));
+            if (acknowledges && message.Pid is not null)
+            {
+                _acknowledged.Add(message.Update.Uuid);
+                await Acknowledge(message.Update);
+            }
+
+            if (message.Update.Status.State == state) return message;
+        }
     }
 
     public async Task<string> Error() => (await Peer.Receive(SchedulerMessages.FrameworkError)).Message;
