@@ -17,7 +17,7 @@ public sealed class StaleDirectoryCacheTests
     [Fact]
     public async Task Idle_clients_keep_their_sessions_when_every_silo_has_cached_a_wrong_place_for_their_grains()
     {
-        await using var cluster = await Start("--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=25");
+        await using var cluster = await Start("--slave_ping_timeout=1secs", "--max_slave_ping_timeouts=20");
         await using var connection = await MasterConnection.Connect(cluster.Masters, cancel: Cancel);
         await using var scheduler = await MesosScheduler.Subscribe(connection, new FrameworkInfo { Name = "idle" });
         var framework = (await scheduler.Events(Cancel).OfType<SchedulerEvent.Subscribed>().FirstAsync(Cancel)).FrameworkId;
@@ -26,15 +26,18 @@ public sealed class StaleDirectoryCacheTests
         var (idle, dying) = (await cluster.StartAgent(), await cluster.StartAgent());
         string[] grains = [$"slave/{(await cluster.GetOf(idle, "/state.json"))["id"]}", $"framework/{framework}"];
 
+        // A stray call from a silo corrects that silo's cache too, so the wrong entries are planted repeatedly.
+        await Eventually.Holds("unanswered pings have corrected several silos", async () =>
+        {
+            foreach (var grain in grains) await Misplace(cluster, grain);
+            return grains.All(grain => CountCorrections(cluster, grain) >= 2);
+        });
+
         // The other agent's removal is the clock. Metrics call no agent's or framework's grain, and so cannot correct a cache.
         await dying.Kill9();
-        foreach (var grain in grains) await Misplace(cluster, grain);
-
-        await Eventually.Holds("an agent has missed all of its pings", async () => await Metric("master/slave_removals") > 0);
-        Assert.Equal(
-            (1, 1, 1),
-            (await Metric("master/slave_removals"), await Metric("master/slaves_active"), await Metric("master/frameworks_active")));
-        Assert.All(grains, grain => Assert.True(CountCorrections(cluster, grain) >= 2, $"only one silo or none corrected {grain}"));
+        await Eventually.Holds("an agent is removed, and the idle clients are active", async () =>
+            (await Metric("master/slave_removals"), await Metric("master/slaves_active"), await Metric("master/frameworks_active"))
+                == (1, 1, 1));
 
         async Task<double> Metric(string name) => (double)(await cluster.Get(0, "/metrics/snapshot"))[name]!;
     }
@@ -50,11 +53,13 @@ public sealed class StaleDirectoryCacheTests
         var registration = new AgentRegistration { Info = info with { Id = id }, Number = 1, IsFirst = true };
         var observer = connection.Client.CreateObjectReference<IAgentObserver>(agent);
         await slave.Register(registration, observer);
-        await Misplace(cluster, $"slave/{id}");
 
-        await slave.Register(registration with { Number = 2, IsFirst = false }, observer);
-
-        await Eventually.Holds("a silo has corrected its cache", () => CountCorrections(cluster, $"slave/{id}") > 0);
+        await Eventually.Holds("a silo has corrected its cache", async () =>
+        {
+            await Misplace(cluster, $"slave/{id}");
+            await slave.Register(registration = registration with { Number = registration.Number + 1, IsFirst = false }, observer);
+            return CountCorrections(cluster, $"slave/{id}") > 0;
+        });
         GC.KeepAlive(agent);
     }
 
