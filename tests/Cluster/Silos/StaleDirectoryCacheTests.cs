@@ -29,7 +29,7 @@ public sealed class StaleDirectoryCacheTests
         // A stray call from a silo corrects that silo's cache too, so the wrong entries are planted repeatedly.
         await Eventually.Holds("unanswered pings have corrected several silos", async () =>
         {
-            foreach (var grain in grains) await Misplace(cluster, grain);
+            foreach (var grain in grains) await Misplace(cluster, grain, cluster.Running());
             return grains.All(grain => CountCorrections(cluster, grain) >= 2);
         });
 
@@ -54,9 +54,10 @@ public sealed class StaleDirectoryCacheTests
         var observer = connection.Client.CreateObjectReference<IAgentObserver>(agent);
         await slave.Register(registration, observer);
 
+        // A wrong entry at the gateway gets the call forwarded, which can correct all caches. So the silos get one in turn.
         await Eventually.Holds("a silo has corrected its cache", async () =>
         {
-            await Misplace(cluster, $"slave/{id}");
+            await Misplace(cluster, $"slave/{id}", [(int)(registration.Number % 3)]);
             await slave.Register(registration = registration with { Number = registration.Number + 1, IsFirst = false }, observer);
             return CountCorrections(cluster, $"slave/{id}") > 0;
         });
@@ -72,12 +73,12 @@ public sealed class StaleDirectoryCacheTests
         return cluster;
     }
 
-    /// <summary>Each silo gets a wrong entry. One forwarded call corrects two of them at most.</summary>
-    private static async Task Misplace(TestSilos cluster, string grain)
+    /// <summary>Gives each of the silos a wrong entry for the grain.</summary>
+    private static async Task Misplace(TestSilos cluster, string grain, IEnumerable<int> silos)
     {
         var home = (int)(await cluster.Get(0, "/bench/places"))[grain]!;
         int[] ports = [.. cluster.Running().Select(silo => IPEndPoint.Parse(cluster.AddressOf(silo)).Port)];
-        foreach (var silo in cluster.Running())
+        foreach (var silo in silos)
         {
             var wrong = ports[silo] == home ? ports.First(port => port != home) : ports[silo];
             await cluster.Read(silo, $"/bench/cached-place?grain={grain}&port={wrong}");
