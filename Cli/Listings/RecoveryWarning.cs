@@ -18,7 +18,7 @@ internal static class RecoveryWarning
         }
     }
 
-    /// <summary>Asks the masters if the state is <c>/master/state.json</c>, which does not list these agents.</summary>
+    /// <summary>Reads <c>/master/slaves</c> too when the state does not list these agents, as in <c>/master/state.json</c>.</summary>
     public static async Task Print(string command, JsonElement state, MasterHttp master, CancellationToken cancel)
     {
         try
