@@ -129,7 +129,7 @@ internal static class FailoverCommand
             ["lost"] = framework.Lost + held.Sum(tasks => tasks.Lost),
             ["conflicting"] = framework.Conflicting,
             ["double_used"] = doubleUsed,
-            ["refused_launches"] = framework.Refused,
+            ["refused_launches"] = framework.Refused + held.Sum(tasks => tasks.Refused),
         };
     }
 

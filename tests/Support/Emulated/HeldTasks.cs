@@ -20,11 +20,12 @@ internal sealed class HeldTasks : IAsyncDisposable
     private readonly int _count;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _all = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HashSet<TaskId> _ran = [];
     private readonly Task _reading;
     private readonly int _perOffer;
     private volatile Question? _question;
     private int _launched;
-    private int _running;
+    private int _refused;
     private int _lost;
 
     private HeldTasks(MesosScheduler scheduler, int count, int perOffer)
@@ -37,8 +38,13 @@ internal sealed class HeldTasks : IAsyncDisposable
 
     public Task AllRunning => _all.Task;
 
-    /// <summary>How many were lost so far.</summary>
+    /// <summary>The number of tasks that ran and were then lost.</summary>
     public int Lost => Volatile.Read(ref _lost);
+
+    /// <summary>The number of launches that an agent missed because it reconnected. New tasks replace them.</summary>
+    public int Refused => Volatile.Read(ref _refused);
+
+    private bool HasLaunchedAll => _launched == _count + _refused;
 
     /// <summary>Of an agent that is full with so many.</summary>
     public static Resources RoomFor(int tasks)
@@ -89,7 +95,7 @@ internal sealed class HeldTasks : IAsyncDisposable
                     foreach (var offer in made.Offers)
                     {
                         var tasks = EmulatedAgent.Made(offer) ? Fill(offer) : [];
-                        if (tasks.Count > 0 && _launched == _count)
+                        if (tasks.Count > 0 && HasLaunchedAll)
                         {
                             _scheduler.Suppress();
                         }
@@ -98,7 +104,7 @@ internal sealed class HeldTasks : IAsyncDisposable
                     }
 
                     break;
-                case SchedulerEvent.Subscribed when _launched == _count:
+                case SchedulerEvent.Subscribed when HasLaunchedAll:
                     _scheduler.Suppress();
                     if (_question is { Task.IsCompleted: false } open)
                     {
@@ -113,8 +119,15 @@ internal sealed class HeldTasks : IAsyncDisposable
                     }
 
                     break;
-                case SchedulerEvent.TaskUpdated { Update.Status.State: TaskState.Running } when ++_running == _count:
+                case SchedulerEvent.TaskUpdated { Update.Status: { State: TaskState.Running } running }
+                    when _ran.Add(running.TaskId) && _ran.Count == _count:
                     _all.TrySetResult();
+                    break;
+                case SchedulerEvent.TaskUpdated { Update.Status: { State: TaskState.Lost } refused }
+                    when refused.Reason is TaskStatusReason.TaskUnknown or TaskStatusReason.InvalidOffers && !_ran.Contains(refused.TaskId):
+                    Interlocked.Increment(ref _refused);
+                    await Console.Error.WriteLineAsync($"task {refused.TaskId} never ran, so a new one replaces it: {refused.Message}");
+                    _scheduler.Revive();
                     break;
                 case SchedulerEvent.TaskUpdated { Update.Status: { State: TaskState.Lost } lost }:
                     Interlocked.Increment(ref _lost);
@@ -127,7 +140,7 @@ internal sealed class HeldTasks : IAsyncDisposable
     private List<TaskInfo> Fill(Offer offer)
     {
         var tasks = new List<TaskInfo>();
-        for (var left = offer.Resources; _launched < _count && tasks.Count < _perOffer && left.Contains(Each); left -= Each)
+        for (var left = offer.Resources; !HasLaunchedAll && tasks.Count < _perOffer && left.Contains(Each); left -= Each)
         {
             tasks.Add(new TaskInfo
             {
