@@ -65,7 +65,12 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
             return $"Not authorized to use the secrets of role '{lost}'";
         }
 
-        var user = TaskValidation.UserOf(task, store.State.Info!);
+        var framework = store.State.Info!;
+        return ForbidsUser(TaskValidation.UserOf(task, framework)) ?? ForbidsUser(TaskValidation.ExecutorUserOf(task, framework));
+    }
+
+    private string? ForbidsUser(string user)
+    {
         if (!settings.RootSubmissions && user == FrameworkValidation.Root)
         {
             LogRootRefused(log, Principal ?? "(nobody)", AclAction.RunTasks.Name, user);

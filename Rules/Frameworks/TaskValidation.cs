@@ -75,10 +75,15 @@ public static class TaskValidation
         _ => $"Environment variable '{variable.Name}' is of an unknown type",
     };
 
-    /// <summary>Who a task runs as, its executor too: the user of its command, else the framework's (Mesos 0.20 master.cpp, authorizeTask).</summary>
+    /// <summary>Who a task runs as: the user of its command, else the framework's (Mesos 0.20 master.cpp, authorizeTask).</summary>
     public static string UserOf(TaskInfo task, FrameworkInfo framework)
     {
         var user = task.Command?.User ?? task.Executor?.Command?.User;
         return !string.IsNullOrEmpty(user) ? user : framework.User.Length > 0 ? framework.User : FrameworkValidation.Root;
     }
+
+    /// <summary>Who the task's executor runs as. Only a CUSTOM executor of a group can differ from its task.</summary>
+    internal static string ExecutorUserOf(TaskInfo task, FrameworkInfo framework) => task.Executor is { Type: not ExecutorType.Default }
+        ? UserOf(task with { Command = null }, framework)
+        : UserOf(task, framework);
 }

@@ -25,6 +25,26 @@ public sealed class TaskValidationTests
     public void Control_characters_and_slashes_are_refused_before_anything_else(string id) => Assert.Equal(
         $"TaskID '{id}' contains invalid characters: no control character, / or \\ may be in it", Judge(id, "elsewhere", true));
 
+    [Theory]
+    [InlineData(ExecutorType.Custom, "root", "ada", "root")]
+    [InlineData(ExecutorType.Custom, null, "root", "root")]
+    [InlineData(ExecutorType.Custom, "", "", "root")]
+    [InlineData(ExecutorType.Default, null, "root", "ada")]
+    public void The_executor_of_a_group_has_a_user_of_its_own(ExecutorType type, string? named, string frameworkUser, string expected)
+    {
+        var task = new TaskInfo
+        {
+            Name = "t",
+            TaskId = new("t"),
+            SlaveId = new("S-0"),
+            Resources = default,
+            Command = new() { Value = "true", User = "ada" },
+            Executor = new() { ExecutorId = new("e"), Type = type, Command = new() { Value = "id", User = named } },
+        };
+
+        Assert.Equal(expected, TaskValidation.ExecutorUserOf(task, new() { Name = "f", User = frameworkUser }));
+    }
+
     [Fact]
     public void Another_slave_than_that_of_the_offer_is_refused_before_a_duplicate() =>
         Assert.Equal("Task uses invalid slave elsewhere while slave S-0 is expected", Judge("t", "elsewhere", true));
