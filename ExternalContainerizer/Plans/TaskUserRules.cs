@@ -20,6 +20,8 @@ internal static class TaskUserRules
         ("device", plan => plan.Docker.Devices.Length > 0),
         ("env-file", plan => plan.EnvironmentFiles.Length > 0),
         ("volumes-from", plan => plan.Docker.VolumesFrom.Length > 0),
+        // The engine copies all variables of the linked container, its secrets too.
+        ("link", plan => plan.Docker.Links.Length > 0),
         ("security-opt", plan => plan.Docker.SecurityOptions.Length > 0),
         ("network", plan => plan.Network?.StartsWith("container:", StringComparison.Ordinal) == true),
 

@@ -27,6 +27,7 @@ public sealed class TaskUserRulesTests
     [InlineData("device", "--device=/dev/sda")]
     [InlineData("env-file", "--env-file=/root/secrets")]
     [InlineData("volumes-from", "--volumes-from=another")]
+    [InlineData("link", "--link=another:db")]
     [InlineData("security-opt", "--security-opt=seccomp=unconfined")]
     [InlineData("network", "--net=container:another")]
     public void What_is_roots_is_refused_to_others(string option, params string[] words)
