@@ -95,7 +95,6 @@ internal static class AgentHosting
         var builder = ProgramHosting.CreateBuilder();
         builder.Logging.AddProcessLog(flags, "agent");
         CheckpointFileStore.MakePrivate(new CheckpointLayout(workDirectory).Meta);
-        var socket = new ExecutorSocketStore(workDirectory);
         builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
         {
             kestrel.Listen(flags.Get(AgentFlags.Ip), port, listen =>
@@ -104,7 +103,7 @@ internal static class AgentHosting
                 PortSharing.Use(listen);
             });
             kestrel.Limits.MaxRequestBodySize = RequestBodyMax;
-            socket.Listen(kestrel);
+            kestrel.Listen(ExecutorSocketTransport.Address);
         });
 
         var identity = IdentityOf(flags, workDirectory, port, startedAt, gpus);
@@ -120,7 +119,8 @@ internal static class AgentHosting
             .AddSandboxCollector(flags, workDirectory)
             .AddVolumes(workDirectory, identity.Info.Resources)
             .AddContainerizers(flags, workDirectory, gpus).AddGpus(gpus, workDirectory)
-            .AddSingleton(socket)
+            .AddSingleton(new ExecutorSocketStore(workDirectory))
+            .AddSingleton<Microsoft.AspNetCore.Connections.IConnectionListenerFactory, ExecutorSocketTransport>()
             .AddNetworks(flags, workDirectory)
             .AddSingleton<ExecutorEndpoint>()
             .AddLibprocess(flags, master.Tls)

@@ -80,6 +80,9 @@ internal sealed record ContainerSpec
     /// <summary>Null if its logs do not rotate.</summary>
     public Sandboxes.LogPolicy? Logs { get; init; }
 
+    /// <summary>Whether an executor may run in it. Only then does its sandbox get a socket.</summary>
+    public bool HasExecutor { get; init; }
+
     /// <summary>Whether it is the default executor, which rotates the logs of its tasks.</summary>
     public bool RunsGroups { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 
@@ -19,6 +20,11 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
 
     /// <summary><c>--max_task_rlimits</c>.</summary>
     public ImmutableDictionary<string, ulong> MaxRlimits { get; init; } = ImmutableDictionary<string, ulong>.Empty;
+
+    /// <summary>
+    /// Whether the external program is not the bundled one. Such a program may start <c>mesos-executor</c> for a command task.
+    /// </summary>
+    public bool HasForeignProgram { get; init; }
 
     public bool HasExternal => Order.Contains(External);
 
@@ -45,6 +51,8 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         if (flags.Get(ImageFlags.Providers) is not null && !order.Contains(External)) order = order.Insert(0, External);
         return new ContainerizerPlan(order, !string.IsNullOrEmpty(flags.Get(ContainerizerFlags.DefaultContainerImage)))
         {
+            HasForeignProgram = order.Contains(External)
+                && !BundledContainerizer.IsNamedBy(flags.Get(ContainerizerFlags.ContainerizerPath)),
             MaxRlimits = flags.Get(TaskLimitFlags.MaxRlimits),
             HasVolumes = Isolators.IsolatorSet.NamesOf(isolation).Contains("filesystem/shared"),
         };

@@ -32,7 +32,7 @@ internal static class AgentCoreHosting
             {
                 Gpus = given.GetService<Gpus.GpuAssignments>() is { } gpus ? new(gpus.CountOf) : null,
             })
-            .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ExecutorSocketStore>(), given.GetRequiredService<ContainerizerPlan>()) with
+            .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Logs = logs,
                 Leases = given.GetService<Routes.LinkLeases>(),
@@ -75,18 +75,18 @@ internal static class AgentCoreHosting
         RegistrationTimeout = flags.Get(AgentFlags.ExecutorRegistrationTimeout),
         ReregistrationTimeout = flags.Get(AgentFlags.ExecutorReregistrationTimeout),
         ShutdownGracePeriod = flags.Get(AgentFlags.ExecutorShutdownGracePeriod),
-        HasExternal = plan.HasExternal,
+        HasExternal = plan.HasForeignProgram,
     };
 
-    private static ContainerSettings SettingsOf(FlagValues flags, string workDirectory, string pid, ExecutorSocketStore socket, ContainerizerPlan plan) => new()
+    private static ContainerSettings SettingsOf(FlagValues flags, string workDirectory, string pid, ContainerizerPlan plan) => new()
     {
         WorkDirectory = workDirectory,
         Environment = EnvironmentOfTasks(),
         ExecutorEnvironment = flags.Get(ContainerizerFlags.ExecutorEnvironmentVariables),
         AgentPid = pid,
-        ExecutorSocket = socket.IsPossible ? ExecutorSocketStore.Name : null,
+        ExecutorSocket = ExecutorSocketStore.Name,
+        Containerizers = plan,
         AgentUser = Environment.UserName,
-        HasExternal = plan.HasExternal,
         SwitchUser = flags.Get(AgentFlags.SwitchUser),
         Checkpoint = flags.Get(AgentFlags.Checkpoint),
         RecoveryTimeout = flags.Get(AgentFlags.RecoveryTimeout),

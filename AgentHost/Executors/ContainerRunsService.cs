@@ -166,12 +166,12 @@ internal sealed partial class ContainerRunsService(
         _ = _events.Ended(id, new ContainerTermination(IsLimitation: true, message, TaskExit.Lost(message)), null);
 
     /// <summary>Watches one that a former process of the agent has started.</summary>
-    public void Attach(IContainer container, SandboxPath sandbox, IContainerEvents? events = null)
+    public void Attach(IContainer container, SandboxPath sandbox, IContainerEvents? events = null, bool hasExecutor = false)
     {
         var run = new Run(container.Id, events ?? _events) { Sandbox = sandbox };
         run.Begun(container);
         _runs.TryAdd(container.Id, run);
-        Link(run, socket.LinkAgain(sandbox.Directory));
+        if (hasExecutor) OpenSocket(run);
         _ = Watch(run, container);
     }
 
@@ -219,11 +219,7 @@ internal sealed partial class ContainerRunsService(
             either.Token.ThrowIfCancellationRequested();
             run.Events.Starting(run.Id);
             SandboxStore.Create(run.Sandbox!, isLatest: run.Spec!.Parent is null);
-            if (run.Spec.Parent is null
-                && (run.Spec.External is not null || run.Spec.Environment.ContainsKey(ExecutorSocketStore.Variable)))
-            {
-                Link(run, socket.Link(run.Sandbox!.Directory));
-            }
+            if (run.Spec.HasExecutor) OpenSocket(run);
 
             if (run.Spec.Container?.TtyInfo is not null) SandboxStore.CreateInput(run.Sandbox!);
             var spec = run.Prepared is { } prepared ? await prepared : run.Spec;
@@ -267,9 +263,9 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>An executor without the socket still has the agent's address.</summary>
-    private void Link(Run run, string? failure)
+    private void OpenSocket(Run run)
     {
-        if (failure is not null)
+        if (socket.Open(run.Sandbox!.Directory) is { } failure)
         {
             LogNoSocket(log, run.Id.Value, failure);
         }
@@ -307,6 +303,7 @@ internal sealed partial class ContainerRunsService(
         if (nested is not null) await nested.EndChildren(run.Id);
         foreach (var attachment in _attachments) await attachment.Detach(run.Id);
         Interlocked.Decrement(ref _attaching);
+        socket.Close(run.Sandbox!.Directory);
         _runs.TryRemove(run.Id, out _);
         run.Running.TrySetResult(null);
         volumes.Detach(run.Id);

@@ -53,8 +53,10 @@ internal sealed record ContainerSettings
     /// <summary><c>--executor_shutdown_grace_period</c>.</summary>
     public TimeSpan ShutdownGracePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
+    public ContainerizerPlan Containerizers { get; init; } = new([ContainerizerPlan.Mesos], HasDefaultImage: false);
+
     /// <summary>Whether an external containerizer may run what comes: it is told more.</summary>
-    public bool HasExternal { get; init; }
+    public bool HasExternal => Containerizers.HasExternal;
 
     /// <summary>Null if logs do not rotate.</summary>
     public LogPolicy? Logs { get; init; }
@@ -91,6 +93,7 @@ internal sealed record ContainerSettings
             Logs = Logs,
             Uses = Routing.RouteLabels.UsesOf(executor.Framework.Info, start.Task),
             SecretsOf = start.Task.Secrets is null ? null : start.Task,
+            HasExecutor = IsProcess(executor, start.Task),
             RunsGroups = executor.Info.Type is ExecutorType.Default,
             Checkpoint = outlives,
             RunDirectory = outlives ? runDirectory() : null,
@@ -144,6 +147,14 @@ internal sealed record ContainerSettings
             container, executor.Sandbox.Directory, executor.Info.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : ".",
             TaskEnvironment.OfCheck(this, executor, task), UserOf(executor), executor.IsCommand ? task.Container : executor.Info.Container);
     }
+
+    /// <summary>The agent itself acts as the executor of a command task, unless a foreign containerizer runs that task.</summary>
+    public bool IsProcess(AgentExecutor executor, TaskInfo task) =>
+        !executor.IsCommand || (Containerizers.HasForeignProgram && HasImage(task.Command, task.Container));
+
+    /// <summary>Whether the external containerizer runs this command.</summary>
+    public bool HasImage(CommandInfo? command, ContainerInfo? container) =>
+        Containerizers.Choose(command?.Container, container, out _) == ContainerizerPlan.External;
 
     /// <summary>Null for the agent's own user.</summary>
     public string? UserOf(AgentExecutor executor) => TaskUser.Of(executor.Framework.Info, executor.Info.Command, SwitchUser, AgentUser);

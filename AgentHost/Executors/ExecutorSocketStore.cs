@@ -1,15 +1,17 @@
-using System.Runtime.InteropServices;
-using System.Text;
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
 using MesosOrleans.AgentHost.Checkpoints;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Executors;
 
 /// <summary>
-/// The executor API on a Unix socket, for executors that have no network. The agent listens on one among its checkpoints, where nobody else comes; each executor finds it in its sandbox, where only its own user does, under
-/// another name of the same file, so no listener is needed for each. A restarted agent listens on a new one, and puts it in the former one's place.
+/// Gives each executor a Unix socket of its own in its sandbox, for the executor API. An executor may change or delete that file, and
+/// harms only itself. A restarted agent puts a new socket in the former one's place.
 /// </summary>
-internal sealed partial class ExecutorSocketStore(string workDirectory)
+internal sealed class ExecutorSocketStore(string workDirectory)
 {
     /// <summary>What tells an executor of it.</summary>
     public const string Variable = "MESOS_EXECUTOR_SOCKET";
@@ -17,52 +19,80 @@ internal sealed partial class ExecutorSocketStore(string workDirectory)
     /// <summary>In the sandbox.</summary>
     public const string Name = "executor.sock";
 
-    /// <summary>So many bytes of a path are taken by those who listen.</summary>
-    private const int PathMax = 107;
+    // The sandbox decides who gets to the socket. An image's user need not own it.
+    private const UnixFileMode ForAll = (UnixFileMode)0b110_110_110;
 
-    private const UnixFileMode ForAll =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly string _socket = Path.Combine(new CheckpointLayout(workDirectory).Meta, Name);
+    private readonly string _privateDirectory = new CheckpointLayout(workDirectory).Meta;
+    private readonly ConcurrentDictionary<string, Socket> _listeners = new();
+    private readonly Channel<Socket> _accepted = Channel.CreateBounded<Socket>(1);
 
-    /// <summary>False if the work directory lies too deep for a socket.</summary>
-    public bool IsPossible => Encoding.UTF8.GetByteCount(_socket) <= PathMax;
+    /// <summary>The connections of all executors.</summary>
+    public ChannelReader<Socket> Accepted => _accepted.Reader;
 
-    public void Listen(KestrelServerOptions kestrel)
+    /// <summary>Puts a new socket into a sandbox.</summary>
+    /// <returns>Why it is not there; null if it is.</returns>
+    public string? Open(string sandbox)
     {
-        if (!IsPossible)
-            return;
-        // A former process's: the lock of the work directory says that it is gone.
-        File.Delete(_socket);
-        kestrel.ListenUnixSocket(_socket);
-    }
-
-    /// <summary>Puts the socket into a sandbox.</summary>
-    /// <returns>Why it is not there; null if it is, or if there is none.</returns>
-    public string? Link(string sandbox)
-    {
-        if (!IsPossible)
-            return null;
-        var (place, beside) = (Path.Combine(sandbox, Name), Path.Combine(sandbox, $".{Name}"));
+        Close(sandbox);
+        var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            // One file for all: who gets through to it is decided by the directories that it is in.
-            File.SetUnixFileMode(_socket, ForAll);
-            File.Delete(beside);
-            if (link(_socket, beside) != 0)
-                return $"{beside}: {Marshal.GetLastPInvokeErrorMessage()}";
-            File.Move(beside, place, overwrite: true);
-            return null;
+            Bind(listener, sandbox);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
         {
+            listener.Dispose();
             return e.Message;
+        }
+
+        _listeners[sandbox] = listener;
+        _ = Accept(listener);
+        return null;
+    }
+
+    /// <summary>Does nothing for a sandbox without a socket.</summary>
+    public void Close(string sandbox)
+    {
+        if (_listeners.TryRemove(sandbox, out var listener)) listener.Dispose();
+    }
+
+    // A running executor can change its sandbox, so the socket is finished in a private directory and then moved.
+    private void Bind(Socket listener, string sandbox)
+    {
+        using var directory = DirectoryHandle.Open(_privateDirectory);
+        using var destination = DirectoryHandle.Open(sandbox);
+        var draft = $"{Guid.NewGuid():N}.sock";
+
+        // The directory's own path may be too long for a socket address.
+        EndPoint address = new UnixDomainSocketEndPoint($"{directory.ProcPath}/{draft}");
+        listener.Bind(address);
+        try
+        {
+            listener.Listen();
+            directory.SetMode(RawName.Of(draft), ForAll);
+            destination.MoveHere(directory, RawName.Of(draft), RawName.Of(Name));
+        }
+        finally
+        {
+            directory.TryUnlink(RawName.Of(draft));
         }
     }
 
-    /// <summary>The same for a sandbox of before, if it had the socket.</summary>
-    public string? LinkAgain(string sandbox) => Path.Exists(Path.Combine(sandbox, Name)) ? Link(sandbox) : null;
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int link(string from, string to);
+    private async Task Accept(Socket listener)
+    {
+        while (!listener.SafeHandle.IsClosed)
+        {
+            try
+            {
+                await _accepted.Writer.WriteAsync(await listener.AcceptAsync());
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                // The listener was closed, or the agent is out of descriptors for now.
+                await Task.Delay(AcceptRetryDelay);
+            }
+        }
+    }
 }

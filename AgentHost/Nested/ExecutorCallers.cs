@@ -27,7 +27,8 @@ internal sealed class ExecutorCallers(ExecutorService executors, ExecutorSecrets
     {
         if (http.Features.Get<ExecutorCaller>() is { } known) return known;
         if (BearerHeader.Read(http.Request.Headers.Authorization) is not { Length: ExecutorSecrets.TokenLength } token) return null;
-        var found = executors.Read(machine => machine.Table.LiveExecutors.Where(one => one.State != ExecutorState.Terminated).ToArray())
+        // The executor of a command task only reports on that task, and has no children.
+        var found = executors.Read(machine => machine.Table.LiveExecutors.Where(one => !one.IsCommand).ToArray())
             .FirstOrDefault(executor => secrets.IsOf(token, executor.Framework.Id, executor.Id));
         if (found is null) return null;
         var caller = new ExecutorCaller(found.Container, WorkOwner.Of(found.Framework.Info, found.Info.Command.User, null).User);

@@ -194,7 +194,8 @@ internal sealed partial class RecoveryService(
         {
             if (found.TryGetValue(executor.Container, out var container))
             {
-                containers.Attach(container, SandboxOf(slave, framework, executor));
+                var hasExecutor = !executor.IsCommand || (container.Pid is null && settings.Containerizers.HasForeignProgram);
+                containers.Attach(container, SandboxOf(slave, framework, executor), hasExecutor: hasExecutor);
                 if (container.Pid is not 0)
                 {
                     machine.Started(container.Id, now, effects, container.Pid);

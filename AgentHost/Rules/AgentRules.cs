@@ -35,7 +35,7 @@ internal sealed record AgentRules
     /// <summary><c>--max_completed_executors_per_framework</c>.</summary>
     public int CompletedExecutorsMax { get; init; } = AgentFramework.CompletedExecutorsMax;
 
-    /// <summary>Whether containers may be an external program's: then the executor of a command task may be a process, which subscribes.</summary>
+    /// <summary>Whether a containerizer program may start an executor for a command task, which then subscribes.</summary>
     public bool HasExternal { get; init; }
 
     /// <summary>The grace period of an external container without a kill policy, which a drain may have to shorten.</summary>

@@ -97,6 +97,7 @@ internal static class TaskEnvironment
     public static Dictionary<string, string> OfCheck(ContainerSettings settings, AgentExecutor executor, TaskInfo task)
     {
         var variables = Of(settings, executor, task);
+        foreach (var name in ExecutorVariables.MeansOfControl) variables.Remove(name);
         foreach (var (name, value) in settings.Leases?.Find(executor.Container.Value)?.Variables ?? []) variables.TryAdd(name, value);
         if (executor.Info.Type is ExecutorType.Default)
         {
@@ -112,9 +113,15 @@ internal static class TaskEnvironment
         return variables;
     }
 
-    /// <summary>What an external containerizer program gets (rule 18.7): nothing of the command's own, and for a command task also what <c>mesos-executor</c> needs.</summary>
-    public static Dictionary<string, string> OfProgram(ContainerSettings settings, AgentExecutor executor, TaskInfo task) =>
-        OfAgent(settings, executor, task, isExecutor: true);
+    /// <summary>What an external containerizer program gets (rule 18.7): nothing of the command's own.</summary>
+    public static Dictionary<string, string> OfProgram(ContainerSettings settings, AgentExecutor executor, TaskInfo task)
+    {
+        var variables = OfAgent(settings, executor, task, isExecutor: true);
+        if (settings.IsProcess(executor, task)) return variables;
+
+        foreach (var name in ExecutorVariables.MeansOfControl) variables.Remove(name);
+        return variables;
+    }
 
     private static Dictionary<string, string> OfAgent(ContainerSettings settings, AgentExecutor executor, TaskInfo task, bool isExecutor)
     {

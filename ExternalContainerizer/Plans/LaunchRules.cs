@@ -16,10 +16,10 @@ internal static class LaunchRules
     private static readonly ImmutableArray<string> Handed =
     [
         "LIBPROCESS_PORT", "MESOS_FRAMEWORK_ID", "MESOS_EXECUTOR_ID", "MESOS_SLAVE_ID", "MESOS_SLAVE_PID", "MESOS_CHECKPOINT", "MESOS_RECOVERY_TIMEOUT",
-        "MESOS_AGENT_ENDPOINT", "MESOS_EXECUTOR_SOCKET", "MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD", "MESOS_SUBSCRIPTION_BACKOFF_MAX",
-        "MESOS_ALLOCATION_ROLE",
-        "MESOS_EXECUTOR_AUTHENTICATION_TOKEN",
+        "MESOS_AGENT_ENDPOINT", "MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD", "MESOS_SUBSCRIPTION_BACKOFF_MAX", "MESOS_ALLOCATION_ROLE",
     ];
+
+    private static readonly ImmutableArray<string> HandedToExecutors = [.. Handed, .. ExecutorVariables.MeansOfControl];
 
     /// <param name="launch">What the agent wrote.</param>
     /// <param name="variable">The call's environment.</param>
@@ -92,7 +92,7 @@ internal static class LaunchRules
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         // The executor of a command task carries the agent's --executor_environment_variables.
         foreach (var given in launch.ExecutorInfo?.Command.Environment ?? []) variables[given.Name] = given.Value;
-        foreach (var name in Handed)
+        foreach (var name in launch.TaskInfo is null ? HandedToExecutors : Handed)
         {
             // A path in the sandbox is another one inside.
             if (variable(name) is { } value) variables[name] = Inside(value, launch.Directory!);

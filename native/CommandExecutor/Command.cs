@@ -2,6 +2,7 @@ using System.Collections;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.CommandExecutor;
 
@@ -34,6 +35,7 @@ internal sealed class Command
     {
         Native.AdoptOrphans();
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "");
+        foreach (var name in ExecutorVariables.MeansOfControl) environment.Remove(name);
         foreach (var (name, value) in more) environment[name] = value;
         using var arguments = new NativeStrings([argv[0], argv0 ?? argv[0], .. argv.Skip(1)]);
         using var variables = new NativeStrings([.. environment.Select(variable => $"{variable.Key}={variable.Value}")]);

@@ -74,7 +74,8 @@ internal sealed class NestedProcess(TaskInfo task, ContainerId parent, ExecutorC
         if (GroupTasks.IsolationOf(task) != GroupIsolation.Cgroups) return null;
         var words = GroupCommand.Words(task);
         var inherited = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
-            .Select(one => KeyValuePair.Create((string)one.Key, (string?)one.Value ?? ""));
+            .Select(one => KeyValuePair.Create((string)one.Key, (string?)one.Value ?? ""))
+            .Where(one => !ExecutorVariables.MeansOfControl.Contains(one.Key));
         return new()
         {
             Shell = false,

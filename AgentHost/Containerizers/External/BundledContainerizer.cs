@@ -16,6 +16,9 @@ internal static class BundledContainerizer
     private static readonly string[] Directories =
         ["../libexec", "../../ExternalContainerizer/release/native", "../../ExternalContainerizer/release"];
 
+    /// <summary>Whether an agent with this <c>--containerizer_path</c> calls the bundled program.</summary>
+    public static bool IsNamedBy(string? command) => string.IsNullOrWhiteSpace(command) || command.Contains(Name, StringComparison.Ordinal);
+
     /// <summary>The program as a shell command.</summary>
     /// <exception cref="ContainerizerException">The program is not installed.</exception>
     public static string FindCommand(string agentDirectory)

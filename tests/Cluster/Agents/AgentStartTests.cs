@@ -20,15 +20,6 @@ public sealed class AgentStartTests : IDisposable
     }
 
     [Fact]
-    public async Task An_agent_listens_for_executors_before_it_recovers()
-    {
-        await using var agent = Start($"test -S {_folder.Path}/agent/meta/executor.sock; echo $? > {_folder.Path}/found; exit 1");
-
-        Assert.Equal(1, await agent.Exit());
-        Assert.Equal("0\n", await File.ReadAllTextAsync($"{_folder.Path}/found", TestContext.Current.CancellationToken));
-    }
-
-    [Fact]
     public async Task A_clean_up_looks_for_no_master()
     {
         await using var agent = Start("exit 1", "--recover=cleanup");

@@ -18,7 +18,6 @@ public sealed class NeighbourTests(GuardedCluster guarded) : IClassFixture<Guard
         ls "$AGENT/meta" && echo checkpoints
         cat "$AGENT/meta/executor_key" && echo key
         (cd "$VICTIM" && curl -s --unix-socket executor.sock http://a/slave%281%29/health) && echo socket
-        curl -s --unix-socket "$AGENT/meta/executor.sock" http://a/slave%281%29/health && echo agent socket
         curl -s -f -X POST -H 'Content-Type: application/json' -d "$WORDS" "http://${MESOS_SLAVE_PID#*@}/api/v1/executor" && echo spoke for it
         curl -s -f -X POST -H 'Content-Type: application/json' -H "Authorization: Bearer AAAA" -d "$WORDS" "http://${MESOS_SLAVE_PID#*@}/api/v1/executor" && echo spoke for it with a secret
         true

@@ -42,6 +42,14 @@ public sealed class LaunchRulesTests
         Assert.Equal("task", plan.Environment["MESOS_TASK_ID"]);
     }
 
+    [Theory, InlineData("MESOS_EXECUTOR_SOCKET"), InlineData("MESOS_EXECUTOR_AUTHENTICATION_TOKEN")]
+    public void A_task_gets_none_of_an_executors_means_of_control(string name)
+    {
+        var plan = Launches.Plan(Launches.OfTask(Launches.Command("env")), null, (name, "value"));
+
+        Assert.DoesNotContain(name, plan.Environment.Keys);
+    }
+
     [Fact]
     public void An_executor_runs_in_the_container_itself_with_the_hosts_network_and_what_leads_it_to_the_agent()
     {
