@@ -15,7 +15,7 @@ internal static unsafe partial class Native
     public const nuint Bind = 0x1000, Recursive = 0x4000, Slave = 0x80000, NoSetId = 2, NoDevices = 4, NoExecute = 8;
     public const short PollIn = 1;
 
-    private const int SetChildSubreaper = 36, SetBlockedSignals = 2;
+    private const int SetChildSubreaper = 36, SetNoNewPrivileges = 38, SetBlockedSignals = 2;
     private const int PidfdOpenNumber = 434, CloseRangeNumber = 436, CloseRangeSetsCloseOnExec = 4;
     private const int LowestMode = 0x1A4;
 
@@ -38,6 +38,9 @@ internal static unsafe partial class Native
 
     /// <summary>Orphans of the tree become children of this process, so that none of them can leave it.</summary>
     public static bool AdoptOrphans() => prctl(SetChildSubreaper, 1, 0, 0, 0) == 0;
+
+    /// <summary>Set-user-ID programs and file capabilities give nothing to what this thread starts from now on.</summary>
+    public static bool ForbidNewPrivileges() => prctl(SetNoNewPrivileges, 1, 0, 0, 0) == 0;
 
     public static int PidfdOpen(int pid) => (int)syscall(PidfdOpenNumber, pid, 0, 0);
 

@@ -46,14 +46,15 @@ internal static unsafe class Command
 
     /// <summary>The descriptors become 0, 1, 2, …; nothing else is inherited. With arguments it runs as their user.</summary>
     public static int Spawn(
-        byte** argv, byte** environment, ReadOnlySpan<int> descriptors, LauncherArguments? user, out int errno, out string failure)
+        byte** argv, byte** environment, ReadOnlySpan<int> descriptors, LauncherArguments? user, out int errno, out string failure,
+        int openedHelper = -1)
     {
         failure = user is null ? "" : Account.Take(user);
         errno = failure.Length > 0 ? Native.Errno : 0;
         var actions = stackalloc byte[Native.StructSize];
         Native.posix_spawn_file_actions_init(actions);
         for (var i = 0; i < descriptors.Length; i++) Native.posix_spawn_file_actions_adddup2(actions, descriptors[i], i);
-        var helper = user is null ? -1 : OpenHiddenHelper(user, argv, descriptors.Length);
+        var helper = user is null ? -1 : OpenHiddenHelper(user, argv, descriptors.Length, openedHelper);
         if (helper >= 0) Native.posix_spawn_file_actions_adddup2(actions, helper, descriptors.Length);
 
         // A session leader gets its controlling terminal by opening it.
@@ -79,11 +80,13 @@ internal static unsafe class Command
     }
 
     /// <summary>Makes the command start its helper through a descriptor, if the real user cannot reach it. Otherwise returns -1.</summary>
-    private static int OpenHiddenHelper(LauncherArguments arguments, byte** argv, int inheritedAs)
+    private static int OpenHiddenHelper(LauncherArguments arguments, byte** argv, int inheritedAs, int opened)
     {
         const int executable = 1;
         var word = Array.IndexOf(arguments.Command, arguments.Helper);
-        var fd = word < 0 || Native.access(argv[word], executable) == 0 ? -1 : Native.Open(arguments.Command[word], 0);
+        if (word < 0 || Native.access(argv[word], executable) == 0) return -1;
+
+        var fd = arguments.Volumes.Count > 0 ? opened : Native.Open(arguments.Command[word], 0);
         if (fd >= 0) argv[word] = Strings(["/proc/self/fd/" + inheritedAs])[0];
         return fd;
     }

@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using System.Text;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.Launcher;
 
@@ -56,12 +58,16 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
     public int Run()
     {
         Native.SignalFd(Native.SigTerm);
+
+        // The helper is opened as root, so that must happen before a volume can put another file at its path.
+        var helper = arguments.Volumes.Count > 0 && arguments.Helper is { } path ? Native.Open(path, 0) : -1;
         var failure = Prepare();
         var errno = Native.Errno;
         Native.KeepDescriptorsFromCommand(ReportFd);
         var command = failure.Length > 0
             ? 0
-            : Command.Spawn(Command.Strings(arguments.Command), Command.OwnEnvironment(1), [0, 1, 2], arguments, out errno, out failure);
+            : Command.Spawn(
+                Command.Strings(arguments.Command), Command.OwnEnvironment(1), [0, 1, 2], arguments, out errno, out failure, helper);
         if (command == 0)
         {
             Report("failed " + errno + " " + failure);
@@ -91,9 +97,31 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
             if (Mount(pair[..colon], pair[(colon + 1)..], Native.Bind | Native.Recursive, "") != 0) return "cannot mount " + pair;
         }
 
+        if (arguments.Volumes.Count > 0 && MountVolumes() is [_, ..] refusal) return refusal;
+
         return arguments.PidNamespace && Mount("proc", "/proc", Native.NoSetId | Native.NoDevices | Native.NoExecute, "proc") != 0
             ? "cannot mount /proc"
             : "";
+    }
+
+    private string MountVolumes()
+    {
+        var user = arguments.UserId > 0
+            ? new FileCredentials((uint)arguments.UserId, (uint)arguments.GroupId, arguments.Groups)
+            : FileCredentials.Root;
+        try
+        {
+            new TaskVolumes(user).Mount(arguments.Volumes);
+        }
+        catch (IOException e)
+        {
+            // The message has the reason already, and the control channel carries lines.
+            Marshal.SetLastPInvokeError(0);
+            return e.Message.Replace('\n', ' ');
+        }
+
+        // A set-user-ID program trusts files such as /etc/sudoers, which a volume may have covered.
+        return user.IsRoot || Native.ForbidNewPrivileges() ? "" : "cannot forbid new privileges";
     }
 
     private static int Mount(string source, string target, nuint flags, string type)

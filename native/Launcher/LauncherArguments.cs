@@ -9,6 +9,7 @@ internal sealed class LauncherArguments
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
         + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay] [--oom-score=N]] "
         + "[--network=FILE --hostname=NAME] "
+        + "[--volume=SOURCE --at=TARGET [--read-only] [--nested]]... "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
@@ -40,8 +41,11 @@ internal sealed class LauncherArguments
     public string Network { get; private set; } = "";
     public string Hostname { get; private set; } = "";
 
-    /// <summary>SOURCE:TARGET, to be bound in a mount namespace of the command's own.</summary>
+    /// <summary>SOURCE:TARGET, to be bound in a mount namespace of the command's own. The agent has chosen these paths.</summary>
     public List<string> Mounts { get; } = [];
+
+    /// <summary>The task's owner has chosen these.</summary>
+    public List<TaskVolume> Volumes { get; } = [];
 
     /// <summary>Whether the agent may have another command after this one.</summary>
     public bool GoesOn { get; private set; }
@@ -77,7 +81,7 @@ internal sealed class LauncherArguments
     public bool Checkpoint => RunDirectory.Length > 0;
 
     /// <summary>Whether the command needs a process before it that prepares its namespaces from within.</summary>
-    public bool HasInside => PidNamespace || Mounts.Count > 0 || Network.Length > 0 || Enter > 0;
+    public bool HasInside => PidNamespace || Mounts.Count > 0 || Volumes.Count > 0 || Network.Length > 0 || Enter > 0;
 
     /// <summary>The arguments, or null and what is wrong with them.</summary>
     public static LauncherArguments? Parse(ReadOnlySpan<string> args, out string error)
@@ -121,6 +125,10 @@ internal sealed class LauncherArguments
             case "--cgroup": Cgroups.Add(value); return value.Length > 0;
             case "--cgroup-home": CgroupHomes.Add(value); return value.Length > 0;
             case "--mount": Mounts.Add(value); return value.IndexOf(':') > 0;
+            case "--volume": Volumes.Add(new(value, "/", IsReadOnly: false, IsNested: false)); return equals >= 0;
+            case "--at": return ChangeLastVolume(volume => volume with { Target = value });
+            case "--read-only": return ChangeLastVolume(volume => volume with { IsReadOnly = true });
+            case "--nested": return ChangeLastVolume(volume => volume with { IsNested = true });
             case "--network": Network = value; return value.Length > 0;
             case "--hostname": Hostname = value; return value.Length > 0;
             case "--pid-namespace": PidNamespace = true; return equals < 0;
@@ -129,6 +137,14 @@ internal sealed class LauncherArguments
             case "--goes-on": GoesOn = true; return equals < 0;
             default: return false;
         }
+    }
+
+    private bool ChangeLastVolume(Func<TaskVolume, TaskVolume> change)
+    {
+        if (Volumes.Count == 0) return false;
+
+        Volumes[^1] = change(Volumes[^1]);
+        return true;
     }
 
     private static bool TakeNumber(string value, Action<int> take)

@@ -20,12 +20,41 @@ internal static unsafe partial class TaskNamespaces
     {
         // The kernel refuses a thread that shares its root directory with others, and moves it to the new root.
         var sandbox = Environment.CurrentDirectory;
+        var outside = Native.Open(".", Descriptors.PathOnly);
+        if (!MayGainPrivileges(pid) && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
+
         _ = Native.unshare(OwnFileSystem);
 
         // The mounts come last, because they may replace /proc.
         var failure = Enter(pid, "net", Native.NewNetworkNamespace) + Enter(pid, "uts", Native.NewUtsNamespace);
         if (failure.Length == 0) failure = Enter(pid, "mnt", Native.NewMountNamespace);
-        return failure.Length > 0 || Native.chdir(Command.Strings([sandbox])[0]) == 0 ? failure : "cannot start in " + sandbox;
+        return failure.Length > 0 || ReturnTo(sandbox, outside) ? failure : "cannot start in " + sandbox;
+    }
+
+    /// <summary>A volume may cover the sandbox's path with links, which root must not follow to another place.</summary>
+    private static bool ReturnTo(string sandbox, int outside)
+    {
+        var inside = Native.Open(sandbox, Descriptors.PathOnly);
+        var isSame = inside >= 0 && IdentityOf(inside) is { } identity && identity == IdentityOf(outside);
+        return fchdir(isSame ? inside : outside) == 0;
+    }
+
+    private static (ulong Device, ulong Inode)? IdentityOf(int descriptor)
+    {
+        // STATX_INO, and indexes into struct statx.
+        const int emptyPath = 0x1000, wantInode = 0x100, inode = 4, device = 17, words = 32;
+        var status = stackalloc ulong[words];
+        return statx(descriptor, "", emptyPath, wantInode, status) == 0 ? (status[device], status[inode]) : null;
+    }
+
+    private static bool MayGainPrivileges(int pid)
+    {
+        const int size = 1 << 16;
+        var status = stackalloc byte[size];
+        var fd = Native.Open("/proc/" + pid + "/status", 0);
+        var length = Math.Max(0, (int)Native.read(fd, status, size));
+        Native.close(fd);
+        return new ReadOnlySpan<byte>(status, length).IndexOf("\nNoNewPrivs:\t0"u8) >= 0;
     }
 
     private static string Enter(int pid, string name, int type)
@@ -44,6 +73,12 @@ internal static unsafe partial class TaskNamespaces
         var target = stackalloc byte[size];
         return Marshal.PtrToStringUTF8((nint)target, Math.Max(0, (int)readlink(process + "/ns/user", target, size)));
     }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fchdir(int descriptor);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int statx(int directory, string path, int flags, int mask, ulong* status);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial nint readlink(string path, byte* target, nint size);

@@ -33,7 +33,14 @@ internal static class LaunchArguments
         }
 
         if (spec.Isolation.PidNamespace) yield return "--pid-namespace";
-        foreach (var mount in spec.Isolation.Mounts) yield return $"--mount={mount.Source}:{mount.Target}";
+        foreach (var volume in spec.Isolation.Mounts)
+        {
+            yield return $"--volume={volume.Source}";
+            yield return $"--at={volume.Target}";
+            if (volume.IsReadOnly) yield return "--read-only";
+            if (volume.IsNested) yield return "--nested";
+        }
+
         if (spec.Network is { } network)
         {
             yield return $"--network={network.Namespace}";

@@ -21,4 +21,10 @@ internal sealed record LaunchIsolation(ImmutableArray<CgroupMembership> Cgroups,
 internal sealed record CgroupMembership(string Directory, string Home);
 
 /// <summary>A directory that is bound over another.</summary>
-internal sealed record BindMount(string Source, string Target);
+internal sealed record BindMount(string Source, string Target)
+{
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Whether the target lies in another volume, where it is created if it is missing.</summary>
+    public bool IsNested { get; init; }
+}

@@ -120,6 +120,32 @@ public sealed class IsolationTests
         }
     }
 
+    [Theory, InlineData("closed/open"), InlineData("link"), InlineData("process")]
+    public async Task A_volume_leads_nowhere_that_its_user_could_not_go(string way)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "namespaces need root");
+        await using var scene = new ContainerScene("filesystem/shared");
+        var open = $"{scene.Directory}/closed/open";
+        SystemCommand.Run("sh", "-c", $"cd {scene.Directory} && mkdir -p {open} place && chmod 755 . && chmod 700 closed && ln -s {open} link");
+        var neighbour = await scene.Launch(scene.Spec("exec sleep 600") with { Directory = open });
+        var source = way == "process" ? $"/proc/{neighbour.Pid}/cwd" : $"{scene.Directory}/{way}";
+        var volume = new Volume { HostPath = source, ContainerPath = scene.Directory + "/place", Mode = VolumeMode.Rw };
+        var spec = scene.Spec("true") with { User = "nobody", Container = new() { Type = ContainerType.Mesos, Volumes = [volume] } };
+
+        // The launcher's inner process makes the mounts, so its refusal may also arrive as the container's end.
+        string? reason;
+        try
+        {
+            reason = (await (await scene.Launch(spec)).Ended).Exit.Message;
+        }
+        catch (ContainerizerException e)
+        {
+            reason = e.Message;
+        }
+
+        Assert.Contains($"may not enter {scene.Directory}/closed", reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_mounts_of_a_container_are_seen_by_nobody_else_and_none_is_left()
     {

@@ -29,20 +29,20 @@ public sealed class IsolatorRulesTests
     public void The_name_of_a_process_may_hold_anything(string text) =>
         Assert.Equal(new ProcessStat(12, 1, 3, 11, 12, 13, 14, 19, 21), ProcessStat.Parse(12, text));
 
-    [Theory]
-    [InlineData("tmp", "/tmp", "/s/tmp:/tmp:True")]
-    [InlineData("/data", "/mnt/x", "/data:/mnt/x:False")]
-    public void A_volume_is_a_directory_of_the_sandbox_or_of_the_host(string host, string container, string expected)
+    [Fact]
+    public void A_volume_is_mounted_after_the_one_that_it_lies_in()
     {
-        var volume = Assert.Single(SharedVolumes.Of(With(container, host), "/s"));
-        Assert.Equal(expected, $"{volume.Bind.Source}:{volume.Bind.Target}:{volume.InSandbox}");
+        var inner = With("/srv/db/data", "data", VolumeMode.Ro);
+        var both = inner with { Volumes = inner.Volumes.AddRange(With("/srv//db/", "/home/db").Volumes) };
+
+        Assert.Equal(
+            [new("/home/db", "/srv//db/"), new("data", "/srv/db/data") { IsReadOnly = true, IsNested = true }],
+            SharedVolumes.Of(both, "/s"));
     }
 
     [Theory]
     [InlineData("../other", "/tmp", VolumeMode.Rw, "leaves the sandbox")]
-    [InlineData("tmp", "tmp", VolumeMode.Rw, "begins with /")]
-    [InlineData("a:b", "/tmp", VolumeMode.Rw, "colon")]
-    [InlineData("tmp", "/tmp", VolumeMode.Ro, "mode RW")]
+    [InlineData("tmp", "../tmp", VolumeMode.Rw, "leaves the sandbox")]
     [InlineData(null, "/tmp", VolumeMode.Rw, "host_path")]
     public void A_volume_that_cannot_be_given_is_refused_by_its_paths(string? host, string container, VolumeMode mode, string why)
     {

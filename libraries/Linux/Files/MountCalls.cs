@@ -1,0 +1,76 @@
+using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
+
+namespace MesosOrleans.FileTrees;
+
+/// <summary>Mounts by descriptor. A failed system call throws an <see cref="IOException"/> whose <c>HResult</c> is the error number.</summary>
+internal static unsafe partial class MountCalls
+{
+    /// <summary>Attributes for <see cref="TryRestrict"/>.</summary>
+    public const ulong ReadOnly = 1, NoLinks = 0x200000;
+
+    private const int OpenTreeNumber = 428, MoveMountNumber = 429, SetAttributesNumber = 442;
+    private const int CloneTree = 1, EmptyPath = 0x1000, WholeTree = 0x8000, FromDescriptor = 4, ToDescriptor = 0x40;
+    private const int AttributeWords = 4, Detach = 2, NoFollow = 8;
+
+    /// <summary>Shows the source, with the mounts below it, at the target.</summary>
+    public static void Bind(PathHandle source, PathHandle target) =>
+        Check(mount(source.ProcPath, target.ProcPath, null, Native.Bind | Native.Recursive, null), "cannot mount");
+
+    /// <summary>As <see cref="Bind"/>, and the mounts below the source are read-only too. It needs Linux 5.12.</summary>
+    public static void BindReadOnly(PathHandle source, PathHandle target)
+    {
+        byte empty = 0;
+        var flags = CloneTree | EmptyPath | WholeTree | Native.CloseOnExec;
+        var tree = (int)syscall(OpenTreeNumber, source.Descriptor, (nint)(&empty), flags, 0, 0);
+        Check(tree, "a read-only volume needs Linux 5.12");
+        try
+        {
+            Check(SetAttributes(tree, ReadOnly), "a read-only volume needs Linux 5.12");
+            var moved = syscall(MoveMountNumber, tree, (nint)(&empty), target.Descriptor, (nint)(&empty), FromDescriptor | ToDescriptor);
+            Check((int)moved, "cannot mount");
+        }
+        finally
+        {
+            Native.close(tree);
+        }
+    }
+
+    /// <summary>Sets attributes on a mount and on those below it. Returns false if the kernel is too old for that.</summary>
+    public static bool TryRestrict(PathHandle mounted, ulong attributes) => SetAttributes(mounted.Descriptor, attributes) == 0;
+
+    /// <summary>Keeps what happens to this mount, and to those below it, from reaching the mounts that they were copied from.</summary>
+    public static void StopPropagation(string path) =>
+        Check(mount(null, path, null, Native.Slave | Native.Recursive, null), "cannot keep the mounts at " + path + " apart");
+
+    public static void MountTmpfs(string path, string options) =>
+        Check(mount("tmpfs", path, "tmpfs", Native.NoSetId | Native.NoDevices, options), "cannot mount a tmpfs at " + path);
+
+    /// <summary>Takes away a mount and those below it, if there is one. The mounts that they were copied from stay.</summary>
+    public static void Unmount(string path)
+    {
+        if (mount(null, path, null, Native.Slave | Native.Recursive, null) == 0) _ = umount2(path, Detach | NoFollow);
+    }
+
+    private static int SetAttributes(int descriptor, ulong attributes)
+    {
+        byte empty = 0;
+        var request = stackalloc ulong[AttributeWords] { attributes, 0, 0, 0 };
+        var size = AttributeWords * sizeof(ulong);
+        return (int)syscall(SetAttributesNumber, descriptor, (nint)(&empty), EmptyPath | WholeTree, (nint)request, size);
+    }
+
+    private static void Check(int result, string failure)
+    {
+        if (result < 0) throw new IOException(failure + ": " + Marshal.GetLastPInvokeErrorMessage(), Native.Errno);
+    }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int mount(string? source, string target, string? type, nuint flags, string? data);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int umount2(string target, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint syscall(nint number, nint a, nint b, nint c, nint d, nint e);
+}
