@@ -161,7 +161,7 @@ internal static class SiloHosting
         connections.ConfigureGatewayInboundConnection(connection =>
         {
             ConnectionAdmission.Use(connection, keepsSilent: false);
-            if (connection.ApplicationServices.GetService<Trust.NodeConnections>() is { } nodes) nodes.Use(connection, tls);
+            if (connection.ApplicationServices.GetService<Security.NodeConnections>() is { } nodes) nodes.Use(connection, tls);
             else connection.UseTls((stream, cancel) => tls.AsServer(stream, silosOnly: false, cancel));
         });
     }

@@ -3,8 +3,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo.ReplicatedLog;
-using MesosOrleans.Silo.Secrets;
-using MesosOrleans.Silo.Trust;
+using MesosOrleans.Silo.Security;
 
 namespace MesosOrleans.Silo.Backup;
 

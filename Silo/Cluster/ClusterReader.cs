@@ -8,7 +8,7 @@ using MesosOrleans.Http.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Http;

@@ -4,7 +4,7 @@ using MesosOrleans.Authorization;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Tasks;
 using MesosOrleans.Web;
 using Microsoft.AspNetCore.Http.HttpResults;

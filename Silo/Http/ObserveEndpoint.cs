@@ -1,7 +1,7 @@
 using System.Text;
 using MesosOrleans.Http;
 using MesosOrleans.Machines;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;

@@ -1,5 +1,5 @@
 using MesosOrleans.Http;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
 

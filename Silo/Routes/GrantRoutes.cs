@@ -4,7 +4,7 @@ using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Marathon;
-using MesosOrleans.Silo.Http.Trust;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Routes;

@@ -3,7 +3,7 @@ using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Marathon;
-using MesosOrleans.Silo.Secrets;
+using MesosOrleans.Silo.Security;
 
 namespace MesosOrleans.Silo.Routes;
 

@@ -4,7 +4,7 @@ using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Values;
 using MesosOrleans.Waiting;

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 
 namespace MesosOrleans.Silo.Web;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.Http;
 using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Web;

@@ -2,7 +2,7 @@ using System.Net;
 using MesosOrleans.Authentication;
 using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Web.Feeds;
 
 namespace MesosOrleans.Silo.Web;

@@ -7,7 +7,7 @@ using MesosOrleans.Cli.Exec;
 using MesosOrleans.Exec;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Wire;
 using Microsoft.JSInterop;
 

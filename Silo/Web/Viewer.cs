@@ -2,7 +2,7 @@ using System.Security.Claims;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Services;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
 using Microsoft.AspNetCore.Components.Authorization;
 

@@ -80,7 +80,7 @@ internal sealed class JobRoutes(MarathonRequest request)
     {
         var (id, task) = (definition.Id, definition.Task);
         if (_access.ValidateRole(task.Role) is { } error) throw MarathonException.Invalid(($"{path}/role", error));
-        await request.Service<Secrets.SecretUse>().Validate(request.Principal, id, task);
+        await request.Service<Security.SecretUse>().Validate(request.Principal, id, task);
         await request.Service<PatternTrial>().Run([(id, task)]);
         await Routes.RouteChecks.Validate(request, id, task, []);
         var old = (await Read(id)).FirstOrDefault();

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.Http;
 using MesosOrleans.Machines;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http.Machines;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 

@@ -2,7 +2,7 @@ using System.Security.Claims;
 using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Web;
 

@@ -136,7 +136,7 @@ internal sealed class SchedulerClient(MarathonRequest request, bool? isPod = nul
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
             if (app.IsPod && !request.Service<PartitionSupport>().TakesChosenIds)
                 throw new MarathonException(409, "Upgrade all silos before you run pods");
-            await request.Service<Secrets.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
+            await request.Service<Security.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
             await Routes.RouteChecks.Validate(request, app.Id, app.Task, app.Instances == 0 ? [] : app.Publish);
         }
 

@@ -27,7 +27,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var last = await _scheduler.Ask(grain => grain.Deployments(id)) is [var newest, ..] && await _scheduler.Shows(newest)
             ? DeploymentWriter.WriteProgress(newest, other => other == id ? app : null)
             : null;
-        var secrets = app.Tasks.All(task => task.SecretVersions.IsEmpty) ? null : await request.Service<Secrets.SecretStore>().Refresh();
+        var secrets = app.Tasks.All(task => task.SecretVersions.IsEmpty) ? null : await request.Service<Security.SecretStore>().Refresh();
         var addresses = await request.Service<IGrainFactory>().AddressesOf(app.Definition);
         return Json(StatusWriter.Service(app, request.Now, last, secrets, addresses is [] ? null : addresses));
     }

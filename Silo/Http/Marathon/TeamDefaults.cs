@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MesosOrleans.Silo.Trust;
+using MesosOrleans.Silo.Security;
 
 namespace MesosOrleans.Silo.Http.Marathon;
 

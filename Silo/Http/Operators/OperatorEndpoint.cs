@@ -1,10 +1,10 @@
 using System.Text;
 using MesosOrleans.AgentHost.Http.Operators;
 using MesosOrleans.Operators;
-using MesosOrleans.Silo.Http.Access;
 using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Silo.Http.Quota;
 using MesosOrleans.Silo.Http.Reservations;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 

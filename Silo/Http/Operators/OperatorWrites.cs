@@ -7,7 +7,7 @@ using MesosOrleans.Maintenance;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
-using MesosOrleans.Silo.Http.Access;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http.Operators;

@@ -112,7 +112,7 @@ public sealed class CommandsOfDocsTests
 
     private static (FlagSet? Flags, string[] Others) FlagsOf(string[] arguments) => arguments is ["log" or "bench", var name, ..]
         ? (Array.Find(OfOtherPrograms, set => set.Name == $"mesos {arguments[0]} {name}"), arguments[2..])
-        : arguments is ["init", .. var others] ? (MesosOrleans.Silo.Trust.InitCommand.Flags, others)
+        : arguments is ["init", .. var others] ? (MesosOrleans.Silo.Security.InitCommand.Flags, others)
         : Array.Find(CommandTable.All, command => command.Name == arguments[0])?.Subcommands?.Invoke()
             .FirstOrDefault(command => command.Name == arguments.ElementAtOrDefault(1)) is { } below ? (below.Flags!(), arguments[2..])
         : (Array.Find(CommandTable.All, command => command.Name == arguments[0])?.Flags?.Invoke(), arguments[1..]);

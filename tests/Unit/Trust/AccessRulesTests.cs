@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Security;
-using MesosOrleans.Silo.Trust;
+using MesosOrleans.Silo.Security;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Trust;

@@ -3,7 +3,7 @@ using System.Text;
 using MesosOrleans.Cli.Security;
 using MesosOrleans.Protocol;
 using MesosOrleans.Security;
-using MesosOrleans.Silo.Trust;
+using MesosOrleans.Silo.Security;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Trust;

@@ -1,0 +1,67 @@
+using MesosOrleans.Registrar;
+using MesosOrleans.Security;
+
+namespace MesosOrleans.Silo.Security;
+
+/// <summary>Keeps the access and node records in the registry. Any silo may write them.</summary>
+internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient registry, RecordCodec codec, TimeProvider time) : IDisposable
+{
+    private const int MaxAttempts = 20;
+
+    private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>Also stores this silo's address, and its copy of the records if the registry is new or restored.</summary>
+    public async Task<AccessView> Refresh()
+    {
+        var stored = codec.Get(await Read((RecordKinds.Access.Name, identity.Key.Id)), RecordKinds.Access, identity.Key.Id);
+        identity.Apply(stored);
+        if (stored?.Revision != identity.View.State.Revision || !ReferenceEquals(AccessRules.Announce(stored!, identity.Self), stored))
+        {
+            await Change(state => AccessRules.Announce(state, identity.Self));
+        }
+
+        return identity.View;
+    }
+
+    /// <summary>Reads the nodes with these IDs, or all for null.</summary>
+    public async Task<Dictionary<string, StoredNode>> Nodes(params IEnumerable<string?> ids) =>
+        codec.GetAll(await Read([.. ids.Select(id => (RecordKinds.Node.Name, id))]), RecordKinds.Node);
+
+    public Task<AccessView> Change(Func<AccessState, AccessState> change) => Change((state, _) => Task.FromResult(change(state)));
+
+    /// <summary>Repeats the change on newer records if another silo wrote first. It can stage changes of the selected records.</summary>
+    public async Task<AccessView> Change(
+        Func<AccessState, FencedRecords<Guid>, Task<AccessState>> change, params (string Kind, string? Key)[] selection)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            var (records, key) = (new FencedRecords<Guid>(registry, codec, RecordKinds.AccessWriter, time), identity.Key.Id);
+            var outcome = WriteOutcome.Conflict;
+            for (var attempt = 0; attempt < MaxAttempts && outcome == WriteOutcome.Conflict; attempt++)
+            {
+                var stored = codec.Get(await records.Load([(RecordKinds.Access.Name, key), .. selection]), RecordKinds.Access, key);
+                identity.Apply(stored);
+                var before = identity.View.State;
+                var after = await change(before, records);
+                if (after != before) after = after with { Revision = AccessRules.NextRevision(before.Revision, time.GetUtcNow()) };
+                if (after.Revision != stored?.Revision) records.Put(RecordKinds.Access, key, after);
+                if (records.StagedBytes == 0 || (outcome = await records.Commit(Guid.NewGuid())) == WriteOutcome.Written)
+                {
+                    identity.Apply(after);
+                    return identity.View;
+                }
+            }
+
+            throw new TimeoutException("the registry has not confirmed the change");
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<RecordTable> Read(params (string, string?)[] selection) => await registry.Read([.. selection]) ?? RecordTable.Empty;
+}

@@ -1,0 +1,77 @@
+using MesosOrleans.Api;
+using MesosOrleans.Authentication;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Security;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http;
+using MesosOrleans.Silo.Http.Marathon;
+
+namespace MesosOrleans.Silo.Security.Http;
+
+internal sealed class NodeRoutes(MarathonRequest request, AccessStore store)
+{
+    private readonly IGrainFactory _grains = request.Service<IGrainFactory>();
+
+    public async Task<IResult> Answer()
+    {
+        request.RefuseUnreadParameters();
+        var (view, stored) = (await store.Refresh(), await store.Nodes([null]));
+        var agents = (await _grains.Registrar().Read()).Slaves
+            .Where(agent => agent.Principal?.StartsWith(AccessRules.AgentPrefix, StringComparison.Ordinal) == true)
+            .ToLookup(agent => agent.Principal![AccessRules.AgentPrefix.Length..]);
+        NodeAnswer[] nodes =
+        [
+            .. view.State.Silos.Select(silo => new NodeAnswer(silo.Address, JoinToken.Silo, silo.Names, null)),
+            .. stored.Values.Where(node => !view.IsRemoved(node.Id) || agents.Contains(node.Id))
+                .Select(node => new NodeAnswer(node.Id, view.IsRemoved(node.Id) ? "removed" : JoinToken.Agent, node.Names, node.Expires)),
+            // A restored backup can lack the record of an agent that has registered.
+            .. agents.ExceptBy(stored.Keys, one => one.Key).Select(one => new NodeAnswer(one.Key, "agent", [one.First().Hostname], null)),
+        ];
+        if (request is { Method: "GET", Parts: [] }) return MarathonRequest.Json(nodes);
+        if (request is not { Method: "DELETE", Parts: [var name] }) throw request.NoRoute();
+        var host = AccessRules.Normalize(name)[0];
+        return MarathonRequest.Json(Array.FindAll(nodes, one => one.Id == name || one.Names.Contains(host)) switch
+        {
+            [] => throw MarathonException.NotFound("Node", name),
+            [{ Kind: JoinToken.Silo } silo] => await RemoveSilo(silo.Id),
+            [var node] => await Remove(node, stored.GetValueOrDefault(node.Id)?.Token, [.. agents[node.Id]]),
+            var all => throw new MarathonException(409, $"{name} has several nodes; name one: {string.Join(" ", all.Select(n => n.Id))}"),
+        });
+    }
+
+    private async Task<MessageAnswer> RemoveSilo(string address)
+    {
+        if (request.Service<ISiloGateways>().Masters.Contains(address)) throw new MarathonException(409, $"Stop the silo {address} first");
+        await store.Change(state => state with { Silos = state.Silos.RemoveAll(silo => silo.Address == address) });
+        return await request.Publish($"Removed the silo {address}. Erase its work directory, which still holds the cluster's keys.");
+    }
+
+    private async Task<MessageAnswer> Remove(NodeAnswer node, string? token, SlaveInfo[] agents)
+    {
+        foreach (var agent in request.Flag("force") || node.Kind == "removed" ? [] : agents)
+        {
+            // An agent that does not answer may have data (invariant 11).
+            var shown = await _grains.Slave(agent.Id!.Value).Summarize();
+            if (!shown.Connected || !shown.Used.IsEmpty || shown.ConvertedTotal is { Volumes.IsEmpty: false })
+            {
+                throw new MarathonException(409, $"{agent.Hostname} {(shown.Connected ? "has" : "does not answer, and may have")} tasks or "
+                    + "volumes, which the cluster would lose; drain it and move its data, or give --force");
+            }
+        }
+
+        // The machine knows its token, and could otherwise join again under a new key.
+        await store.Change(
+            (state, records) =>
+            {
+                foreach (var id in records.GetAll(RecordKinds.Node).Keys) records.Delete(RecordKinds.Node, id);
+                foreach (var (name, _) in records.GetAll(RecordKinds.NodeName).Where(one => one.Value == node.Id))
+                    records.Delete(RecordKinds.NodeName, name);
+                return Task.FromResult(AccessRules.Revoke(state, token) with { RemovedNodes = [.. state.RemovedNodes.Union([node.Id])] });
+            },
+            [(RecordKinds.Node.Name, node.Id), .. node.Names.Select(name => (RecordKinds.NodeName.Name, name))]);
+        foreach (var agent in agents) await _grains.Slave(agent.Id!.Value).MarkGone(agent);
+        return await request.Publish($"Removed the node {node.Id} at {node.Names[0]}"
+            + (token is null ? ". Revoke any token that it knows." : $". The token {token} that it joined with is no longer valid."));
+    }
+}

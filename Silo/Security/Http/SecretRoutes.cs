@@ -1,0 +1,171 @@
+using MesosOrleans.Api;
+using MesosOrleans.Authorization;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Security;
+using MesosOrleans.Services.Jobs;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http;
+using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Services;
+
+namespace MesosOrleans.Silo.Security.Http;
+
+/// <summary>Serves <c>/v2/secrets</c>. A principal may change the secrets of the roles in which it may launch tasks.</summary>
+internal sealed class SecretRoutes(MarathonRequest request)
+{
+    private readonly SecretStore _store = request.Service<SecretStore>();
+    private readonly ServiceAccess _access = request.Service<ServiceAccess>();
+    private readonly AuthorizationService _acls = request.Service<AuthorizationService>();
+
+    public async Task<IResult> Answer()
+    {
+        var role = request.Method == "POST" ? null : request.Value("role");
+        request.RefuseUnreadParameters();
+        return (request.Method, request.Parts) switch
+        {
+            ("GET", []) => MarathonRequest.Json(await Describe(await _store.Refresh(), secret =>
+                (role ?? secret.Role) == secret.Role && _acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
+            ("PUT", [_, ..]) => MarathonRequest.Json(await Set(Named(role), (await request.Http.ReadBody<SecretRequest>()).Value)),
+            ("DELETE", [_, ..]) => MarathonRequest.Json(await Remove(Named(role))),
+            ("POST", ["rotate-key"]) => MarathonRequest.Json(await RotateKey()),
+            _ => throw request.NoRoute(),
+        };
+    }
+
+    private static StoredSecret Seal(StoredSecret secret, byte[] value, SealingKey key) =>
+        secret with { KeyId = key.Id, Sealed = key.Seal(value, secret.Context) };
+
+    /// <summary>The secret that the route names, without a value. A member with one role need not name it.</summary>
+    private StoredSecret Named(string? role)
+    {
+        var users = request.Http.RequestServices.GetService<SiloIdentity>()?.View.State.Users ?? [];
+        role ??= users.FirstOrDefault(user => user.Name == request.Principal)?.Roles is [var only] ? only : "*";
+        var name = string.Join('/', request.Parts);
+        if ((SecretCatalog.ValidateName(name) ?? _access.ValidateRole(role)) is { } problem) throw new MarathonException(422, problem);
+        request.Service<SecretUse>().DemandRole(request.Principal, role, name);
+        return new(role, name, 0, "", []);
+    }
+
+    private async Task<SecretAnswer> Set(StoredSecret secret, byte[] value)
+    {
+        if (value.Length is 0 or > SecretCatalog.MaxValueBytes)
+        {
+            throw new MarathonException(422, $"The value of '{secret.Name}' must have 1 to {SecretCatalog.MaxValueBytes} bytes");
+        }
+
+        if (!_store.IsConfidential) throw new MarathonException(409, SecretStore.NotConfidential);
+        _store.Keys.Reload();
+        await ProtectCertificate(secret, value);
+        var first = (await _store.Refresh()).Head.ActiveKeyId is null ? await Distribute(_store.Keys.Last ?? SealingKey.Create()) : null;
+        var stored = await _store.Change((catalog, records) =>
+        {
+            var keyId = catalog.Head.ActiveKeyId ?? first!.Id;
+            var key = _store.Keys.Find(keyId) ?? throw new MarathonException(409, _store.Keys.Missing(keyId));
+            var old = catalog.Secrets.GetValueOrDefault(secret.Key);
+            if (old is not null && value.SequenceEqual(catalog.Decrypt(old).Value)) return catalog.Head;
+            var next = Seal(secret with { Version = AccessRules.NextRevision(old?.Version ?? 0, request.Now) }, value, key);
+            if (catalog.ValidateRoom(next) is { } full) throw new MarathonException(409, full);
+            records.Put(RecordKinds.Secret, next.Key, next);
+            return catalog.Head with { ActiveKeyId = keyId };
+        });
+        await request.Publish($"Set the secret {secret.Name} of role {secret.Role}.");
+        return (await Describe(stored, one => one.Key == secret.Key))[0];
+    }
+
+    /// <summary>Routers take a new value at once, without a deployment that could fail.</summary>
+    private async Task ProtectCertificate(StoredSecret secret, byte[] value)
+    {
+        var catalog = await _store.Refresh();
+        var services = (await new SchedulerClient(request).Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
+        if (services.Any(service => service.Publish.Any(
+            one => one.TlsSecret is { } name && catalog.Find(service.Task.Role, name, isService: true)?.Key == secret.Key))
+            && Routes.RouteCertificates.Validate(value) is { } problem)
+            throw new MarathonException(422, $"A service uses secret '{secret.Name}' for TLS, so {problem}");
+    }
+
+    private async Task<MessageAnswer> Remove(StoredSecret secret)
+    {
+        var catalog = await _store.Refresh();
+        if (!catalog.Secrets.ContainsKey(secret.Key))
+            throw new MarathonException(404, $"Role '{secret.Role}' has no secret '{secret.Name}'");
+        var users = (await Users(catalog))[secret.Key].Select(one => one.IsShown ? $"{one.Kind} {one.Id}" : $"another owner's {one.Kind}");
+        if (users.Distinct().ToList() is [_, ..] named) throw InUse(string.Join(", ", named));
+        var cluster = await request.Service<ClusterReader>().Read(request.Http.RequestAborted);
+        // An executor can write any label, so a task counts only for a secret that its role could get.
+        if (cluster.Frameworks.SelectMany(framework => framework.Tasks).Any(task => !task.State.IsTerminal()
+            && catalog.Find(task.Role ?? "*", secret.Name, isService: true)?.Key == secret.Key
+            && task.Statuses.SelectMany(TaskSecrets.VersionsIn).Any(label => label.Key == secret.VersionLabel.Key))) throw InUse("a task");
+
+        await _store.Change((latest, records) =>
+        {
+            if (latest.Secrets.ContainsKey(secret.Key)) records.Delete(RecordKinds.Secret, secret.Key);
+            return latest.Head;
+        });
+        return await request.Publish($"Removed the secret {secret.Name} of role {secret.Role}.");
+
+        MarathonException InUse(string by) => new(409, $"Secret '{secret.Name}' is in use by {by}; stop or change that work first");
+    }
+
+    private async Task<MessageAnswer> RotateKey()
+    {
+        var rights = _acls.WorkOf(request.Principal);
+        if (_acls.Refuse(rights.ToChangeAll() ?? rights.Check(AclAction.ChangeEndpoints, "/v2/secrets/rotate-key")) is { } denial)
+        {
+            throw new MarathonException(403, $"Only an operator may change the key: {denial}");
+        }
+
+        if (!_store.IsConfidential) throw new MarathonException(409, SecretStore.NotConfidential);
+        var before = await _store.Refresh();
+        if (!request.Flag("force")
+            && before.Secrets.Values.Select(before.Decrypt).FirstOrDefault(one => one.Value is null).Problem is { } why)
+        {
+            throw new MarathonException(409, $"A secret cannot be read: {why}. If the key is lost, give --force and set the secrets again");
+        }
+
+        var key = await Distribute(SealingKey.Create());
+        await _store.Change((catalog, records) =>
+        {
+            foreach (var secret in catalog.Secrets.Values)
+            {
+                if (catalog.Decrypt(secret).Value is { } value) records.Put(RecordKinds.Secret, secret.Key, Seal(secret, value, key));
+            }
+
+            return catalog.Head with { ActiveKeyId = key.Id };
+        });
+        return await request.Publish($"Secrets now use the key {key.Id}. Keep a new copy of {_store.Keys.Path}, which later backups need.");
+    }
+
+    /// <summary>A key seals nothing until every silo has it on its disk.</summary>
+    private async Task<SealingKey> Distribute(SealingKey key)
+    {
+        _store.Keys.Add(key);
+        await _store.Change((catalog, _) => catalog.Head with { KeyIds = [.. catalog.Head.KeyIds.Union([key.Id])] });
+        return await request.Service<SiloSyncService>().Spread(key) ? key : throw new MarathonException(
+            503, "A silo has not stored the new key, so no secret was changed. Check that all silos run this version, and try again");
+    }
+
+    private async Task<SecretAnswer[]> Describe(SecretCatalog catalog, Func<StoredSecret, bool> selects)
+    {
+        var users = await Users(catalog);
+        return
+        [
+            .. catalog.Secrets.Values.Where(selects).OrderBy(one => one.Key, StringComparer.Ordinal).Select(one => new SecretAnswer(
+                one.Name, one.Role, DateTimeOffset.FromUnixTimeMilliseconds(one.Version), Shown(one, "service"), Shown(one, "job"),
+                catalog.Decrypt(one).Problem)),
+        ];
+
+        string[] Shown(StoredSecret secret, string kind) =>
+            [.. users[secret.Key].Where(one => one.Kind == kind && one.IsShown).Select(one => one.Id).Distinct()];
+    }
+
+    private async Task<ILookup<string, (string Kind, string Id, bool IsShown)>> Users(SecretCatalog catalog)
+    {
+        var scheduler = new SchedulerClient(request);
+        var services = (await scheduler.Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
+        var jobs = (await scheduler.Ask(_ => request.Service<IGrainFactory>().Jobs().ReadAll())).Select(one => one.Definition);
+        return services.Select(one => (Kind: "service", one.Id, one.Task)).Concat(jobs.Select(one => (Kind: "job", one.Id, one.Task)))
+            .SelectMany(work => SecretUse.Of(work.Task, catalog), (work, secret) => (secret.Key, work))
+            .ToLookup(use => use.Key, use => (use.work.Kind, use.work.Id, _access.Shows(request.Principal, use.work.Task)));
+    }
+}

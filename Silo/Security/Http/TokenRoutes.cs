@@ -1,0 +1,52 @@
+using MesosOrleans.Api;
+using MesosOrleans.Authentication;
+using MesosOrleans.Flags;
+using MesosOrleans.Security;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Marathon;
+
+namespace MesosOrleans.Silo.Security.Http;
+
+internal sealed class TokenRoutes(MarathonRequest request, AccessStore store)
+{
+    private const double MaxTtlSeconds = 3650 * 86_400;
+
+    public async Task<IResult> Answer()
+    {
+        request.RefuseUnreadParameters();
+        return (request.Method, request.Parts) switch
+        {
+            ("GET", []) => MarathonRequest.Json((await store.Refresh()).State.Tokens.Select(Describe).ToArray()),
+            ("POST", []) => MarathonRequest.Json(await Create(await request.Http.ReadBody<TokenRequest>())),
+            ("DELETE", [var id]) => MarathonRequest.Json(await Revoke(id)),
+            _ => throw request.NoRoute(),
+        };
+    }
+
+    private TokenAnswer Describe(StoredToken token) =>
+        new(token.Id, token.Kind, token.Expires, token.MaxUses - token.UsedBy.Length, AccessRules.StateOf(token, request.Now));
+
+    private async Task<TokenAnswer> Create(TokenRequest wanted)
+    {
+        var problem = wanted switch
+        {
+            { Kind: not (JoinToken.Agent or JoinToken.Silo) } => "kind must be agent or silo",
+            { TtlSeconds: <= 0 or > MaxTtlSeconds } or { Uses: < 1 } => "a token needs a lifetime of up to ten years, and at least one use",
+            { Kind: JoinToken.Silo } when request.Service<FlagValues>().Get(SiloFlags.ClusterDatabase) is null =>
+                "Several silos need PostgreSQL: give 'mesos init' --cluster_database, or move this cluster there by a backup and a restore",
+            _ => null,
+        };
+        if (problem is not null) throw new MarathonException(422, problem);
+        var (token, secret) = AccessView.NewToken(wanted, request.Now);
+        var view = await store.Change(state => AccessRules.Add(state, token, request.Now));
+        await request.Publish($"Created the {token.Kind} token {token.Id}.");
+        return Describe(token) with { Token = view.Format(token.Kind, secret) };
+    }
+
+    private async Task<MessageAnswer> Revoke(string id)
+    {
+        await store.Change(state =>
+            state.Tokens.Any(token => token.Id == id) ? AccessRules.Revoke(state, id) : throw MarathonException.NotFound("Token", id));
+        return await request.Publish($"Revoked the token {id}. Machines that have joined with it stay.");
+    }
+}

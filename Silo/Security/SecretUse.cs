@@ -1,0 +1,43 @@
+using MesosOrleans.Authorization;
+using MesosOrleans.Protocol;
+using MesosOrleans.Security;
+using MesosOrleans.Services;
+using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Services;
+
+namespace MesosOrleans.Silo.Security;
+
+/// <summary>Checks the secrets of a service or job when it is submitted.</summary>
+internal sealed class SecretUse(SecretStore store, ServiceAccess access, AuthorizationService acls)
+{
+    public static IEnumerable<StoredSecret> Of(TaskTemplate task, SecretCatalog catalog) =>
+        task.Secrets.Select(one => catalog.Find(task.Role, one.Value!, isService: true)).OfType<StoredSecret>();
+
+    public void DemandRole(string? principal, string role, string name)
+    {
+        if (acls.Refuse(acls.WorkOf(principal).Check(AclAction.RegisterFrameworks, role)) is { } denial)
+        {
+            throw new MarathonException(403, $"Not authorized for secret '{name}': {denial}");
+        }
+    }
+
+    public async Task Validate(string? principal, string id, TaskTemplate task, bool launches = true)
+    {
+        if (task.Secrets.IsEmpty) return;
+        // This comes first, so that nobody learns which secrets another team has.
+        DemandRole(principal, task.Role, task.Secrets[0].Value!);
+        if (access.Refusal(principal, task, hasVolumes: false) is { } refusal) throw new MarathonException(403, refusal);
+        var catalog = await store.Refresh();
+        foreach (var (_, name) in task.Role == SecretCatalog.DefaultVolumeRole ? task.Secrets : [])
+            DemandRole(principal, catalog.Find(task.Role, name!, isService: false)?.Role ?? "*", name!);
+
+        // A service whose secret is lost can still be suspended.
+        if (!launches) return;
+        var declared = task.Secrets.Select(one => new SecretReference(one.Value!));
+        var variables = task.Env.AddRange((task.Pod?.Containers ?? []).SelectMany(container => container.Task.Env));
+        if (catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(variables), declared).Problem is { } problem)
+        {
+            throw MarathonException.Invalid(("/secrets", $"{id}: {problem}"));
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using MesosOrleans.Authentication;
+using MesosOrleans.Authorization;
+using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
+using MesosOrleans.Security;
+
+namespace MesosOrleans.Silo.Security;
+
+/// <summary>
+/// The security folder of a silo from <c>mesos init</c> or a join. The silo signs its own certificate, so it starts after any time away.
+/// </summary>
+internal sealed class SiloIdentity : IUserDirectory
+{
+    public const string AccessFile = "access.json";
+
+    private readonly Lock _gate = new();
+    private readonly PublicKey _publicKey;
+    private X509Certificate2? _certificate;
+    private AccessView? _saved;
+    private volatile AccessView _view;
+
+    /// <exception cref="CredentialsException">A file is missing or damaged.</exception>
+    public SiloIdentity(SecurityFolder folder, StoredSilo self, TimeSpan lifetime)
+    {
+        (Folder, Self, Lifetime) = (folder, self, lifetime);
+        (Key, var state) = Read(folder);
+        _view = new(state, Key, lifetime);
+        using var pair = folder.OpenKey();
+        (_publicKey, _certificate) = (new(pair), CertificateAuthority.ParseOrNull(PrivateFile.ReadOrNull(folder.Certificate)));
+        Save(TimeProvider.System.GetUtcNow());
+    }
+
+    public SecurityFolder Folder { get; }
+
+    public StoredSilo Self { get; }
+
+    public TimeSpan Lifetime { get; }
+
+    public SealingKey Key { get; }
+
+    public AccessView View => _view;
+
+    public static (SealingKey Key, AccessState State) Read(SecurityFolder folder)
+    {
+        try
+        {
+            var key = SealingKey.Parse(File.ReadAllText(folder.ClusterKey)) ?? throw new IOException("cluster.key is damaged");
+            var state = JsonSerializer.Deserialize<AccessState>(File.ReadAllText(folder.In(AccessFile))) is { Authorities: [_, ..] } read
+                ? read
+                : throw new JsonException();
+            key.Open(state.Authorities[0].SealedKey, state.Authorities[0].Certificate);
+            return (key, state);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or CryptographicException)
+        {
+            var reason = e is CryptographicException ? "cluster.key belongs to another cluster"
+                : e is JsonException ? $"{AccessFile} is damaged"
+                : e.Message;
+            throw new CredentialsException($"{folder.Root} cannot be used: {reason}; put back your copy of that folder", e);
+        }
+    }
+
+    public static StoredSilo Describe(IPAddress advertised, int port, string hostname)
+    {
+        var names = AccessRules.Normalize(IPAddress.IsLoopback(advertised) ? "localhost" : hostname, hostname, advertised.ToString());
+        return AccessRules.ValidateNames(names) is { } problem
+            ? throw new CredentialsException(problem)
+            : new(new IPEndPoint(advertised, port).ToString(), names);
+    }
+
+    public static SiloIdentity? Open(FlagValues flags, SiloAddresses at) => flags.Folder is not { } folder ? null : new(
+        folder, Describe(at.Advertised, at.AdvertisedHttp, ProcessFlags.HostnameOf(flags, at.Advertised)),
+        flags.Get(JoinFlags.CertificateLifetime));
+
+    public Credential? Find(string principal) => _view.Find(principal);
+
+    public Acls Extend(Acls given) => _view.Extend(given);
+
+    public void Apply(AccessState? state)
+    {
+        lock (_gate)
+        {
+            var merged = state is null ? _view.State : AccessMerge.Of(_view.State, state);
+            if (merged != _view.State) _view = new(merged, Key, Lifetime);
+        }
+    }
+
+    /// <summary>Brings the files up to date, and renews the certificate if it is due. Returns the revision that they hold.</summary>
+    public long Save(DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            if (_saved != _view)
+            {
+                PrivateFile.Write(Folder.In(AccessFile), JsonSerializer.Serialize(_view.State));
+                PrivateFile.Write(Folder.Authority, _view.Trust.Authorities);
+                _saved = _view;
+            }
+
+            if (_view.Signer.IsDue(_certificate, _publicKey, Self.Names, now))
+            {
+                var pem = _view.Signer.Issue(_publicKey, JoinToken.Silo, Self.Address, Self.Names, now);
+                PrivateFile.Write(Folder.Certificate, pem);
+                _certificate = X509Certificate2.CreateFromPem(pem);
+            }
+
+            return _view.State.Revision;
+        }
+    }
+}

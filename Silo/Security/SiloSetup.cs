@@ -1,0 +1,55 @@
+using MesosOrleans.Connection;
+using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
+
+namespace MesosOrleans.Silo.Security;
+
+/// <summary>Writes a silo's security folder, for <c>mesos init</c> and for <c>mesos silo --join</c>.</summary>
+internal static class SiloSetup
+{
+    /// <summary>The flags that a joining silo takes from the cluster.</summary>
+    public static readonly Flag[] Shared =
+    [
+        SiloFlags.Cluster, SiloFlags.ClusterDatabase, SiloFlags.LogReplicas, SiloFlags.LogName, SiloFlags.Quorum, SiloFlags.OfferTimeout,
+        JoinFlags.CertificateLifetime,
+    ];
+
+    public static readonly Flag[] Own =
+        [SiloFlags.Ip, SiloFlags.Port, SiloFlags.Hostname, ProcessFlags.AdvertiseIp, SiloFlags.SiloPort, SiloFlags.GatewayPort];
+
+    public static Dictionary<string, string> Given(FlagValues values, IEnumerable<Flag> flags) =>
+        flags.Where(values.IsGiven).ToDictionary(flag => flag.Name, flag => values.GivenText(flag.Name)!);
+
+    public static Dictionary<string, string> SettingsOf(FlagValues values, Dictionary<string, string> defaults)
+    {
+        var (settings, port) = (Given(values, [.. Own, .. Shared]), values.Get(SiloFlags.Port));
+        // The port after the silo's is the agent's by default.
+        (defaults[SiloFlags.SiloPort.Name], defaults[SiloFlags.GatewayPort.Name]) = ($"{port + 2}", $"{port + 3}");
+        foreach (var (name, value) in defaults) settings.TryAdd(name, value);
+        return settings;
+    }
+
+    public static string? ValidatePort(FlagValues values) => values.Get(SiloFlags.Port) is 0 or > ushort.MaxValue - 3
+        ? "tokens carry the silo's address, so it needs a fixed --port from 1 to 65532"
+        : null;
+
+    /// <summary>Returns true if the silo has joined, and so has more settings than it has read.</summary>
+    public static async Task<bool> JoinIfNeeded(FlagValues flags, CancellationToken cancel)
+    {
+        if (flags.Get(JoinFlags.Join) is not { } token || !JoinClient.MustJoin(flags.Folder!, token)) return false;
+        if (ValidatePort(flags) is { } problem) throw new JoinException(problem);
+        using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
+        var folder = flags.Folder!;
+        var answer = await JoinClient.Join(token, folder, [$"{flags.Get(ProcessFlags.AdvertiseIp) ?? flags.Get(SiloFlags.Ip)}"], cancel);
+        if (PrivateFile.ReadOrNull(folder.ClusterKey) is { } key && key.Trim() != answer.ClusterKey)
+        {
+            throw new JoinException($"{folder.Root} has the key of another cluster; give an empty --work_dir");
+        }
+
+        PrivateFile.Write(folder.ClusterKey, answer.ClusterKey + "\n");
+        PrivateFile.Write(folder.In(SiloIdentity.AccessFile), answer.Access!);
+        folder.WriteSettings(SettingsOf(flags, answer.Settings!));
+        JoinClient.Remember(folder, token);
+        return true;
+    }
+}
