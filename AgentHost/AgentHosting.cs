@@ -144,7 +144,7 @@ internal static class AgentHosting
 
         builder.Services.AddAgentTelemetry();
         builder.AddMesosExport("mesos-agent", identity.Pid[(identity.Pid.IndexOf('@', StringComparison.Ordinal) + 1)..]);
-        builder.Services.AddHttpDoor<AgentCallersService>(AgentRoutes.Rules)
+        builder.Services.AddHttpDoor<AgentCallersService>()
             .AddSingleton(services => AgentReadersOf(flags, services));
         var app = builder.Build();
         // What cannot be read is told before anything is served.
@@ -173,7 +173,8 @@ internal static class AgentHosting
         app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
         app.MapTaskCommand(executors);
         app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>());
-        app.MapPrometheusScrapingEndpoint("/metrics").WithHelp("/metrics", "The instruments of this agent in the text format of Prometheus.");
+        app.MapPrometheusScrapingEndpoint("/metrics").WithAccess(RouteAccess.Metrics)
+            .WithHelp("/metrics", "The instruments of this agent in the text format of Prometheus.");
         var about = new AboutProcess(identity.Flags, identity.BuiltAt);
         app.MapAbout(MesosPath.Slave, about);
         app.MapOperators(new ProcessCalls(

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Http;
 using MesosOrleans.Http.Later;
 using MesosOrleans.Web;
 
@@ -32,5 +33,5 @@ internal static class ContainerizerDebugEndpoint
             });
             json.WriteEndObject();
             await body.End();
-        }).WithHelp(Route, "The containers that are being launched, updated or destroyed.");
+        }).WithAccess(HttpAccess.Read).WithHelp(Route, "The containers that are being launched, updated or destroyed.");
 }

@@ -1,3 +1,4 @@
+using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -7,5 +8,5 @@ internal static class HealthEndpoint
 {
     public static void MapHealth(this IEndpointRouteBuilder app) =>
         app.Map("/slave(1)/health", () => TypedResults.Ok())
-            .WithHelp("/slave(1)/health", "Answers 200 on any running agent, even before it has registered.");
+            .WithAccess(HttpAccess.Open).WithHelp("/slave(1)/health", "Answers 200 on any running agent, even before it has registered.");
 }

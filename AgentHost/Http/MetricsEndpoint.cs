@@ -25,8 +25,9 @@ internal static class MetricsEndpoint
 
     public static void MapMetrics(this IEndpointRouteBuilder app, ExecutorService executors)
     {
-        app.Map("/metrics/snapshot", Snapshot).WithHelp("/metrics/snapshot", "The metrics of this agent and its machine as one JSON object of numbers.", SnapshotQuery.Help);
-        app.Map("/slave(1)/stats.json", Stats).WithHelp(
+        app.Map("/metrics/snapshot", Snapshot).WithAccess(RouteAccess.Metrics)
+            .WithHelp("/metrics/snapshot", "The metrics of this agent and its machine as one JSON object of numbers.", SnapshotQuery.Help);
+        app.Map("/slave(1)/stats.json", Stats).WithAccess(RouteAccess.Metrics).WithHelp(
             "/slave(1)/stats.json", "The older statistics of this agent, and the metrics.", "jsonp=NAME: wraps the answer in NAME(...);");
 
         IResult Snapshot(string? timeout, string? jsonp)

@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -16,7 +17,8 @@ internal static class MonitorEndpoint
 
         void Map(string path, Func<ContainerUsage, MonitorDocument> document) =>
             app.Map(path, async Task<IResult> (HttpRequest request, string? jsonp) => JsonResult.ProblemOf(jsonp)
-                ?? JsonResult.Of([.. (await Sample(request)).Select(document)], MonitorJson.Readable.MonitorDocumentArray, jsonp)).WithHelp(
+                ?? JsonResult.Of([.. (await Sample(request)).Select(document)], MonitorJson.Readable.MonitorDocumentArray, jsonp))
+                    .WithAccess(HttpAccess.Read).WithHelp(
                 path, "Each container's usage and limits, at most --resource_monitoring_interval old.",
                 "container_id=ID: only this container. jsonp=NAME: wraps the answer in NAME(...);");
 

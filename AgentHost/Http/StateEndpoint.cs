@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -13,7 +14,7 @@ internal static class StateEndpoint
         app.Map("/slave(1)/state.json", IResult (HttpContext http, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
                 executors.Read(machine => StateView.Of(machine, agent.Identity, AgentView.RightsOf(http))),
                 AgentJson.Readable.StateDocument, jsonp))
-            .WithHelp("/slave(1)/state.json", Summary, Jsonp);
+            .WithAccess(HttpAccess.Read).WithHelp("/slave(1)/state.json", Summary, Jsonp);
         app.Map("/slave(1)/state", async (HttpContext http, string? jsonp) =>
         {
             if (JsonResult.ProblemOf(jsonp) is { } problem)
@@ -27,6 +28,6 @@ internal static class StateEndpoint
             using var body = JsonBody.Begin(http, jsonp);
             state.Write(body.Json, agent.Drain);
             await body.End();
-        }).WithHelp("/slave(1)/state", Summary, Jsonp);
+        }).WithAccess(HttpAccess.Read).WithHelp("/slave(1)/state", Summary, Jsonp);
     }
 }

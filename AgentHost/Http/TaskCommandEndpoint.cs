@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Web;
 
@@ -21,7 +22,8 @@ internal static class TaskCommandEndpoint
             return executors.Read(machine => Find(new(machine, rights), new(framework), new(task))) is { } found
                 ? JsonResult.Of(new(found.Value, found.Shell, found.Arguments), TaskCommandJson.Default.TaskCommandDocument, jsonp: null)
                 : TypedResults.Text($"This agent knows no task {framework}/{task}.\n", statusCode: StatusCodes.Status404NotFound);
-        }).WithHelp(Route, "The command of a task, or else of its executor.", "framework_id=ID and task_id=ID are required.");
+        }).WithAccess(HttpAccess.Read)
+            .WithHelp(Route, "The command of a task, or else of its executor.", "framework_id=ID and task_id=ID are required.");
 
     // An ID may be reused, so the live task comes first, and then the one that ended last.
     public static AgentTask? FindTask(AgentView view, FrameworkId framework, TaskId id)

@@ -1,19 +1,16 @@
 using MesosOrleans.Api;
+using MesosOrleans.Http;
 
 namespace MesosOrleans.Services.Marathon;
 
 /// <summary>Ends a request with one of Marathon's error responses.</summary>
-internal sealed class MarathonException(int status, string message) : Exception(message)
+internal sealed class MarathonException(int status, string message) : ApiException(status, message)
 {
-    public int Status => status;
-
     public ErrorDetail[]? Details { get; private init; }
 
     public IdAnswer[]? Deployments { get; private init; }
 
     public ErrorAnswer Body => new(Message, Details, Deployments);
-
-    public static MarathonException NotFound(string kind, string id) => new(404, $"{kind} '{id}' does not exist");
 
     public static MarathonException Invalid(params IEnumerable<(string Path, string Error)> errors) => new(422, "Object is not valid")
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Api;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 
@@ -48,7 +49,7 @@ internal sealed partial class Leadership(IGrainFactory grains, SiloFacts silo, T
             // No leader is known then, and the client is better sent here than left to wait.
         }
 
-        response?.Headers[Api.ApiHeaders.Leader] = (leader?.Pid ?? silo.Pid).Split('@')[^1];
+        response?.Headers[ApiHeaders.Leader] = (leader?.Pid ?? silo.Pid).Split('@')[^1];
         return string.Create(CultureInfo.InvariantCulture, $"{silo.Scheme}://{leader?.Hostname ?? silo.Hostname}:{leader?.Port ?? silo.Port}");
     }
 

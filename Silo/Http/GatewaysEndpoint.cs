@@ -1,6 +1,7 @@
 using MesosOrleans.Api;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -10,7 +11,7 @@ internal static class GatewaysEndpoint
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
 
     public static void MapGateways(this WebApplication app) =>
-        app.Map("/master/gateways", Answer).WithHelp(
+        app.Map("/master/gateways", Answer).WithAccess(HttpAccess.Open).WithHelp(
             "/master/gateways",
             "The cluster's ID, and the gateway and HTTP addresses of its silos.",
             "known=VERSION&wait=DURATION (at most 1mins): waits up to DURATION for the list of silos to differ from VERSION.");

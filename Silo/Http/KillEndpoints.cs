@@ -21,11 +21,11 @@ internal sealed class KillEndpoints(IGrainFactory grains, HttpDoorService door, 
 
     public void Map(WebApplication app)
     {
-        app.Map("/master/kill", http => Answer(http, HttpMethods.Post, Kill)).WithHelp(
+        app.Map("/master/kill", http => Answer(http, HttpMethods.Post, Kill)).WithAccess(HttpAccess.Framework).WithHelp(
             "/master/kill", "Kills a task, by POST. Answers 202, or 409 if the task is unknown or has ended.", $"{Query}: the task.");
-        app.Map("/master/timeline", http => Answer(http, HttpMethods.Get, Timeline)).WithHelp(
+        app.Map("/master/timeline", http => Answer(http, HttpMethods.Get, Timeline)).WithAccess(HttpAccess.Read).WithHelp(
             "/master/timeline", "The events of one task, oldest first.", $"{Query}: the task.");
-        app.Map("/master/task_state", http => Answer(http, HttpMethods.Get, State)).WithHelp(
+        app.Map("/master/task_state", http => Answer(http, HttpMethods.Get, State)).WithAccess(HttpAccess.Framework).WithHelp(
             "/master/task_state", "The state of one task.", $"{Query}: the task. wait=DURATION (at most 5secs): waits for it to end.");
     }
 

@@ -22,7 +22,7 @@ using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
 
-/// <summary>Everything that the silo answers over HTTP. A new endpoint is a file of its own, one line here, and one in <see cref="SiloRoutes"/>.</summary>
+/// <summary>Everything that the silo answers over HTTP. A new endpoint is a file of its own, and one line here.</summary>
 internal static class MesosEndpoints
 {
     /// <summary>What the endpoints ask for, besides <see cref="SiloFacts"/> and <see cref="ISiloGateways"/>.</summary>
@@ -36,7 +36,7 @@ internal static class MesosEndpoints
         services.AddProblems();
         services.AddSingleton(new StreamMemory(StreamMemory.HeldMax));
         services.AddSingleton<SchedulerEndpoint>();
-        services.AddHttpDoor<SiloCallers>(SiloRoutes.Rules);
+        services.AddHttpDoor<SiloCallers>();
         services.AddSingleton<OperatorOperations>();
         services.AddSingleton<KillEndpoints>();
         services.AddServiceAccess();
@@ -76,8 +76,9 @@ internal static class MesosEndpoints
         app.MapShutdown();
         app.Services.GetRequiredService<KillEndpoints>().Map(app);
         app.MapOperations();
-        app.Map(SchedulerEndpoint.Path, app.Services.GetRequiredService<SchedulerEndpoint>().Answer).WithHelp(
-            SchedulerEndpoint.Path, "The scheduler API of Mesos 1.x, by POST: frameworks subscribe, get events and send calls.");
+        app.Map(SchedulerEndpoint.Path, app.Services.GetRequiredService<SchedulerEndpoint>().Answer)
+            .WithAccess(HttpAccess.Framework).WithHelp(
+                SchedulerEndpoint.Path, "The scheduler API of Mesos 1.x, by POST: frameworks subscribe, get events and send calls.");
         app.MapSessions();
         app.MapState();
         app.MapLater();

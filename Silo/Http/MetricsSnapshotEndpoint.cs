@@ -1,3 +1,4 @@
+using MesosOrleans.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
@@ -8,7 +9,8 @@ namespace MesosOrleans.Silo.Http;
 internal static class MetricsSnapshotEndpoint
 {
     public static void MapMetricsSnapshot(this WebApplication app) =>
-        app.Map("/metrics/snapshot", Answer).WithHelp("/metrics/snapshot", "The metrics of the cluster as one JSON object of numbers.", SnapshotQuery.Help);
+        app.Map("/metrics/snapshot", Answer).WithAccess(HttpAccess.Read)
+            .WithHelp("/metrics/snapshot", "The metrics of the cluster as one JSON object of numbers.", SnapshotQuery.Help);
 
     private static async Task<IResult> Answer(ClusterMetrics metrics, string? timeout, string? jsonp) =>
         SnapshotQuery.ProblemOf(timeout, jsonp, out var longest)

@@ -12,7 +12,7 @@ internal static class ObserveEndpoint
     private static readonly ObserveJson Json = new(JsonAnswer.Options());
 
     public static void MapObserve(this WebApplication app) =>
-        app.Map("/master/observe", Answer).WithHelp(
+        app.Map("/master/observe", Answer).WithAccess(HttpAccess.Read).WithHelp(
             "/master/observe",
             "Records what a monitor says about hosts, for repair. Without a principal of --credentials, it only echoes.",
             "A form: monitor=NAME, hosts=HOST,HOST…, level=OK|WARNING|UNKNOWN|ERROR, and optionally message=TEXT, ttl=DURATION.");

@@ -1,3 +1,4 @@
+using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -17,6 +18,7 @@ internal static class PrometheusEndpoint
             await leadership.Refresh(Patience);
             await next(http);
         }));
-        app.MapPrometheusScrapingEndpoint(Path).WithHelp(Path, "This silo's metrics in the Prometheus text format.");
+        app.MapPrometheusScrapingEndpoint(Path).WithAccess(HttpAccess.Read)
+            .WithHelp(Path, "This silo's metrics in the Prometheus text format.");
     }
 }

@@ -1,4 +1,6 @@
+using MesosOrleans.Authorization;
 using MesosOrleans.Http;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -13,7 +15,7 @@ internal static partial class RegistryEndpoint
     public static void MapRegistry(this WebApplication app) =>
         app.Map("/registrar(1)/registry", static async Task<IResult> (IGrainFactory grains, TimeProvider time, ILogger<RegistryDocument> log, string? jsonp) =>
             JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(await Read(grains, time, log), Json.RegistryDocument, jsonp))
-            .WithHelp(
+            .WithAccess(HttpAccess.Read, AclAction.ViewFrameworks, AclAction.ViewRoles).WithHelp(
                 "/registrar(1)/registry",
                 "The registry: the leading master and the admitted agents. It is {} until recovery ends.",
                 "jsonp=NAME: wraps the answer in NAME(...);");

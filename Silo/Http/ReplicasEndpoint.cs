@@ -1,5 +1,6 @@
 using MesosOrleans.Authorization;
 using MesosOrleans.Flags;
+using MesosOrleans.Http;
 using MesosOrleans.Log;
 using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Storage;
@@ -16,7 +17,7 @@ internal static partial class ReplicasEndpoint
     private static readonly string Expected = $"expected the form change=CHANGE&replica=REPLICA in the body, with one of {string.Join(", ", EnsembleOrder.Changes)}";
 
     public static void MapReplicas(this WebApplication app) =>
-        app.MapPost(Path, Answer).WithHelp(
+        app.MapPost(Path, Answer).WithAccess(HttpAccess.Known).WithHelp(
             Path,
             "Adds, removes or resets a log replica, by POST, and answers when done. Needs a login and change_log in --acls.",
             $"A form in the body: change={string.Join('|', EnsembleOrder.Changes)}, replica=HOST:PORT/DATABASE or a connection string.");

@@ -39,7 +39,8 @@ internal static class RolesEndpoint
     private static void Map(WebApplication app, string path, Func<ClusterReader, CancellationToken, Task<ImmutableArray<RoleView>>> read) =>
         app.Map(path, async Task<IResult> (ClusterReader cluster, string? jsonp, CancellationToken cancelled) =>
             JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
-                new RolesDocument([.. (await read(cluster, cancelled)).Select(Document)]), Json.RolesDocument, jsonp)).WithHelp(
+                new RolesDocument([.. (await read(cluster, cancelled)).Select(Document)]), Json.RolesDocument, jsonp))
+            .WithAccess(HttpAccess.Read).WithHelp(
             path,
             "The roles with their weights, frameworks and allocated resources.",
             "jsonp=NAME: wraps the answer in NAME(...);");

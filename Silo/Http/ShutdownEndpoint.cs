@@ -1,4 +1,5 @@
 using MesosOrleans.Authentication;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
 using MesosOrleans.Web;
@@ -18,7 +19,7 @@ internal static class ShutdownEndpoint
     }
 
     private static void Map(WebApplication app, string path) =>
-        app.MapPost(path, Answer).WithHelp(
+        app.MapPost(path, Answer).WithAccess(HttpAccess.Known).WithHelp(
             path,
             "Ends a framework and its tasks, by POST. Needs a principal of --credentials, and shutdown_frameworks in --acls.",
             "A form in the body: frameworkId=ID.");

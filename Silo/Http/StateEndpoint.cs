@@ -9,7 +9,7 @@ namespace MesosOrleans.Silo.Http;
 internal static class StateEndpoint
 {
     public static void MapState(this WebApplication app) =>
-        app.Map("/master/state.json", Answer).WithHelp(
+        app.Map("/master/state.json", Answer).WithAccess(HttpAccess.Read).WithHelp(
             "/master/state.json",
             "The masters, slaves, frameworks, tasks and offers as one JSON document.",
             "jsonp=NAME: wraps the answer in NAME(...);");

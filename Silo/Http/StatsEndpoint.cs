@@ -1,3 +1,4 @@
+using MesosOrleans.Http;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Telemetry;
 using MesosOrleans.Web;
@@ -8,7 +9,7 @@ namespace MesosOrleans.Silo.Http;
 internal static class StatsEndpoint
 {
     public static void MapStats(this WebApplication app) =>
-        app.Map("/master/stats.json", Answer).WithHelp(
+        app.Map("/master/stats.json", Answer).WithAccess(HttpAccess.Read).WithHelp(
             "/master/stats.json",
             "The older statistics of the cluster, and the metrics, as one JSON object of numbers.",
             "jsonp=NAME: wraps the answer in NAME(...);");

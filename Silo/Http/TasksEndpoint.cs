@@ -24,7 +24,7 @@ internal static class TasksEndpoint
     private static void Map(WebApplication app, string path, Action<Utf8JsonWriter, TaskSummary> write, bool isLater = false) =>
         app.Map(path, (HttpContext http, ClusterReader cluster, string? limit, string? offset, string? order, string? jsonp) =>
             Answer(http, cluster, new TaskSelection(Number(limit, DefaultLimit), Number(offset, 0), order == "asc"), write, jsonp, isLater))
-            .WithHelp(
+            .WithAccess(HttpAccess.Read).WithHelp(
             path,
             "Tasks by the time of their first status, the newest first.",
             "limit=NUMBER (100). offset=NUMBER (0): how many to skip. order=asc: the oldest first. "

@@ -1,5 +1,6 @@
 using MesosOrleans.Authorization;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Http;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Tasks;
 using MesosOrleans.Web;
 
@@ -15,8 +16,10 @@ internal static class ProblemEndpoints
 
     public static void MapProblems(this WebApplication app)
     {
-        app.Map("/master/problems", Problems).WithHelp("/master/problems", "What needs attention, and why.", ProblemsUsage);
-        app.Map("/master/drain_plan", Plan).WithHelp("/master/drain_plan", "What a drain would move, wait for and stop.", PlanUsage);
+        app.Map("/master/problems", Problems).WithAccess(HttpAccess.Read)
+            .WithHelp("/master/problems", "What needs attention, and why.", ProblemsUsage);
+        app.Map("/master/drain_plan", Plan).WithAccess(HttpAccess.Read)
+            .WithHelp("/master/drain_plan", "What a drain would move, wait for and stop.", PlanUsage);
         _ = new ProblemInstruments(
             app.Services.GetRequiredService<System.Diagnostics.Metrics.IMeterFactory>(),
             () => app.Services.GetRequiredService<ProblemReader>().ReadFacts(null, ViewFilter.None), TimeProvider.System);
@@ -24,16 +27,16 @@ internal static class ProblemEndpoints
 
     private static async Task<IResult> Problems(HttpContext http, ProblemReader reader) => http.Request.Query.ToList() switch
     {
-        [] => MarathonRequest.Json(await reader.Read(http.Principal())),
-        [("service", [{ } id])] => MarathonRequest.Json(await reader.Read(http.Principal(), "/" + id.Trim('/'))),
-        [("job", [{ } name])] => MarathonRequest.Json(await reader.Read(http.Principal(), name.Trim('/'))),
+        [] => ApiRequest.Json(await reader.Read(http.Principal())),
+        [("service", [{ } id])] => ApiRequest.Json(await reader.Read(http.Principal(), "/" + id.Trim('/'))),
+        [("job", [{ } name])] => ApiRequest.Json(await reader.Read(http.Principal(), name.Trim('/'))),
         _ => Refuse(ProblemsUsage),
     };
 
     private static async Task<IResult> Plan(HttpContext http, DrainPreview preview) =>
         http.Request.Query is var query && query["machine"] is [_, ..] machines && query.Keys.All(key => key is "machine" or "force")
         && bool.TryParse((string?)query["force"] ?? "false", out var force)
-            ? MarathonRequest.Json(await preview.Read([.. machines.OfType<string>()], force, http.Principal(), http.RequestAborted))
+            ? ApiRequest.Json(await preview.Read([.. machines.OfType<string>()], force, http.Principal(), http.RequestAborted))
             : Refuse(PlanUsage);
 
     private static IResult Refuse(string usage) => Results.Text($"The query is not valid. Expected {usage}\n", statusCode: 400);

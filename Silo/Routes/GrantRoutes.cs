@@ -1,16 +1,17 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authorization;
+using MesosOrleans.Http;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Http.Marathon;
-using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Routes;
 
 /// <summary>Serves <c>/v2/grants</c>: the ports and host names that each role may publish.</summary>
-internal sealed class GrantRoutes(MarathonRequest request)
+internal sealed class GrantRoutes(ApiRequest request)
 {
     private readonly IServiceRoutesGrain _grain = request.Service<IGrainFactory>().ServiceRoutes();
     private readonly AuthorizationService _acls = request.Service<AuthorizationService>();
@@ -19,20 +20,15 @@ internal sealed class GrantRoutes(MarathonRequest request)
     {
         request.RefuseUnreadParameters();
         RouteChecks.DemandSupport(request);
-        var rights = _acls.WorkOf(request.Principal);
-        if (request.Method != "GET"
-            && _acls.Refuse(rights.ToChangeAll() ?? rights.Check(AclAction.ChangeEndpoints, "/v2/grants")) is { } denial)
-            throw new MarathonException(403, $"Only an operator may change what a role can publish: {denial}");
-
         switch (request.Method, request.Parts)
         {
             case ("GET", []):
                 var all = await new SchedulerClient(request).Ask(_ => _grain.ReadGrants());
-                return MarathonRequest.Json(Array.FindAll(all, one => _acls.WouldAllow(AclAction.ViewRoles, request.Principal, one.Role)));
+                return ApiRequest.Json(Array.FindAll(all, one => _acls.WouldAllow(AclAction.ViewRoles, request.Principal, one.Role)));
             case ("PUT", []):
                 var grant = await request.Http.ReadBody<PublishGrant>();
                 return (request.Service<ServiceAccess>().ValidateRole(grant.Role) ?? grant.Validate()) is { } problem
-                    ? throw new MarathonException(422, problem)
+                    ? throw new ApiException(422, problem)
                     : await Set(grant.Role, grant);
             case ("DELETE", [_, ..]):
                 return await Set(string.Join('/', request.Parts), null);
@@ -43,6 +39,6 @@ internal sealed class GrantRoutes(MarathonRequest request)
 
     private async Task<IResult> Set(string role, PublishGrant? grant) => await _grain.SetGrant(role, grant) is { Refusal: not null } refused
         ? throw MarathonException.Of(refused)
-        : MarathonRequest.Json(
+        : ApiRequest.Json(
             new MessageAnswer(grant is null ? $"Removed the grant of role {role}." : $"Role {role} may publish {grant}."));
 }

@@ -1,8 +1,9 @@
+using MesosOrleans.Http;
 using MesosOrleans.Partitions;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Security;
 
 namespace MesosOrleans.Silo.Routes;
@@ -12,7 +13,7 @@ internal static class RouteChecks
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
-    public static async Task Validate(MarathonRequest request, string id, TaskTemplate task, IReadOnlyList<Publication> publish)
+    public static async Task Validate(ApiRequest request, string id, TaskTemplate task, IReadOnlyList<Publication> publish)
     {
         if (task.Uses.Length + publish.Count > 0) DemandSupport(request);
         foreach (var name in publish.Select(one => one.TlsSecret).OfType<string>().Distinct())
@@ -23,10 +24,10 @@ internal static class RouteChecks
     }
 
     /// <summary>A scheduler of an earlier release would drop the fields without a word.</summary>
-    public static void DemandSupport(MarathonRequest request)
+    public static void DemandSupport(ApiRequest request)
     {
         if (!request.Service<PartitionSupport>().TakesChosenIds)
-            throw new MarathonException(409, "Upgrade all silos for 'uses' and 'publish'");
+            throw new ApiException(409, "Upgrade all silos for 'uses' and 'publish'");
     }
 
     /// <summary>A service's status must not depend on the endpoints grain, so its definition stands in while that is away.</summary>
@@ -37,7 +38,7 @@ internal static class RouteChecks
         {
             known = await grains.Endpoints().Addresses(service.Id).WaitAsync(ReadTimeout);
         }
-        catch (Exception e) when (MarathonEndpoints.IsOutage(e))
+        catch (Exception e) when (ApiEndpoints.IsOutage(e))
         {
             // The addresses then show as pending.
         }

@@ -1,4 +1,5 @@
 using MesosOrleans.Authorization;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Security;
 using MesosOrleans.Services;
@@ -17,7 +18,7 @@ internal sealed class SecretUse(SecretStore store, ServiceAccess access, Authori
     {
         if (acls.Refuse(acls.WorkOf(principal).Check(AclAction.RegisterFrameworks, role)) is { } denial)
         {
-            throw new MarathonException(403, $"Not authorized for secret '{name}': {denial}");
+            throw new ApiException(403, $"Not authorized for secret '{name}': {denial}");
         }
     }
 
@@ -26,7 +27,7 @@ internal sealed class SecretUse(SecretStore store, ServiceAccess access, Authori
         if (task.Secrets.IsEmpty) return;
         // This comes first, so that nobody learns which secrets another team has.
         DemandRole(principal, task.Role, task.Secrets[0].Value!);
-        if (access.Refusal(principal, task, hasVolumes: false) is { } refusal) throw new MarathonException(403, refusal);
+        if (access.Refusal(principal, task, hasVolumes: false) is { } refusal) throw new ApiException(403, refusal);
         var catalog = await store.Refresh();
         foreach (var (_, name) in task.Role == SecretCatalog.DefaultVolumeRole ? task.Secrets : [])
             DemandRole(principal, catalog.Find(task.Role, name!, isService: false)?.Role ?? "*", name!);

@@ -23,7 +23,8 @@ internal static class ExplainEndpoint
     private static readonly ExplainJson Json = new(new(ExplainJson.Default.Options) { Encoder = JsonAnswer.Options().Encoder });
 
     public static void MapExplain(this WebApplication app) =>
-        app.Map("/master/explain", Answer).WithHelp("/master/explain", "Says why work waits, or why an agent takes none.", Usage);
+        app.Map("/master/explain", Answer).WithAccess(HttpAccess.Read)
+            .WithHelp("/master/explain", "Says why work waits, or why an agent takes none.", Usage);
 
     private static async Task<IResult> Answer(HttpContext http, WaitExplainer explainer, ServiceAccess access, MasterSettings settings)
     {

@@ -1,3 +1,4 @@
+using MesosOrleans.Web;
 using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.Primitives;
 
@@ -11,13 +12,13 @@ internal sealed class DeferredEndpoints : EndpointDataSource, IEndpointRouteBuil
     private readonly Lazy<Task> _loading;
     private volatile Endpoint[] _endpoints = [];
 
-    public DeferredEndpoints(IEndpointRouteBuilder app, Action<IEndpointRouteBuilder> map)
+    public DeferredEndpoints(IEndpointRouteBuilder app, RouteAccess access, Action<IEndpointRouteBuilder> map)
     {
         _app = app;
         _loading = new(() => Task.Run(() =>
         {
             map(this);
-            _endpoints = [.. DataSources.SelectMany(source => source.Endpoints)];
+            _endpoints = [.. DataSources.SelectMany(source => source.Endpoints).Cast<RouteEndpoint>().Select(one => With(one, access))];
             _loaded.OnReload();
         }));
     }
@@ -34,4 +35,8 @@ internal sealed class DeferredEndpoints : EndpointDataSource, IEndpointRouteBuil
     public IApplicationBuilder CreateApplicationBuilder() => _app.CreateApplicationBuilder();
 
     public override IChangeToken GetChangeToken() => _loaded.HasChanged ? NullChangeToken.Singleton : _loaded;
+
+    // A convention would miss the fallback that the static assets of a build map by themselves.
+    private static RouteEndpoint With(RouteEndpoint endpoint, RouteAccess access) =>
+        new(endpoint.RequestDelegate!, endpoint.RoutePattern, endpoint.Order, new([.. endpoint.Metadata, access]), endpoint.DisplayName);
 }

@@ -6,9 +6,11 @@ using MesosOrleans.Api;
 using MesosOrleans.Authorization;
 using MesosOrleans.Cli;
 using MesosOrleans.Cli.Services;
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Services;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -78,6 +80,10 @@ internal sealed class DefinitionEditor(
                 let path = isJob ? detail.Path.Replace("/jobs(0)", "", StringComparison.Ordinal) : detail.Path
                 select $"{file!.Locate(path)}: {path}: {string.Join("; ", detail.Errors)}";
             return new([], [.. errors.DefaultIfEmpty(e.Message)], e.Deployments is [_, ..]);
+        }
+        catch (ApiException e)
+        {
+            return new([], [e.Message]);
         }
     }
 }

@@ -1,9 +1,11 @@
 using System.Net;
 using MesosOrleans.Authentication;
+using MesosOrleans.Http;
 using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Web.Feeds;
+using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Web;
 
@@ -14,7 +16,7 @@ internal static class DownloadEndpoint
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public static IEndpointConventionBuilder MapDownload(this IEndpointRouteBuilder app) =>
-        app.MapGet("/ui/download", Answer);
+        app.MapGet("/ui/download", Answer).WithAccess(HttpAccess.Read);
 
     /// <summary>The address of a file.</summary>
     public static string AddressOf(TaskSummary task, string within) =>

@@ -1,5 +1,6 @@
 using MesosOrleans.Authorization;
 using MesosOrleans.Machines;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Web.Parts;
 using MudBlazor;
 
@@ -37,7 +38,7 @@ internal sealed partial class MachineButtons(
             return [.. effects.Select(
                 one => ($"{one.Name} {(one.IsOutage ? "goes down" : one.Effect)}", $"{one.Tasks} here; {one.Reason}"))];
         }
-        catch (Exception e) when (Http.Marathon.MarathonEndpoints.IsOutage(e))
+        catch (Exception e) when (ApiEndpoints.IsOutage(e))
         {
             return [("The effects are unknown", e.Message)];
         }

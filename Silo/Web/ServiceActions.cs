@@ -1,7 +1,7 @@
 using MesosOrleans.Pages;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Web.Parts;
 using MudBlazor;
 
@@ -66,7 +66,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
                 requests.Report($"Roll back {id[1..]}", "there is no earlier configuration to go back to");
             }
         }
-        catch (Exception e) when (MarathonEndpoints.IsOutage(e))
+        catch (Exception e) when (ApiEndpoints.IsOutage(e))
         {
             requests.Report($"Roll back {id[1..]}", $"its versions could not be read. {e.Message}");
         }

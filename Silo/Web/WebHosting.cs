@@ -1,3 +1,4 @@
+using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Web.Feeds;
@@ -72,7 +73,8 @@ internal static class WebHosting
     /// </summary>
     public static void UsePagesOnDemand(this WebApplication app)
     {
-        var pages = new DeferredEndpoints(app, static routes =>
+        // A page that changes something asks for that right itself.
+        var pages = new DeferredEndpoints(app, new RouteAccess(HttpAccess.Read), static routes =>
         {
             routes.MapStaticAssets();
             routes.MapRazorComponents<App>()
@@ -113,13 +115,13 @@ internal static class WebHosting
         app.Use(Viewer.NoteOrigin);
         // A build's static assets bring such a fallback. With this one, the answer does not depend on whether they are loaded.
         app.MapMethods("/{**path:file}", [HttpMethods.Get, HttpMethods.Head], TypedResults.NotFound().ExecuteAsync)
-            .WithOrder(int.MaxValue - 1);
+            .WithAccess(HttpAccess.Read).WithOrder(int.MaxValue - 1);
         app.MapLogin();
         app.MapDownload();
-        app.Map("/master", static () => TypedResults.Redirect("/ui")).WithHelp("/", "The web UI, at /ui.");
+        app.Map("/master", static () => TypedResults.Redirect("/ui")).WithAccess(HttpAccess.Read).WithHelp("/", "The web UI, at /ui.");
         if (app.Services.GetRequiredService<WebOptions>().HasDashboard)
         {
-            app.MapOrleansDashboard("/dashboard");
+            app.MapOrleansDashboard("/dashboard").WithAccess(HttpAccess.Change, [.. AclAction.Views, AclAction.AccessMesosLogs]);
         }
     }
 }

@@ -22,9 +22,10 @@ internal static class AboutEndpoints
         var built = new VersionDocument(BuildText.Date(about.BuiltAt), about.BuiltAt.ToUnixTimeSeconds(), "", git.Branch, git.Sha, git.Tag, MesosRelease.OfApis);
         var given = new FlagsDocument(new SortedDictionary<string, string>(about.Flags.ToDictionary(), StringComparer.Ordinal));
         app.Map(version, IResult (string? jsonp) => JsonResult.Of(built, Json.VersionDocument, jsonp))
+            .WithAccess(HttpAccess.Open)
             .WithHelp(version, "The Mesos version whose APIs this program serves, and when this program was built.", Jsonp);
         app.Map(flags, IResult (string? jsonp) => JsonResult.Of(given, Json.FlagsDocument, jsonp))
-            .WithHelp(flags, "The flags that have a value; secrets are masked.", Jsonp);
+            .WithAccess(HttpAccess.Read, RouteAccess.ViewFlags).WithHelp(flags, "The flags that have a value; secrets are masked.", Jsonp);
     }
 }
 

@@ -10,17 +10,17 @@ internal static class AccessEndpoint
     public static void MapAccess(this WebApplication app, MesosPath paths)
     {
         var path = $"/{paths.Actors[0]}/access.json";
-        app.Map(path, static IResult (EndpointDataSource endpoints, RouteRules rules, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
-            endpoints.Endpoints.OfType<RouteEndpoint>().Select(endpoint => Of(endpoint, rules)).DistinctBy(one => (one.Route, string.Join(' ', one.Methods))).ToArray(),
-            AccessJson.Default.AccessDocumentArray, jsonp)).WithHelp(
+        app.Map(path, static IResult (EndpointDataSource endpoints, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? JsonResult.Of(
+            endpoints.Endpoints.OfType<RouteEndpoint>().Select(Of).DistinctBy(one => (one.Route, string.Join(' ', one.Methods))).ToArray(),
+            AccessJson.Default.AccessDocumentArray, jsonp)).WithAccess(HttpAccess.Read).WithHelp(
             path, "The access that each endpoint requires when HTTP is authenticated: "
                 + "open, read, change, known (any login; the endpoint checks its rights), or nobody.");
     }
 
-    private static AccessDocument Of(RouteEndpoint endpoint, RouteRules rules) => new(
+    private static AccessDocument Of(RouteEndpoint endpoint) => new(
         endpoint.RoutePattern.RawText ?? "",
         [.. endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? []],
-        rules.Find(endpoint.RoutePattern.RawText)?.ToString().ToLowerInvariant() ?? "nobody");
+        RouteAccess.Of(endpoint)?.Class.ToString().ToLowerInvariant() ?? "nobody");
 }
 
 /// <summary>One endpoint of <c>access.json</c>.</summary>

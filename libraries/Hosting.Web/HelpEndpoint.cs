@@ -15,10 +15,12 @@ internal static class HelpEndpoint
             return HelpPage.WantsMarkdown(http.Request.Headers.UserAgent)
                 ? TypedResults.Text(HelpPage.Markdown(found), "text/x-markdown")
                 : TypedResults.Text(HelpPage.Html(found), "text/html");
-        }).WithHelp("/help", "Lists the endpoints.", "/help/ACTOR and /help/ACTOR/ROUTE show less. Markdown for curl and HTTPie, HTML for others.");
+        }).WithAccess(HttpAccess.Read).WithHelp(
+            "/help", "Lists the endpoints.", "/help/ACTOR and /help/ACTOR/ROUTE show less. Markdown for curl and HTTPie, HTML for others.");
     }
 
     /// <summary>What <c>/help</c> says of the endpoint.</summary>
-    public static void WithHelp(this IEndpointConventionBuilder endpoint, string path, string summary, string details = "") =>
+    public static IEndpointConventionBuilder WithHelp(
+        this IEndpointConventionBuilder endpoint, string path, string summary, string details = "") =>
         endpoint.WithMetadata(new HelpEntry(path, summary, details));
 }

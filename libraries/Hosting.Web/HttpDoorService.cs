@@ -23,14 +23,13 @@ internal interface IHttpCallers
 }
 
 /// <summary>Stands before every endpoint, after the routing, and lets pass what <see cref="HttpDoor"/> says.</summary>
-internal sealed partial class HttpDoorService(RouteRules rules, IHttpCallers callers, ILogger<HttpDoorService> log)
+internal sealed partial class HttpDoorService(IHttpCallers callers, ILogger<HttpDoorService> log)
 {
     public async Task Invoke(HttpContext http, RequestDelegate next)
     {
-        if (await Admits(http, rules.Find((http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText)))
-        {
-            await next(http);
-        }
+        if (!await Admits(http, RouteAccess.Of(http.GetEndpoint())?.Class)) return;
+        if (RouteAccess.OfMethod(http) is { } further && !await Admits(http, further.Class)) return;
+        await next(http);
     }
 
     /// <summary>Whether the request may go on. Also for endpoints that are asked for things of which each has a rule of its own.</summary>
@@ -89,9 +88,10 @@ internal sealed partial class HttpDoorService(RouteRules rules, IHttpCallers cal
 /// <summary>Puts the door where it belongs.</summary>
 internal static class HttpDoorHosting
 {
-    public static IServiceCollection AddHttpDoor<TCallers>(this IServiceCollection services, RouteRules rules)
+    public static IServiceCollection AddHttpDoor<TCallers>(this IServiceCollection services)
         where TCallers : class, IHttpCallers =>
-        services.AddSingleton(rules).AddSingleton<TCallers>().AddSingleton<IHttpCallers>(provider => provider.GetRequiredService<TCallers>()).AddSingleton<HttpDoorService>();
+        services.AddSingleton<TCallers>().AddSingleton<IHttpCallers>(provider => provider.GetRequiredService<TCallers>())
+            .AddSingleton<HttpDoorService>();
 
     /// <summary>After routing, before everything else that answers.</summary>
     public static void UseHttpDoor(this WebApplication app) => app.Use(app.Services.GetRequiredService<HttpDoorService>().Invoke);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
+using MesosOrleans.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace MesosOrleans.Web;
@@ -9,7 +10,7 @@ namespace MesosOrleans.Web;
 internal static class LoggingEndpoint
 {
     public static void MapLogging(this WebApplication app) =>
-        app.Map("/logging/toggle", Answer).WithHelp(
+        app.Map("/logging/toggle", Answer).WithAccess(HttpAccess.Change, RouteAccess.SetLogLevel).WithHelp(
             "/logging/toggle",
             "Shows the verbosity added to --logging_level; 0 is none. Give level and duration to change it temporarily.",
             "level=NUMBER: 1 adds debug and library messages, and 2 and 3 add more. duration=DURATION, such as 10mins.");

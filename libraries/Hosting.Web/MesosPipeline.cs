@@ -44,6 +44,7 @@ internal static class MesosPipeline
         app.MapFallback(static (HttpContext http) => TypedResults.Text(
             $"There is no endpoint {Asked(http).Split('?')[0]} that takes {http.Request.Method}; GET /help lists the endpoints.\n",
             statusCode: StatusCodes.Status404NotFound))
+            .WithAccess(HttpAccess.Read)
             // The generated form of this call forgets that it comes last.
             .WithOrder(int.MaxValue);
     }

@@ -10,7 +10,8 @@ internal static class ProcessesEndpoint
     public static void MapProcesses(this WebApplication app, MesosPath paths)
     {
         ProcessDocument[] all = [.. paths.Actors.Select(actor => new ProcessDocument([], actor))];
-        app.Map("/__processes__", IResult () => JsonResult.Of(all, ProcessesJson.Default.ProcessDocumentArray, jsonp: null)).WithHelp(
+        app.Map("/__processes__", IResult () => JsonResult.Of(all, ProcessesJson.Default.ProcessDocumentArray, jsonp: null))
+            .WithAccess(HttpAccess.Read).WithHelp(
             "/__processes__", "The actors of this process and their queued events.");
     }
 }

@@ -7,7 +7,8 @@ internal static class SystemEndpoint
 {
     public static void MapSystem(this WebApplication app) =>
         app.Map("/system/stats.json", IResult (string? jsonp) => JsonResult.ProblemOf(jsonp)
-            ?? JsonResult.Of(MachineReadings.Stats(), NumbersJson.Default.SortedDictionaryStringDouble, jsonp)).WithHelp(
+            ?? JsonResult.Of(MachineReadings.Stats(), NumbersJson.Default.SortedDictionaryStringDouble, jsonp))
+                .WithAccess(RouteAccess.Metrics).WithHelp(
             "/system/stats.json",
             "The load, processors and memory of the machine; unavailable values are left out.",
             "jsonp=NAME: wraps the answer in NAME(...);");

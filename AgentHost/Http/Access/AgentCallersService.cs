@@ -68,16 +68,17 @@ internal sealed partial class AgentCallersService(
     /// <summary>Who has shown a pass may read: whether it may change something the silo has not said.</summary>
     public string? Denial(HttpContext http, HttpAccess access)
     {
+        var route = RouteAccess.Of(http.GetEndpoint());
         if (BasicHeader.Read(http.Request.Headers.Authorization) is { } login)
         {
-            return readers.IsAdministrator(login.Principal) || AgentRoutes.IsMetrics(http.Request.Path.Value)
+            return readers.IsAdministrator(login.Principal) || route is { AdmitsScrapers: true }
                 ? null
                 : "a login of --metrics_credentials reads only metrics";
         }
 
         if (ExecutorCallers.IsExecutor(http))
         {
-            return access is HttpAccess.Read && http.Request.Path == AgentRoutes.Api ? null : ExecutorCallers.OnlyChildren;
+            return access is HttpAccess.Read && route is { AdmitsExecutors: true } ? null : ExecutorCallers.OnlyChildren;
         }
 
         if (access is HttpAccess.Read)

@@ -22,8 +22,9 @@ internal sealed partial class ExecutorEndpoint(
 
     public void Map(IEndpointRouteBuilder app)
     {
-        app.Map("/api/v1/executor", Answer);
-        app.Map("/slave(1)/api/v1/executor", Answer);
+        // These routes check their own callers.
+        app.Map("/api/v1/executor", Answer).WithAccess(HttpAccess.Open);
+        app.Map("/slave(1)/api/v1/executor", Answer).WithAccess(HttpAccess.Open);
     }
 
     private async Task Answer(HttpContext context)

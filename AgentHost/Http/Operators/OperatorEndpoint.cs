@@ -50,7 +50,9 @@ internal static class OperatorEndpoint
                     _ => Read(http, reads, call, format),
                 });
             }
-        }).WithHelp(Path, "The operator API of Mesos 1.x, by POST: what is on this agent, and some changes. The body is a call, such as {\"type\": \"GET_CONTAINERS\"}.");
+        }).WithAccess(new RouteAccess(HttpAccess.Read) { AdmitsExecutors = true }).WithHelp(
+            Path, "The operator API of Mesos 1.x, by POST: what is on this agent, and some changes. "
+                + "The body is a call, such as {\"type\": \"GET_CONTAINERS\"}.");
 
     private static async Task Read(HttpContext http, OperatorReads reads, AgentCall call, MessageFormat format) =>
         await (await reads.Answer(call, AgentView.RightsOf(http)) is { } answer

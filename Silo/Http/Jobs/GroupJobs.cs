@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
@@ -48,7 +49,7 @@ internal sealed class GroupJobs
             {
                 if (!dryRun) await _routes.Change(old, new(JobAction.Put, next.Id) { Definition = next });
             }
-            catch (MarathonException e)
+            catch (ApiException e)
             {
                 throw new MarathonException(e.Status, $"The services are stored, but not the jobs from {path} on: {e.Message}");
             }

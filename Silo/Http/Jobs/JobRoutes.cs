@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using MesosOrleans.Api;
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
-using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 
 namespace MesosOrleans.Silo.Http.Jobs;
 
@@ -27,7 +28,7 @@ internal sealed class JobRoutes(MarathonRequest request)
             ("POST" or "PUT", []) => await Put(routeId: null),
             ("PUT", [var id]) => await Put(id),
             (_, [var id, .. var rest]) =>
-                await Answer((await Read(id)).FirstOrDefault(IsVisible) ?? throw MarathonException.NotFound("Job", id), rest),
+                await Answer((await Read(id)).FirstOrDefault(IsVisible) ?? throw ApiException.NotFound("Job", id), rest),
             _ => throw request.NoRoute(),
         };
     }

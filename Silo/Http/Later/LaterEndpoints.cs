@@ -44,7 +44,7 @@ internal static class LaterEndpoints
                 silo.VisibleTo(http), metrics, head, new PagedFrameworks(cluster, time, body, http.RequestAborted), body.Json));
             body.Json.WriteEndObject();
             await body.End();
-        }).WithHelp(path, summary, filter?.Help + Jsonp);
+        }).WithAccess(HttpAccess.Read).WithHelp(path, summary, filter?.Help + Jsonp);
     }
 
     private static async Task State(Document document)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Machines;
 using MesosOrleans.Silo.Security.Http;
@@ -14,12 +15,15 @@ internal static class MachinesEndpoints
 
     public static void MapMachines(this WebApplication app)
     {
-        app.Map(Path, List).WithHelp(
+        app.Map(Path, List).WithAccess(HttpAccess.Read).WithHelp(
             Path, "The machines with their states and histories, the disruption budget and the rolls.",
             "brief=true lists only machines that are not up.");
-        app.MapRequest("drain", "Drains machines within the disruption budget", MachinesJson.Strict.DrainRequest, grain => grain.Drain);
-        app.MapRequest("undrain", "Returns machines to service", MachinesJson.Strict.UndrainRequest, grain => grain.Undrain);
-        app.MapRequest("roll", "Starts rolling maintenance", MachinesJson.Strict.RollRequest, grain => grain.StartRoll);
+        app.MapRequest("drain", "Drains machines within the disruption budget", MachinesJson.Strict.DrainRequest, grain => grain.Drain)
+            .WithAccess(HttpAccess.Known, AclAction.DrainAgents);
+        app.MapRequest("undrain", "Returns machines to service", MachinesJson.Strict.UndrainRequest, grain => grain.Undrain)
+            .WithAccess(HttpAccess.Known, AclAction.ReactivateAgents);
+        app.MapRequest("roll", "Starts rolling maintenance", MachinesJson.Strict.RollRequest, grain => grain.StartRoll)
+            .WithAccess(HttpAccess.Known, AclAction.DrainAgents, AclAction.RunMachineActions);
         app.MapCommand("pause-roll", "Pauses the roll", MachinesCommand.PauseRoll);
         app.MapCommand("resume-roll", "Resumes a paused or failed roll", MachinesCommand.ResumeRoll);
         app.MapCommand("cancel-roll", "Cancels the roll", MachinesCommand.CancelRoll);
@@ -38,7 +42,7 @@ internal static class MachinesEndpoints
         return ActionAuthorization.ViewOf(http).HidesAny ? TaskMentions.Hide(view) : view;
     }
 
-    private static void MapRequest<T>(
+    private static IEndpointConventionBuilder MapRequest<T>(
         this WebApplication app, string name, string help, JsonTypeInfo<T> type,
         Func<IMachinesGrain, Func<T, string, Task<MachineRefusal?>>> method) => app.MapChange(name, help, async (http, grain) =>
     {
@@ -64,9 +68,9 @@ internal static class MachinesEndpoints
             return (await body.ReadToEndAsync(http.RequestAborted)).Trim() is "" or "{}"
                 ? RefuseIfAny(await grain.Command(command, http.Principal()!))
                 : Refuse(new($"{name} takes no arguments: send an empty body"));
-        });
+        }).WithAccess(HttpAccess.Known, AclAction.DrainAgents, AclAction.RunMachineActions);
 
-    private static void MapChange(
+    private static IEndpointConventionBuilder MapChange(
         this WebApplication app, string name, string help, Func<HttpContext, IMachinesGrain, Task<IResult?>> change) =>
         app.Map($"{Path}/{name}", async (HttpContext http, IGrainFactory grains, IHttpCallers callers) =>
             !HttpMethods.IsPost(http.Request.Method) ? WrongMethod(http, HttpMethods.Post)

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
@@ -13,31 +15,33 @@ internal static class ScheduleEndpoints
     public static void MapSchedule(this WebApplication app)
     {
         var calls = app.Services.GetRequiredService<ScheduleCalls>();
-        var door = app.Services.GetRequiredService<HttpDoorService>();
         Map("/master/maintenance/schedule", "Returns the maintenance schedule, or replaces it by POST.",
             MasterCallType.UpdateMaintenanceSchedule,
-            async http => await Answer(http, MaintenanceScheduleCodec.Instance, await calls.ReadSchedule(http)));
+            async http => await Answer(http, MaintenanceScheduleCodec.Instance, await calls.ReadSchedule(http)))
+            .WithAccess(HttpAccess.Read).WithAccessFor(HttpMethods.Post, HttpAccess.Known, AclAction.UpdateSchedules);
         Map("/master/maintenance/status", "Lists DRAINING machines with the frameworks' answers, and DOWN machines.", null,
-            async http => await Answer(http, MaintenanceStatusCodec.Instance, await calls.ReadStatus(http)));
+            async http => await Answer(http, MaintenanceStatusCodec.Instance, await calls.ReadStatus(http)))
+            .WithAccess(HttpAccess.Read);
         Map("/master/machine/down", "Shuts down the agents of scheduled machines, by POST of a JSON array of machines.",
-            MasterCallType.StartMaintenance, null);
+            MasterCallType.StartMaintenance, null).WithAccess(HttpAccess.Known, AclAction.StartMaintenances);
         Map("/master/machine/up", "Ends the maintenance of DOWN machines, by POST of a JSON array of machines.",
-            MasterCallType.StopMaintenance, null);
+            MasterCallType.StopMaintenance, null).WithAccess(HttpAccess.Known, AclAction.StopMaintenances);
 
-        void Map(string path, string help, MasterCallType? post, RequestDelegate? get) => app.Map(path, http => http.Request.Method switch
-        {
-            "GET" when get is not null => get(http),
-            "POST" when post is { } type => Post(http, type, door, calls),
-            _ => RefuseMethod(http, get is null ? ["POST"] : post is null ? ["GET"] : ["GET", "POST"]),
-        }).WithHelp(path, help);
+        IEndpointConventionBuilder Map(string path, string help, MasterCallType? post, RequestDelegate? get) =>
+            app.Map(path, http => http.Request.Method switch
+            {
+                "GET" when get is not null => get(http),
+                "POST" when post is { } type => Post(http, type, calls),
+                _ => RefuseMethod(http, get is null ? ["POST"] : post is null ? ["GET"] : ["GET", "POST"]),
+            }).WithHelp(path, help);
     }
 
     private static Task Answer<T>(HttpContext http, MessageCodec<T> codec, T message) =>
         ApiCall.Answer(http, codec, message, MessageFormat.Json);
 
-    private static async Task Post(HttpContext http, MasterCallType type, HttpDoorService door, ScheduleCalls calls)
+    private static async Task Post(HttpContext http, MasterCallType type, ScheduleCalls calls)
     {
-        if (await door.Admits(http, HttpAccess.Known) && await Read(http, type) is { } call && await ActionAuthorization.Admits(http, call))
+        if (await Read(http, type) is { } call)
         {
             await calls.Change(http, call);
         }
@@ -45,11 +49,10 @@ internal static class ScheduleEndpoints
 
     private static async Task<MasterCall?> Read(HttpContext http, MasterCallType type)
     {
-        using var body = new MemoryStream();
-        await http.Request.Body.CopyToAsync(body, http.RequestAborted);
+        var body = await http.ReadBytes();
         try
         {
-            using var json = JsonRequest.Parse(body.GetBuffer().AsSpan(0, (int)body.Length), http.Request.ContentType);
+            using var json = JsonRequest.Parse(body, http.Request.ContentType);
             return ScheduleBody.ToCall(type, json.RootElement);
         }
         catch (Exception e) when (e is JsonException or MessageException)

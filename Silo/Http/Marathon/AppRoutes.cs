@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;
@@ -53,7 +55,7 @@ internal sealed class AppRoutes(MarathonRequest request)
             given.Check(!edits.ContainsKey(id), "id", "is given twice");
             if (edits.ContainsKey(id)) continue;
             var stored = apps.GetValueOrDefault(id)?.Definition;
-            if (stored is not { IsPod: false } && request.Method == HttpMethods.Patch) throw MarathonException.NotFound("App", id);
+            if (stored is not { IsPod: false } && request.Method == HttpMethods.Patch) throw ApiException.NotFound("App", id);
             if (isPod is { } wanted) AppUpdate.DemandKind(stored, wanted);
             var named = url is null ? given.RequiredText("id") : given.NonEmptyText("id") ?? id;
             var isSame = ServiceIds.Resolve(named) == id || ServiceIds.Resolve(named, ServiceIds.Parent(id)) == id;

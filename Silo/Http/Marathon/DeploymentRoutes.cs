@@ -1,6 +1,8 @@
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;
@@ -42,7 +44,7 @@ internal sealed class DeploymentRoutes(MarathonRequest request)
         await _scheduler.RefuseIfHidden(app => app.DeploymentId == id);
         return await _scheduler.Ask(grain => grain.FindDeployment(id)) is { } deployment && await _scheduler.Shows(deployment)
             ? deployment
-            : throw MarathonException.NotFound("Deployment", id);
+            : throw ApiException.NotFound("Deployment", id);
     }
 
     private async Task<IResult> List()

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Http.Marathon;
 
@@ -35,7 +36,7 @@ internal sealed class EventRoute(MarathonRequest request)
                 cursor = await Follow(cursor, end.Token);
             }
         }
-        catch (Exception e) when (e is OperationCanceledException || MarathonEndpoints.IsOutage(e))
+        catch (Exception e) when (e is OperationCanceledException || ApiEndpoints.IsOutage(e))
         {
             // The end of the stream sends the client to another silo.
         }

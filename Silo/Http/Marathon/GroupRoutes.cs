@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;
@@ -27,7 +29,7 @@ internal sealed class GroupRoutes(MarathonRequest request)
     }
 
     private static GroupTree Require(GroupTree tree, string id) =>
-        tree.Find(id) is null ? throw MarathonException.NotFound("Group", id) : tree;
+        tree.Find(id) is null ? throw ApiException.NotFound("Group", id) : tree;
 
     private async Task<GroupTree> Tree() => new(await _scheduler.Read());
 

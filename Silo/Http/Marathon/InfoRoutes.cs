@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MesosOrleans.Http;
 using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
-using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;
 

@@ -1,81 +1,19 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
-using MesosOrleans.Web;
+using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Http.Marathon;
 
-/// <summary>A request below <c>/v2</c>. IDs have slashes, so handlers match the end of <see cref="Parts"/>.</summary>
-internal sealed class MarathonRequest(HttpContext http)
+/// <summary>A request whose body and answer are in Marathon's forms.</summary>
+internal sealed class MarathonRequest(HttpContext http) : ApiRequest(http)
 {
-    // Commands and messages stay readable with curl. The pipeline's nosniff keeps a browser from taking them for HTML.
-    private static readonly JsonSerializerOptions Readable =
-        new(ApiJson.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 256 };
-
-    // Clients send force with every change.
-    private readonly HashSet<string> _parameters = new(StringComparer.OrdinalIgnoreCase) { "force" };
-
-    public HttpContext Http => http;
-
-    /// <summary>HEAD counts as GET.</summary>
-    public string Method { get; } = HttpMethods.IsHead(http.Request.Method) ? HttpMethods.Get : http.Request.Method;
-
-    /// <summary>The path after <c>/v2/RESOURCE</c>.</summary>
-    public string[] Parts { get; } = http.Request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries)[2..];
-
-    public string? Principal => http.Principal();
-
-    public DateTimeOffset Now => Service<TimeProvider>().GetUtcNow();
-
-    /// <summary>Answers with a JSON tree, or with a record of <see cref="ApiJson"/>.</summary>
-    public static IResult Json<T>(T body, int status = StatusCodes.Status200OK) =>
-        TypedResults.Text((body as JsonNode ?? MarathonJson.Node(body)!).ToJsonString(Readable), "application/json", statusCode: status);
-
     /// <summary>Marathon's answer to a change.</summary>
     public static IResult Deployed(ServiceResult result, int status = StatusCodes.Status200OK) =>
         Json(DeploymentWriter.Receipt(result.Deployment!), status);
 
-    public T Service<T>() where T : notnull => http.RequestServices.GetRequiredService<T>();
-
-    public async Task<JsonNode?> Body()
-    {
-        using var body = new MemoryStream();
-        await http.Request.Body.CopyToAsync(body, http.RequestAborted);
-        return MarathonJson.Parse(body.ToArray());
-    }
+    public async Task<JsonNode?> Body() => MarathonJson.Parse(await Http.ReadBytes());
 
     /// <summary>The body of a request that defines apps, groups or a job.</summary>
     public async Task<JsonNode?> Definitions() => MarathonJson.WithinLimits(await Body());
-
-    public string[] Values(string name)
-    {
-        _parameters.Add(name);
-        return [.. http.Request.Query[name].OfType<string>()];
-    }
-
-    public string? Value(string name) => Values(name) switch
-    {
-        [] => null,
-        [var value] => value,
-        _ => throw new MarathonException(400, $"The parameter '{name}' is given more than once"),
-    };
-
-    public bool Flag(string name, bool otherwise = false) => Value(name) is not { } text ? otherwise
-        : bool.TryParse(text, out var flag) ? flag
-        : throw new MarathonException(400, $"The parameter '{name}' is '{text}': expected true or false");
-
-    /// <summary>Called before a change, so that a misspelt <c>dryRun</c> or <c>host</c> does no harm.</summary>
-    public void RefuseUnreadParameters()
-    {
-        if (http.Request.Query.Keys.FirstOrDefault(name => !_parameters.Contains(name)) is { } unknown)
-        {
-            throw new MarathonException(400, $"The parameter '{unknown}' is unknown here: expected {string.Join(", ", _parameters)}");
-        }
-    }
-
-    public MarathonException NoRoute() =>
-        new(Method == HttpMethods.Get ? 404 : 405, $"There is no route {Method} {http.Request.Path}; GET /help/v2 lists the routes");
 }

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;
@@ -90,7 +92,7 @@ internal sealed class PodRoutes(MarathonRequest request)
             throw new MarathonException(403, refusal);
 
         var known = pod.Tasks.Concat(pod.Stopping).Concat(wipe ? pod.Reserved : []).ToDictionary(copy => copy.InstanceId);
-        var copies = instances.Select(one => known.GetValueOrDefault(one) ?? throw MarathonException.NotFound("Instance", one)).ToList();
+        var copies = instances.Select(one => known.GetValueOrDefault(one) ?? throw ApiException.NotFound("Instance", one)).ToList();
         await _scheduler.Command(
             grain => grain.Kill(new() { TaskIds = [.. copies.Select(copy => copy.Id)], Wipe = wipe, Principal = request.Principal }));
         return copies.ConvertAll(copy => PodStatusWriter.Instance(pod.Definition, copy, isStopping: true));

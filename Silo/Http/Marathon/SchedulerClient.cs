@@ -1,6 +1,8 @@
+using MesosOrleans.Http;
 using MesosOrleans.Partitions;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 
@@ -12,7 +14,7 @@ namespace MesosOrleans.Silo.Http.Marathon;
 /// </summary>
 /// <param name="request">The request.</param>
 /// <param name="isPod">Limits <see cref="App"/> and the versions to pods or to apps.</param>
-internal sealed class SchedulerClient(MarathonRequest request, bool? isPod = null)
+internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
 {
     /// <summary>How often a change is built again after another one came between its read and its write.</summary>
     private const int MaxAttempts = 10;
@@ -37,7 +39,7 @@ internal sealed class SchedulerClient(MarathonRequest request, bool? isPod = nul
             {
                 return await read(_grain);
             }
-            catch (Exception e) when (MarathonEndpoints.IsOutage(e) && time.GetElapsedTime(start) < ReadTimeout)
+            catch (Exception e) when (ApiEndpoints.IsOutage(e) && time.GetElapsedTime(start) < ReadTimeout)
             {
                 await Task.Delay(RetryDelay, time, request.Http.RequestAborted);
             }
@@ -75,12 +77,12 @@ internal sealed class SchedulerClient(MarathonRequest request, bool? isPod = nul
         (await Read(ids.Take(2).ToList() is [var only] ? only : null)).Services.ToDictionary(app => app.Definition.Id);
 
     public async Task<ServiceStatus> App(string id) =>
-        (await Read(id)).Services.FirstOrDefault(one => IsMeant(one.Definition)) ?? throw MarathonException.NotFound(Kind, id);
+        (await Read(id)).Services.FirstOrDefault(one => IsMeant(one.Definition)) ?? throw ApiException.NotFound(Kind, id);
 
     public async Task<List<ServiceDefinition>> Versions(string id) => await Ask(grain => grain.Versions(id)) is [var newest, ..] all
         && Shows(newest) && IsMeant(newest)
             ? [.. all.Where(Shows).Where(IsMeant)]
-            : throw MarathonException.NotFound(Kind, id);
+            : throw ApiException.NotFound(Kind, id);
 
     public async Task<ServiceDefinition> Version(string id, string version) =>
         (await Versions(id)).Find(app => app.Version == ParseTime(version))

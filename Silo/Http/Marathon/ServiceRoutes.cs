@@ -3,6 +3,7 @@ using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Jobs;
 using MesosOrleans.Silo.Routes;
 using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;

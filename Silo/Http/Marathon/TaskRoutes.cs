@@ -1,6 +1,8 @@
+using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using static MesosOrleans.Services.Marathon.MarathonJson;
+using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
 
 namespace MesosOrleans.Silo.Http.Marathon;
@@ -48,7 +50,7 @@ internal sealed class TaskRoutes(MarathonRequest request)
     {
         var copies = apps.SelectMany(Killable).SelectMany(copy => new[] { (Id: copy.Task.Id, copy), (Id: copy.Task.InstanceId, copy) })
             .ToDictionary(one => one.Id, one => one.copy);
-        return [.. ids.Select(id => copies.GetValueOrDefault(id) ?? throw MarathonException.NotFound("Task", id)).Distinct()];
+        return [.. ids.Select(id => copies.GetValueOrDefault(id) ?? throw ApiException.NotFound("Task", id)).Distinct()];
     }
 
     private async Task<IResult> KillListed()

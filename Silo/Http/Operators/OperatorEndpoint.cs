@@ -1,5 +1,6 @@
 using System.Text;
 using MesosOrleans.AgentHost.Http.Operators;
+using MesosOrleans.Http;
 using MesosOrleans.Operators;
 using MesosOrleans.Silo.Http.Maintenance;
 using MesosOrleans.Silo.Http.Quota;
@@ -45,7 +46,8 @@ internal static class OperatorEndpoint
                     _ => Read(http, reads, call.Type!.Value, format),
                 });
             }
-        }).WithHelp(Path, "The operator API of Mesos 1.x, by POST: reads or changes the cluster. Example body: {\"type\": \"GET_STATE\"}.");
+        }).WithAccess(HttpAccess.Read).WithHelp(
+            Path, "The operator API of Mesos 1.x, by POST: reads or changes the cluster. Example body: {\"type\": \"GET_STATE\"}.");
 
     private static async Task Read(HttpContext http, OperatorReads reads, MasterCallType type, MessageFormat format)
     {

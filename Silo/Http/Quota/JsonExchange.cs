@@ -7,14 +7,6 @@ namespace MesosOrleans.Silo.Http.Quota;
 /// <summary>What the endpoints share that take and give plain JSON under several methods.</summary>
 internal static class JsonExchange
 {
-    /// <summary>Any content type is taken, because <c>curl -d</c> calls its JSON a form.</summary>
-    public static async Task<byte[]> ReadBody(HttpContext http)
-    {
-        using var body = new MemoryStream();
-        await http.Request.Body.CopyToAsync(body, http.RequestAborted);
-        return body.ToArray();
-    }
-
     public static Task Answer(HttpContext http, byte[] json) =>
         JsonResult.Of(JsonElement.Parse(json), RolesJson.Default.JsonElement, http.Request.Query["jsonp"]).ExecuteAsync(http);
 

@@ -3,6 +3,8 @@ using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;
 using MesosOrleans.Quota;
+using MesosOrleans.Silo.Http.Api;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 using Microsoft.AspNetCore.Http.Features;
@@ -11,12 +13,13 @@ namespace MesosOrleans.Silo.Http.Quota;
 
 /// <summary><c>/master/quota</c> and the quota calls of the operator API.</summary>
 internal sealed partial class QuotaEndpoint(
-    IGrainFactory grains, HttpDoorService door, IHttpCallers callers, AuthorizationService authorization, ILogger<QuotaEndpoint> log)
+    IGrainFactory grains, IHttpCallers callers, AuthorizationService authorization, ILogger<QuotaEndpoint> log)
 {
     public const string Path = "/master/quota";
 
-    public static void Map(WebApplication app) => app.Map(Path, app.Services.GetRequiredService<QuotaEndpoint>().Answer).WithHelp(
-        Path, "GET lists the quotas. POST sets a role's guarantee, which is also its limit. DELETE /quota/ROLE removes a quota.");
+    public static void Map(WebApplication app) => app.Map(Path, app.Services.GetRequiredService<QuotaEndpoint>().Answer)
+        .WithAccess(HttpAccess.Read).WithAccessFor(HttpMethods.Post, HttpAccess.Known).WithAccessFor(HttpMethods.Delete, HttpAccess.Known)
+        .WithHelp(Path, "GET lists the quotas. POST sets a role's guarantee, which is also its limit. DELETE /quota/ROLE removes a quota.");
 
     public async Task AnswerCall(HttpContext http, MasterCall call, MessageFormat format) => await (call.Type == MasterCallType.GetQuota
         ? ApiCall.Answer(
@@ -30,10 +33,8 @@ internal sealed partial class QuotaEndpoint(
             case "GET":
                 await JsonExchange.Answer(http, QuotaStatusCodec.Instance.ToJson(await Status(http), Dialect.V1));
                 break;
-            case "POST" or "DELETE" when !await door.Admits(http, HttpAccess.Known):
-                break;
             case "POST":
-                var (body, type) = (await JsonExchange.ReadBody(http), http.Request.ContentType ?? "");
+                var (body, type) = (await http.ReadBytes(), http.Request.ContentType ?? "");
                 await Update(http, () => QuotaRequests.Read(JsonRequest.Read(QuotaRequestCodec.Instance, body, type)));
                 break;
             case "DELETE":

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Http.Operators;
+using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
@@ -13,10 +15,12 @@ internal static class WeightsEndpoint
 {
     public const string Path = "/master/weights";
 
-    public static void Map(WebApplication app) => app.Map(Path, Answer).WithHelp(
-        Path, "GET lists the roles' weights other than 1. PUT changes those in its body, such as [{\"role\": \"ads\", \"weight\": 2}].");
+    public static void Map(WebApplication app) => app.Map(Path, Answer)
+        .WithAccess(HttpAccess.Read).WithAccessFor(HttpMethods.Put, HttpAccess.Known).WithHelp(
+            Path,
+            "GET lists the roles' weights other than 1. PUT changes those in its body, such as [{\"role\": \"ads\", \"weight\": 2}].");
 
-    private static async Task Answer(HttpContext http, HttpDoorService door, ClusterReader cluster, OperatorWrites writes, string? jsonp)
+    private static async Task Answer(HttpContext http, ClusterReader cluster, OperatorWrites writes, string? jsonp)
     {
         if (HttpMethods.IsGet(http.Request.Method))
         {
@@ -28,7 +32,7 @@ internal static class WeightsEndpoint
         {
             await JsonExchange.RefuseMethod(http, "GET", "PUT");
         }
-        else if (await door.Admits(http, HttpAccess.Known) && await Read(http) is { } weights)
+        else if (await Read(http) is { } weights)
         {
             await writes.SetWeights(http, weights);
         }
@@ -38,7 +42,7 @@ internal static class WeightsEndpoint
     {
         try
         {
-            return JsonRequest.ReadArray(WeightPartCodec.Instance, await JsonExchange.ReadBody(http), http.Request.ContentType ?? "");
+            return JsonRequest.ReadArray(WeightPartCodec.Instance, await http.ReadBytes(), http.Request.ContentType ?? "");
         }
         catch (Exception e) when (e is JsonException or MessageException)
         {

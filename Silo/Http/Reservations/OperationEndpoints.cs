@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MesosOrleans.Http;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -52,7 +53,7 @@ internal static class OperationEndpoints
             {
                 await ApiCall.Refuse(http, StatusCodes.Status400BadRequest, e.Message);
             }
-        }).WithHelp(
+        }).WithAccess(HttpAccess.Known).WithHelp(
             path,
             $"{summary}, by POST. Needs a principal of --credentials. Answers 202 when the agent has stored the change.",
             $"A form in the body: slaveId=ID, and a JSON array of resources in: {fields}.");

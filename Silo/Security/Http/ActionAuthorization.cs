@@ -1,8 +1,8 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;
-using MesosOrleans.Silo.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Security.Http;
@@ -13,10 +13,13 @@ namespace MesosOrleans.Silo.Security.Http;
 /// </summary>
 internal static class ActionAuthorization
 {
+    private static readonly FrozenDictionary<string, AclAction> ActionsByName = AclAction.All.ToFrozenDictionary(action => action.Name);
+
     public static void UseActionAuthorization(this WebApplication app) => app.Use((http, next) =>
-        Denied(http, ActionsOf((http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText)) is { } action
-            ? Refuse(http, action)
-            : next(http));
+    {
+        var denied = Denied(http, ActionsOf(RouteAccess.Of(http.GetEndpoint()))) ?? Denied(http, ActionsOf(RouteAccess.OfMethod(http)));
+        return denied is null ? next(http) : Refuse(http, denied);
+    });
 
     /// <summary>Whether the call may go on. If not, the request is answered.</summary>
     public static async Task<bool> Admits(HttpContext http, MasterCall call)
@@ -54,23 +57,11 @@ internal static class ActionAuthorization
             ? silo
             : silo with { ShownFlags = ImmutableDictionary<string, string>.Empty };
 
-    /// <summary>Routes that filter their answers by this need no <c>view_*</c> action below.</summary>
+    /// <summary>Routes that filter their answers by this need no <c>view_*</c> action.</summary>
     public static ViewFilter ViewOf(HttpContext http) => Service(http).ViewOf(http.Principal());
 
-    // The route's pattern decides, because many spellings of a path lead to one route.
-    private static ImmutableArray<AclAction> ActionsOf(string? route) => route switch
-    {
-        null => [],
-        "/master/flags" => [AclAction.ViewFlags],
-        "/master/machines/drain" => [AclAction.DrainAgents],
-        "/master/machines/undrain" => [AclAction.ReactivateAgents],
-        _ when IsBelow(route, "master/machines/") => [AclAction.DrainAgents, AclAction.RunMachineActions],
-        "/logging/toggle" => [AclAction.SetLogLevel],
-        "/registrar(1)/registry" => [AclAction.ViewFrameworks, AclAction.ViewRoles],
-        _ when IsBelow(route, "files") => [AclAction.AccessMesosLogs],
-        _ when IsBelow(route, "dashboard") => [.. AclAction.Views, AclAction.AccessMesosLogs],
-        _ => [],
-    };
+    private static ImmutableArray<AclAction> ActionsOf(RouteAccess? route) =>
+        route is null ? [] : ImmutableArray.CreateRange(route.Actions, name => ActionsByName[name]);
 
     private static ImmutableArray<AclAction> ActionsOf(MasterCall call) => call.Type switch
     {
@@ -87,9 +78,6 @@ internal static class ActionAuthorization
         MasterCallType.ReactivateAgent => [AclAction.ReactivateAgents],
         _ => [],
     };
-
-    // Pages are mapped without the leading slash.
-    private static bool IsBelow(string route, string prefix) => route.AsSpan().TrimStart('/').StartsWith(prefix, StringComparison.Ordinal);
 
     private static AclAction? Denied(HttpContext http, ImmutableArray<AclAction> actions)
     {

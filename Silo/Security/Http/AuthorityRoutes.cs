@@ -1,13 +1,13 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
-using MesosOrleans.Services.Marathon;
+using MesosOrleans.Http;
 using MesosOrleans.Silo.Http;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
 /// <summary>Changes the CA in three steps: trust both, sign with the new one, drop the old one.</summary>
-internal sealed class AuthorityRoutes(MarathonRequest request, AccessStore store)
+internal sealed class AuthorityRoutes(ApiRequest request, AccessStore store)
 {
     private const int MaxNamed = 10;
 
@@ -17,10 +17,10 @@ internal sealed class AuthorityRoutes(MarathonRequest request, AccessStore store
         var view = await store.Refresh();
         return (request.Method, request.Parts) switch
         {
-            ("GET", []) => MarathonRequest.Json(Certificates.Parse(view.Trust.Authorities).Select((one, index) => new AuthorityAnswer(
+            ("GET", []) => ApiRequest.Json(Certificates.Parse(view.Trust.Authorities).Select((one, index) => new AuthorityAnswer(
                 Certificates.Fingerprint(one), one.NotAfter, index == view.State.Signer ? "signs" : index == 0 ? "old" : "next"))
                 .ToArray()),
-            ("POST", ["rotate"]) => MarathonRequest.Json(await Rotate(view)),
+            ("POST", ["rotate"]) => ApiRequest.Json(await Rotate(view)),
             _ => throw request.NoRoute(),
         };
     }
@@ -30,9 +30,9 @@ internal sealed class AuthorityRoutes(MarathonRequest request, AccessStore store
     {
         if (request is not { Method: "POST", Parts: [] }) throw request.NoRoute();
         var key = CertificateAuthority.KeyOf((await request.Http.ReadBody<ClientCertificate>()).Pem)
-            ?? throw new MarathonException(400, "pem must be a certificate signing request");
+            ?? throw new ApiException(400, "pem must be a certificate signing request");
         var pem = (await store.Refresh()).Signer.Issue(key, CertificateAuthority.ClientUnit, request.Principal!, [], request.Now);
-        return MarathonRequest.Json(new ClientCertificate(pem));
+        return ApiRequest.Json(new ClientCertificate(pem));
     }
 
     private async Task<MessageAnswer> Rotate(AccessView view)
@@ -40,7 +40,7 @@ internal sealed class AuthorityRoutes(MarathonRequest request, AccessStore store
         var seen = view.State;
         if (seen.Authorities.Length > 1 && !request.Flag("force") && await Lagging(view) is [_, ..] late)
         {
-            throw new MarathonException(409, $"Not all machines have finished the last step: {string.Join(", ", late.Take(MaxNamed))}. "
+            throw new ApiException(409, $"Not all machines have finished the last step: {string.Join(", ", late.Take(MaxNamed))}. "
                 + "Agents ask once a minute. Try again, or give --force and let these machines join again");
         }
 
@@ -58,7 +58,7 @@ internal sealed class AuthorityRoutes(MarathonRequest request, AccessStore store
         };
         next = next with { AuthorityStep = seen.AuthorityStep + 1 };
         await store.Change(state =>
-            state.Revision == seen.Revision ? next : throw new MarathonException(409, "Another change came first; see 'mesos ca list'"));
+            state.Revision == seen.Revision ? next : throw new ApiException(409, "Another change came first; see 'mesos ca list'"));
         return await request.Publish(text);
     }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using MesosOrleans.Http;
-using MesosOrleans.Silo.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Security.Http;

@@ -1,4 +1,5 @@
 using MesosOrleans.Exec;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Web;
 
@@ -6,7 +7,8 @@ namespace MesosOrleans.Silo.Security.Http;
 
 internal static class ExecTicketEndpoint
 {
-    public static void MapExecTickets(this WebApplication app) => app.Map(ExecWire.TicketRoute, Issue).WithHelp(
+    public static void MapExecTickets(this WebApplication app) => app.Map(ExecWire.TicketRoute, Issue).WithAccess(HttpAccess.Known)
+        .WithHelp(
         ExecWire.TicketRoute, $"A ticket that names the caller in one exec session. Send it to the agent as {ExecWire.TicketHeader}.",
         "slave=ID: the agent.");
 

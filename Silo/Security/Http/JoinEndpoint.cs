@@ -3,11 +3,10 @@ using System.Text.Json;
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Flags;
+using MesosOrleans.Http;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
-using MesosOrleans.Services.Marathon;
-using MesosOrleans.Silo.Http.Marathon;
-using MesosOrleans.Silo.Security;
+using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
@@ -30,13 +29,13 @@ internal sealed partial class JoinEndpoint(
             var request = await http.ReadBody<JoinRequest>();
             request = request with { Names = AccessRules.Normalize(request.Names.OfType<string>()) };
             Refuse(400, request.Kind is JoinToken.Agent or JoinToken.Silo ? null : "kind must be agent or silo");
-            var key = CertificateAuthority.KeyOf(request.SigningRequest) ?? throw new MarathonException(400, "signingRequest is not valid");
+            var key = CertificateAuthority.KeyOf(request.SigningRequest) ?? throw new ApiException(400, "signingRequest is not valid");
             // A stranger costs no call to the registry.
             Authenticate(request, identity.View.State, Certificates.NodeId(key));
             Refuse(400, AccessRules.ValidateNames(request.Names));
-            return MarathonRequest.Json(await (request.Kind == JoinToken.Silo ? Silo(request, key, source) : Agent(request, key, source)));
+            return ApiRequest.Json(await (request.Kind == JoinToken.Silo ? Silo(request, key, source) : Agent(request, key, source)));
         }
-        catch (MarathonException e)
+        catch (ApiException e)
         {
             LogRefused(log, source, Terminal.TerminalText.Escape(e.Message));
             await Task.Delay(RefusalDelay, time);
@@ -46,7 +45,7 @@ internal sealed partial class JoinEndpoint(
 
     private static void Refuse(int status, string? reason)
     {
-        if (reason is not null) throw new MarathonException(status, reason);
+        if (reason is not null) throw new ApiException(status, reason);
     }
 
     /// <summary>Returns the token, or null for an agent that renews.</summary>

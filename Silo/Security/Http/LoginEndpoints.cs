@@ -1,6 +1,5 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Http;
-using MesosOrleans.Silo.Http;
 using MesosOrleans.Web;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -12,8 +11,8 @@ internal static class LoginEndpoints
     public static void MapLogin(this IEndpointRouteBuilder app)
     {
         app.MapGet(LoginPage.Path, static IResult (SiloFacts silo, IHttpCallers callers, string? to) =>
-            callers.IsOn ? Page(silo, to, problem: null) : TypedResults.Redirect(LoginPage.Wanted(to)));
-        app.MapPost(LoginPage.Path, LogIn);
+            callers.IsOn ? Page(silo, to, problem: null) : TypedResults.Redirect(LoginPage.Wanted(to))).WithAccess(HttpAccess.Open);
+        app.MapPost(LoginPage.Path, LogIn).WithAccess(HttpAccess.Open);
         app.MapPost("/ui/logout", static IResult (HttpContext http, SessionCookie cookie) =>
         {
             if (IsForeign(http))
@@ -23,8 +22,8 @@ internal static class LoginEndpoints
 
             cookie.Delete(http);
             return SeeOther(http, LoginPage.Path);
-        });
-        app.MapGet("/ui/session", static () => TypedResults.NoContent());
+        }).WithAccess(HttpAccess.Open);
+        app.MapGet("/ui/session", static () => TypedResults.NoContent()).WithAccess(HttpAccess.Read);
     }
 
     private static async Task<IResult> LogIn(HttpContext http, SiloFacts silo, AuthenticationService authentication, SessionCookie cookie, TimeProvider time)

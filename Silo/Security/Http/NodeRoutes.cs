@@ -1,15 +1,15 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
-using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class NodeRoutes(MarathonRequest request, AccessStore store)
+internal sealed class NodeRoutes(ApiRequest request, AccessStore store)
 {
     private readonly IGrainFactory _grains = request.Service<IGrainFactory>();
 
@@ -28,21 +28,21 @@ internal sealed class NodeRoutes(MarathonRequest request, AccessStore store)
             // A restored backup can lack the record of an agent that has registered.
             .. agents.ExceptBy(stored.Keys, one => one.Key).Select(one => new NodeAnswer(one.Key, "agent", [one.First().Hostname], null)),
         ];
-        if (request is { Method: "GET", Parts: [] }) return MarathonRequest.Json(nodes);
+        if (request is { Method: "GET", Parts: [] }) return ApiRequest.Json(nodes);
         if (request is not { Method: "DELETE", Parts: [var name] }) throw request.NoRoute();
         var host = AccessRules.Normalize(name)[0];
-        return MarathonRequest.Json(Array.FindAll(nodes, one => one.Id == name || one.Names.Contains(host)) switch
+        return ApiRequest.Json(Array.FindAll(nodes, one => one.Id == name || one.Names.Contains(host)) switch
         {
-            [] => throw MarathonException.NotFound("Node", name),
+            [] => throw ApiException.NotFound("Node", name),
             [{ Kind: JoinToken.Silo } silo] => await RemoveSilo(silo.Id),
             [var node] => await Remove(node, stored.GetValueOrDefault(node.Id)?.Token, [.. agents[node.Id]]),
-            var all => throw new MarathonException(409, $"{name} has several nodes; name one: {string.Join(" ", all.Select(n => n.Id))}"),
+            var all => throw new ApiException(409, $"{name} has several nodes; name one: {string.Join(" ", all.Select(n => n.Id))}"),
         });
     }
 
     private async Task<MessageAnswer> RemoveSilo(string address)
     {
-        if (request.Service<ISiloGateways>().Masters.Contains(address)) throw new MarathonException(409, $"Stop the silo {address} first");
+        if (request.Service<ISiloGateways>().Masters.Contains(address)) throw new ApiException(409, $"Stop the silo {address} first");
         await store.Change(state => state with { Silos = state.Silos.RemoveAll(silo => silo.Address == address) });
         return await request.Publish($"Removed the silo {address}. Erase its work directory, which still holds the cluster's keys.");
     }
@@ -55,7 +55,7 @@ internal sealed class NodeRoutes(MarathonRequest request, AccessStore store)
             var shown = await _grains.Slave(agent.Id!.Value).Summarize();
             if (!shown.Connected || !shown.Used.IsEmpty || shown.ConvertedTotal is { Volumes.IsEmpty: false })
             {
-                throw new MarathonException(409, $"{agent.Hostname} {(shown.Connected ? "has" : "does not answer, and may have")} tasks or "
+                throw new ApiException(409, $"{agent.Hostname} {(shown.Connected ? "has" : "does not answer, and may have")} tasks or "
                     + "volumes, which the cluster would lose; drain it and move its data, or give --force");
             }
         }

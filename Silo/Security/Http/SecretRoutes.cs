@@ -1,18 +1,19 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authorization;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
 using MesosOrleans.Services.Jobs;
-using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Security.Http;
 
 /// <summary>Serves <c>/v2/secrets</c>. A principal may change the secrets of the roles in which it may launch tasks.</summary>
-internal sealed class SecretRoutes(MarathonRequest request)
+internal sealed class SecretRoutes(ApiRequest request)
 {
     private readonly SecretStore _store = request.Service<SecretStore>();
     private readonly ServiceAccess _access = request.Service<ServiceAccess>();
@@ -24,11 +25,11 @@ internal sealed class SecretRoutes(MarathonRequest request)
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
         {
-            ("GET", []) => MarathonRequest.Json(await Describe(await _store.Refresh(), secret =>
+            ("GET", []) => ApiRequest.Json(await Describe(await _store.Refresh(), secret =>
                 (role ?? secret.Role) == secret.Role && _acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
-            ("PUT", [_, ..]) => MarathonRequest.Json(await Set(Named(role), (await request.Http.ReadBody<SecretRequest>()).Value)),
-            ("DELETE", [_, ..]) => MarathonRequest.Json(await Remove(Named(role))),
-            ("POST", ["rotate-key"]) => MarathonRequest.Json(await RotateKey()),
+            ("PUT", [_, ..]) => ApiRequest.Json(await Set(Named(role), (await request.Http.ReadBody<SecretRequest>()).Value)),
+            ("DELETE", [_, ..]) => ApiRequest.Json(await Remove(Named(role))),
+            ("POST", ["rotate-key"]) => ApiRequest.Json(await RotateKey()),
             _ => throw request.NoRoute(),
         };
     }
@@ -42,7 +43,7 @@ internal sealed class SecretRoutes(MarathonRequest request)
         var users = request.Http.RequestServices.GetService<SiloIdentity>()?.View.State.Users ?? [];
         role ??= users.FirstOrDefault(user => user.Name == request.Principal)?.Roles is [var only] ? only : "*";
         var name = string.Join('/', request.Parts);
-        if ((SecretCatalog.ValidateName(name) ?? _access.ValidateRole(role)) is { } problem) throw new MarathonException(422, problem);
+        if ((SecretCatalog.ValidateName(name) ?? _access.ValidateRole(role)) is { } problem) throw new ApiException(422, problem);
         request.Service<SecretUse>().DemandRole(request.Principal, role, name);
         return new(role, name, 0, "", []);
     }
@@ -51,21 +52,21 @@ internal sealed class SecretRoutes(MarathonRequest request)
     {
         if (value.Length is 0 or > SecretCatalog.MaxValueBytes)
         {
-            throw new MarathonException(422, $"The value of '{secret.Name}' must have 1 to {SecretCatalog.MaxValueBytes} bytes");
+            throw new ApiException(422, $"The value of '{secret.Name}' must have 1 to {SecretCatalog.MaxValueBytes} bytes");
         }
 
-        if (!_store.IsConfidential) throw new MarathonException(409, SecretStore.NotConfidential);
+        if (!_store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
         _store.Keys.Reload();
         await ProtectCertificate(secret, value);
         var first = (await _store.Refresh()).Head.ActiveKeyId is null ? await Distribute(_store.Keys.Last ?? SealingKey.Create()) : null;
         var stored = await _store.Change((catalog, records) =>
         {
             var keyId = catalog.Head.ActiveKeyId ?? first!.Id;
-            var key = _store.Keys.Find(keyId) ?? throw new MarathonException(409, _store.Keys.Missing(keyId));
+            var key = _store.Keys.Find(keyId) ?? throw new ApiException(409, _store.Keys.Missing(keyId));
             var old = catalog.Secrets.GetValueOrDefault(secret.Key);
             if (old is not null && value.SequenceEqual(catalog.Decrypt(old).Value)) return catalog.Head;
             var next = Seal(secret with { Version = AccessRules.NextRevision(old?.Version ?? 0, request.Now) }, value, key);
-            if (catalog.ValidateRoom(next) is { } full) throw new MarathonException(409, full);
+            if (catalog.ValidateRoom(next) is { } full) throw new ApiException(409, full);
             records.Put(RecordKinds.Secret, next.Key, next);
             return catalog.Head with { ActiveKeyId = keyId };
         });
@@ -81,14 +82,14 @@ internal sealed class SecretRoutes(MarathonRequest request)
         if (services.Any(service => service.Publish.Any(
             one => one.TlsSecret is { } name && catalog.Find(service.Task.Role, name, isService: true)?.Key == secret.Key))
             && Routes.RouteCertificates.Validate(value) is { } problem)
-            throw new MarathonException(422, $"A service uses secret '{secret.Name}' for TLS, so {problem}");
+            throw new ApiException(422, $"A service uses secret '{secret.Name}' for TLS, so {problem}");
     }
 
     private async Task<MessageAnswer> Remove(StoredSecret secret)
     {
         var catalog = await _store.Refresh();
         if (!catalog.Secrets.ContainsKey(secret.Key))
-            throw new MarathonException(404, $"Role '{secret.Role}' has no secret '{secret.Name}'");
+            throw new ApiException(404, $"Role '{secret.Role}' has no secret '{secret.Name}'");
         var users = (await Users(catalog))[secret.Key].Select(one => one.IsShown ? $"{one.Kind} {one.Id}" : $"another owner's {one.Kind}");
         if (users.Distinct().ToList() is [_, ..] named) throw InUse(string.Join(", ", named));
         var cluster = await request.Service<ClusterReader>().Read(request.Http.RequestAborted);
@@ -104,23 +105,17 @@ internal sealed class SecretRoutes(MarathonRequest request)
         });
         return await request.Publish($"Removed the secret {secret.Name} of role {secret.Role}.");
 
-        MarathonException InUse(string by) => new(409, $"Secret '{secret.Name}' is in use by {by}; stop or change that work first");
+        ApiException InUse(string by) => new(409, $"Secret '{secret.Name}' is in use by {by}; stop or change that work first");
     }
 
     private async Task<MessageAnswer> RotateKey()
     {
-        var rights = _acls.WorkOf(request.Principal);
-        if (_acls.Refuse(rights.ToChangeAll() ?? rights.Check(AclAction.ChangeEndpoints, "/v2/secrets/rotate-key")) is { } denial)
-        {
-            throw new MarathonException(403, $"Only an operator may change the key: {denial}");
-        }
-
-        if (!_store.IsConfidential) throw new MarathonException(409, SecretStore.NotConfidential);
+        if (!_store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
         var before = await _store.Refresh();
         if (!request.Flag("force")
             && before.Secrets.Values.Select(before.Decrypt).FirstOrDefault(one => one.Value is null).Problem is { } why)
         {
-            throw new MarathonException(409, $"A secret cannot be read: {why}. If the key is lost, give --force and set the secrets again");
+            throw new ApiException(409, $"A secret cannot be read: {why}. If the key is lost, give --force and set the secrets again");
         }
 
         var key = await Distribute(SealingKey.Create());
@@ -141,7 +136,7 @@ internal sealed class SecretRoutes(MarathonRequest request)
     {
         _store.Keys.Add(key);
         await _store.Change((catalog, _) => catalog.Head with { KeyIds = [.. catalog.Head.KeyIds.Union([key.Id])] });
-        return await request.Service<SiloSyncService>().Spread(key) ? key : throw new MarathonException(
+        return await request.Service<SiloSyncService>().Spread(key) ? key : throw new ApiException(
             503, "A silo has not stored the new key, so no secret was changed. Check that all silos run this version, and try again");
     }
 

@@ -1,5 +1,6 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Web;
 
@@ -15,11 +16,11 @@ internal static class SessionEndpoints
             http.Response.Headers.CacheControl = "no-store";
             var session = authentication.Give(http.Features.Get<Login>()!);
             return JsonResult.Of(new SessionDocument(session.Text, session.Lifetime.TotalSeconds), AuthenticationJson.Default.SessionDocument, jsonp: null);
-        }).WithHelp("/master/session",
+        }).WithAccess(HttpAccess.Known).WithHelp("/master/session",
             "Returns a Bearer token for a principal of --credentials. A token can be renewed here until its login expires.");
 
         app.MapExecTickets();
-        app.Map("/master/passes", Passes).WithHelp(
+        app.Map("/master/passes", Passes).WithAccess(HttpAccess.Read).WithHelp(
             "/master/passes",
             "Returns a Bearer token for each agent ID. It lets the caller read from an agent that has --authenticate_http.",
             "slave=ID: only this agent.");

@@ -1,13 +1,13 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Flags;
+using MesosOrleans.Http;
 using MesosOrleans.Security;
-using MesosOrleans.Services.Marathon;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class TokenRoutes(MarathonRequest request, AccessStore store)
+internal sealed class TokenRoutes(ApiRequest request, AccessStore store)
 {
     private const double MaxTtlSeconds = 3650 * 86_400;
 
@@ -16,9 +16,9 @@ internal sealed class TokenRoutes(MarathonRequest request, AccessStore store)
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
         {
-            ("GET", []) => MarathonRequest.Json((await store.Refresh()).State.Tokens.Select(Describe).ToArray()),
-            ("POST", []) => MarathonRequest.Json(await Create(await request.Http.ReadBody<TokenRequest>())),
-            ("DELETE", [var id]) => MarathonRequest.Json(await Revoke(id)),
+            ("GET", []) => ApiRequest.Json((await store.Refresh()).State.Tokens.Select(Describe).ToArray()),
+            ("POST", []) => ApiRequest.Json(await Create(await request.Http.ReadBody<TokenRequest>())),
+            ("DELETE", [var id]) => ApiRequest.Json(await Revoke(id)),
             _ => throw request.NoRoute(),
         };
     }
@@ -36,7 +36,7 @@ internal sealed class TokenRoutes(MarathonRequest request, AccessStore store)
                 "Several silos need PostgreSQL: give 'mesos init' --cluster_database, or move this cluster there by a backup and a restore",
             _ => null,
         };
-        if (problem is not null) throw new MarathonException(422, problem);
+        if (problem is not null) throw new ApiException(422, problem);
         var (token, secret) = AccessView.NewToken(wanted, request.Now);
         var view = await store.Change(state => AccessRules.Add(state, token, request.Now));
         await request.Publish($"Created the {token.Kind} token {token.Id}.");
@@ -46,7 +46,7 @@ internal sealed class TokenRoutes(MarathonRequest request, AccessStore store)
     private async Task<MessageAnswer> Revoke(string id)
     {
         await store.Change(state =>
-            state.Tokens.Any(token => token.Id == id) ? AccessRules.Revoke(state, id) : throw MarathonException.NotFound("Token", id));
+            state.Tokens.Any(token => token.Id == id) ? AccessRules.Revoke(state, id) : throw ApiException.NotFound("Token", id));
         return await request.Publish($"Revoked the token {id}. Machines that have joined with it stay.");
     }
 }

@@ -1,22 +1,22 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
+using MesosOrleans.Http;
 using MesosOrleans.Security;
-using MesosOrleans.Services.Marathon;
-using MesosOrleans.Silo.Http.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class UserRoutes(MarathonRequest request, AccessStore store)
+internal sealed class UserRoutes(ApiRequest request, AccessStore store)
 {
     public async Task<IResult> Answer()
     {
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
         {
-            ("GET", []) => MarathonRequest.Json((await store.Refresh()).State.Users.Select(Describe).ToArray()),
-            ("POST", []) => MarathonRequest.Json(await Add(AccessView.NewUser(await request.Http.ReadBody<UserRequest>()))),
-            ("DELETE", [var name]) => MarathonRequest.Json(await Remove(name)),
+            ("GET", []) => ApiRequest.Json((await store.Refresh()).State.Users.Select(Describe).ToArray()),
+            ("POST", []) => ApiRequest.Json(await Add(AccessView.NewUser(await request.Http.ReadBody<UserRequest>()))),
+            ("DELETE", [var name]) => ApiRequest.Json(await Remove(name)),
             _ => throw request.NoRoute(),
         };
     }
@@ -28,10 +28,10 @@ internal sealed class UserRoutes(MarathonRequest request, AccessStore store)
         var problem = user.Roles.Concat(user.UnixUsers).Any(string.IsNullOrEmpty) ? "a role or a Unix user is empty"
             : AccessRules.ValidateUser(user)
                 ?? user.Roles.Select(request.Service<ServiceAccess>().ValidateRole).FirstOrDefault(error => error is not null);
-        if (problem is not null) throw new MarathonException(422, problem);
+        if (problem is not null) throw new ApiException(422, problem);
         var view = await store.Change(state => request.Service<CredentialsSource>().Find(user.Name) is null
             ? state with { Users = state.Users.Add(user) }
-            : throw new MarathonException(409, $"User '{user.Name}' exists; to change its rights or secret, remove it and add it again"));
+            : throw new ApiException(409, $"User '{user.Name}' exists; to change its rights or secret, remove it and add it again"));
         await request.Publish($"Added the {user.Kind} {user.Name}.");
         var login = view.Find(user.Name)!;
         return Describe(user) with { Secret = login.Secret, Code = view.Format(JoinToken.Login, login) };
@@ -41,10 +41,10 @@ internal sealed class UserRoutes(MarathonRequest request, AccessStore store)
     {
         await store.Change(state => state.Users.RemoveAll(user => user.Name == name) switch
         {
-            var rest when rest.Length == state.Users.Length => throw MarathonException.NotFound("User", name),
+            var rest when rest.Length == state.Users.Length => throw ApiException.NotFound("User", name),
             var rest when rest.Any(user => user.Kind == StoredUser.Operator) =>
                 state with { Users = rest, RemovedUsers = state.RemovedUsers.Add(state.Users.First(user => user.Name == name).Salt) },
-            _ => throw new MarathonException(409, $"'{name}' is the last operator; add another one first"),
+            _ => throw new ApiException(409, $"'{name}' is the last operator; add another one first"),
         });
         return await request.Publish($"Removed the user {name}. Its services and jobs go on.");
     }

@@ -21,13 +21,14 @@ internal static class BrowseEndpoint
         {
             app.Map(route, (HttpContext http, string? path, string? jsonp) =>
                 JsonResult.ProblemOf(jsonp) ?? Browse(http, files, path, jsonp))
+                .WithAccess(HttpAccess.Read, RouteAccess.AccessMesosLogs)
                 .WithHelp(route, "Lists a directory of a sandbox or log.", "path=PATH: its virtual path. " + Jsonp);
         }
 
         foreach (var route in FileRoutes.Of("debug"))
         {
             app.Map(route, (HttpContext http, string? jsonp) => JsonResult.ProblemOf(jsonp) ?? Debug(http, files, jsonp))
-                .WithHelp(route, "Maps the virtual paths to real ones.", Jsonp);
+                .WithAccess(HttpAccess.Read, RouteAccess.AccessMesosLogs).WithHelp(route, "Maps the virtual paths to real ones.", Jsonp);
         }
     }
 

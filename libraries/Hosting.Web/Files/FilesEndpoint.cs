@@ -26,7 +26,7 @@ internal static class FilesEndpoint
         foreach (var route in FileRoutes.Of("read"))
         {
             app.Map(route, (HttpContext http, string? path, string? offset, string? length, string? jsonp) =>
-                Read(http, files, path, offset, length, jsonp)).WithHelp(
+                Read(http, files, path, offset, length, jsonp)).WithAccess(HttpAccess.Read, RouteAccess.AccessMesosLogs).WithHelp(
                 route, "Reads up to 64 KiB of a file. Without an offset, it returns the file's size as the offset.",
                 "path=PATH: its virtual path. offset=BYTES. length=BYTES. file=first|last|ID: reads across rotations. "
                 + "jsonp=NAME: wraps the answer in NAME(...);");
@@ -35,6 +35,7 @@ internal static class FilesEndpoint
         foreach (var route in FileRoutes.Of("download"))
         {
             app.Map(route, (HttpContext http, string? path) => Download(http, files, path))
+                .WithAccess(HttpAccess.Read, RouteAccess.AccessMesosLogs)
                 .WithHelp(route, "A whole file, as an attachment.", "path=PATH: its virtual path.");
         }
     }

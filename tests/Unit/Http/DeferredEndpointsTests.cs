@@ -1,3 +1,4 @@
+using MesosOrleans.Http;
 using MesosOrleans.Silo.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -17,7 +18,7 @@ public sealed class DeferredEndpointsTests
         builder.Services.AddRoutingCore();
         await using var app = builder.Build();
         var mapped = 0;
-        var deferred = new DeferredEndpoints(app, routes =>
+        var deferred = new DeferredEndpoints(app, new(HttpAccess.Read), routes =>
         {
             Interlocked.Increment(ref mapped);
             routes.Map("/late", TypedResults.NoContent().ExecuteAsync);

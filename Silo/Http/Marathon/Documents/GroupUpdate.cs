@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Http;
 
 namespace MesosOrleans.Services.Marathon;
 
@@ -47,7 +48,7 @@ internal sealed class GroupUpdate
 
     private void Scale(JsonFields group, string id, double factor, FieldErrors errors)
     {
-        if (_tree.Find(id) is null) throw MarathonException.NotFound("Group", id);
+        if (_tree.Find(id) is null) throw ApiException.NotFound("Group", id);
         foreach (var name in group.Names.Except(["id", "scaleBy"])) group.Error(name, "must not be given together with scaleBy");
         foreach (var app in _tree.AppsBelow(id).Select(status => status.Definition))
         {

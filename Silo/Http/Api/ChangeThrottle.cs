@@ -1,7 +1,7 @@
 using System.Threading.RateLimiting;
 using MesosOrleans.Web;
 
-namespace MesosOrleans.Silo.Http.Marathon;
+namespace MesosOrleans.Silo.Http.Api;
 
 /// <summary>
 /// Bounds the changes that one principal has in memory and in the scheduler's queue. Further ones wait with their bodies unread, and
