@@ -6,8 +6,6 @@ namespace MesosOrleans.Silo.Security;
 /// <summary>Keeps the access and node records in the registry. Any silo may write them.</summary>
 internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient registry, RecordCodec codec, TimeProvider time) : IDisposable
 {
-    private const int MaxAttempts = 20;
-
     private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>Also stores this silo's address, and its copy of the records if the registry is new or restored.</summary>
@@ -33,31 +31,30 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
     public async Task<AccessView> Change(
         Func<AccessState, FencedRecords<Guid>, Task<AccessState>> change, params (string Kind, string? Key)[] selection)
     {
+        var records = new FencedRecords<Guid>(registry, codec, RecordKinds.AccessWriter, time);
+        var key = identity.Key.Id;
+        AccessState? after = null;
         await _turn.WaitAsync();
         try
         {
-            var (records, key) = (new FencedRecords<Guid>(registry, codec, RecordKinds.AccessWriter, time), identity.Key.Id);
-            var outcome = WriteOutcome.Conflict;
-            for (var attempt = 0; attempt < MaxAttempts && outcome == WriteOutcome.Conflict; attempt++)
-            {
-                var stored = codec.Get(await records.Load([(RecordKinds.Access.Name, key), .. selection]), RecordKinds.Access, key);
-                identity.Apply(stored);
-                var before = identity.View.State;
-                var after = await change(before, records);
-                if (after != before) after = after with { Revision = AccessRules.NextRevision(before.Revision, time.GetUtcNow()) };
-                if (after.Revision != stored?.Revision) records.Put(RecordKinds.Access, key, after);
-                if (records.StagedBytes == 0 || (outcome = await records.Commit(Guid.NewGuid())) == WriteOutcome.Written)
-                {
-                    identity.Apply(after);
-                    return identity.View;
-                }
-            }
-
-            throw new TimeoutException("the registry has not confirmed the change");
+            await records.Change([(RecordKinds.Access.Name, key), .. selection], Stage, Guid.NewGuid);
+            identity.Apply(after);
+            return identity.View;
         }
         finally
         {
             _turn.Release();
+        }
+
+        async Task<bool> Stage(RecordTable table)
+        {
+            var stored = codec.Get(table, RecordKinds.Access, key);
+            identity.Apply(stored);
+            var before = identity.View.State;
+            after = await change(before, records);
+            if (after != before) after = after with { Revision = AccessRules.NextRevision(before.Revision, time.GetUtcNow()) };
+            if (after.Revision != stored?.Revision) records.Put(RecordKinds.Access, key, after);
+            return records.StagedBytes > 0;
         }
     }
 

@@ -13,8 +13,6 @@ internal sealed partial class SecretStore(
 {
     public const string NotConfidential = "secrets need TLS or a silo on loopback; 'mesos init' sets up a secure cluster";
 
-    private const int MaxAttempts = 20;
-
     private readonly SemaphoreSlim _turn = new(1);
     private volatile SecretCatalog? _catalog;
     private string? _missingKey;
@@ -52,26 +50,29 @@ internal sealed partial class SecretStore(
     /// <summary>The change stages secrets and returns the head. It is repeated on newer records if another silo wrote first.</summary>
     public async Task<SecretCatalog> Change(Func<SecretCatalog, FencedRecords<SecretsHead>, SecretsHead> change)
     {
+        var records = new FencedRecords<SecretsHead>(registry, codec, RecordKinds.SecretsHead, time);
+        var head = SecretsHead.Empty;
+        var hasChanged = false;
         await _turn.WaitAsync();
         try
         {
-            var records = new FencedRecords<SecretsHead>(registry, codec, RecordKinds.SecretsHead, time);
-            var outcome = WriteOutcome.Conflict;
-            for (var attempt = 0; attempt < MaxAttempts && outcome == WriteOutcome.Conflict; attempt++)
-            {
-                await records.Load((RecordKinds.Secret.Name, null));
-                var before = Keep(records);
-                var head = change(before, records);
-                if (head == before.Head && records.StagedBytes == 0) return before;
-                outcome = await records.Commit(head with { Revision = AccessRules.NextRevision(head.Revision, time.GetUtcNow()) });
-            }
-
-            return outcome == WriteOutcome.Written ? Keep(records) : throw new TimeoutException("the registry has not confirmed it");
+            await records.Change([(RecordKinds.Secret.Name, null)], Stage, NextHead);
+            return hasChanged ? Keep(records) : Catalog;
         }
         finally
         {
             _turn.Release();
         }
+
+        Task<bool> Stage(RecordTable table)
+        {
+            var before = Keep(records);
+            head = change(before, records);
+            hasChanged = head != before.Head || records.StagedBytes > 0;
+            return Task.FromResult(hasChanged);
+        }
+
+        SecretsHead NextHead() => head with { Revision = AccessRules.NextRevision(head.Revision, time.GetUtcNow()) };
     }
 
     public void Dispose() => _turn.Dispose();

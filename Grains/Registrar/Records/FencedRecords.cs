@@ -21,6 +21,9 @@ internal sealed class FencedRecords<TGuard>(RegistryRecordsClient registry, Reco
 {
     private const int DefaultAttempts = 3;
 
+    /// <summary>Each conflict means that another writer has succeeded, so this many are rare even when all silos write.</summary>
+    private const int MaxConflicts = 20;
+
     private readonly List<RegistryRecord> _staged = [];
     private volatile RecordTable _table = RecordTable.Empty;
     private volatile RegistryRecord? _lastSent;
@@ -80,6 +83,28 @@ internal sealed class FencedRecords<TGuard>(RegistryRecordsClient registry, Reco
         }
 
         return WriteOutcome.Unknown;
+    }
+
+    /// <summary>Loads the selection, lets the change stage its writes, and commits. It starts again after a conflict.</summary>
+    /// <param name="selection">As for <see cref="Load"/>.</param>
+    /// <param name="stage">Returns false if there is nothing to store.</param>
+    /// <param name="nextGuard">Gives the guard's value for what was staged.</param>
+    /// <exception cref="TimeoutException">The outcome is unknown, or other writers always came first.</exception>
+    public async Task Change((string Kind, string? Key)[] selection, Func<RecordTable, Task<bool>> stage, Func<TGuard> nextGuard)
+    {
+        for (var conflicts = 0; conflicts < MaxConflicts; conflicts++)
+        {
+            var table = await Load(selection);
+            if (!await stage(table)) return;
+
+            var outcome = await Commit(nextGuard());
+            if (outcome == WriteOutcome.Written) return;
+
+            // A change that may have been stored must not be applied twice.
+            if (outcome == WriteOutcome.Unknown) break;
+        }
+
+        throw new TimeoutException("the registry has not confirmed the change");
     }
 
     private static bool Matches(RegistryRecord? stored, RegistryRecord? write) => write?.Value is { } bytes

@@ -26,14 +26,7 @@ internal sealed partial class JoinEndpoint(
         var source = AccessRules.Normalize($"{http.Connection.RemoteIpAddress}")[0];
         try
         {
-            var request = await http.ReadBody<JoinRequest>();
-            request = request with { Names = AccessRules.Normalize(request.Names.OfType<string>()) };
-            Refuse(400, request.Kind is JoinToken.Agent or JoinToken.Silo ? null : "kind must be agent or silo");
-            var key = CertificateAuthority.KeyOf(request.SigningRequest) ?? throw new ApiException(400, "signingRequest is not valid");
-            // A stranger costs no call to the registry.
-            Authenticate(request, identity.View.State, Certificates.NodeId(key));
-            Refuse(400, AccessRules.ValidateNames(request.Names));
-            return ApiRequest.Json(await (request.Kind == JoinToken.Silo ? Silo(request, key, source) : Agent(request, key, source)));
+            return ApiRequest.Json(await Join(await http.ReadBody<JoinRequest>(), source));
         }
         catch (ApiException e)
         {
@@ -43,72 +36,59 @@ internal sealed partial class JoinEndpoint(
         }
     }
 
-    private static void Refuse(int status, string? reason)
+    private Task<JoinAnswer> Join(JoinRequest request, string source)
     {
-        if (reason is not null) throw new ApiException(status, reason);
-    }
-
-    /// <summary>Returns the token, or null for an agent that renews.</summary>
-    private StoredToken? Authenticate(JoinRequest request, AccessState state, string node)
-    {
-        Refuse(410, state.RemovedNodes.Contains(node) ? $"node {node} was removed from the cluster; join again with a new token" : null);
-        if (request.Kind == JoinToken.Agent && identity.View.LoginOfNode(node) is var own && request.Login.Principal == own.Principal)
-        {
-            Refuse(403, AccessRules.Matches(AccessRules.Hash(own.Secret), request.Login.Secret) ? null : "the agent's secret is wrong");
-            return null;
-        }
-
-        var token = state.Tokens.FirstOrDefault(one => one.Id == request.Login.Principal);
-        Refuse(403, AccessRules.ValidateToken(token, request.Login.Secret, request.Kind, node, time.GetUtcNow()));
-        return token;
-    }
-
-    private async Task<JoinAnswer> Silo(JoinRequest request, PublicKey key, string source)
-    {
+        if (request.Kind is not (JoinToken.Agent or JoinToken.Silo)) throw new ApiException(400, "kind must be agent or silo");
+        var key = CertificateAuthority.KeyOf(request.SigningRequest) ?? throw new ApiException(400, "signingRequest is not valid");
         var id = Certificates.NodeId(key);
-        Refuse(409, AccessRules.ValidateClaim(request.Names[0], source, new(), holder: null));
-        var view = await store.Change(state => AccessRules.Use(state, Authenticate(request, state, id)!, id));
-        LogJoined(log, request.Kind, id, source, request.Login.Principal);
+        var names = AccessRules.Normalize(request.Names.OfType<string>());
+        var attempt = new JoinAttempt(request.Kind, id, names, source, request.Login, identity.View.LoginOfNode(id));
+
+        // A stranger costs no call to the registry.
+        if (JoinRules.Authenticate(identity.View.State, attempt, time.GetUtcNow()) is { } refusal) throw refusal.ToException();
+        if (AccessRules.ValidateNames(names) is { } problem) throw new ApiException(400, problem);
+        return request.Kind == JoinToken.Silo ? Silo(attempt) : Agent(attempt, request, key);
+    }
+
+    private async Task<JoinAnswer> Silo(JoinAttempt attempt)
+    {
+        var view = await store.Change(state => JoinRules.AdmitSilo(state, attempt, time.GetUtcNow()).OrThrow());
+        LogJoined(log, attempt.Kind, attempt.Node, attempt.Source, attempt.Login.Principal);
         return new(
             view.Trust, ClusterKey: identity.Key.Format(), Access: JsonSerializer.Serialize(view.State),
             Settings: SiloSetup.Given(flags, SiloSetup.Shared));
     }
 
-    private async Task<JoinAnswer> Agent(JoinRequest request, PublicKey key, string source)
+    private async Task<JoinAnswer> Agent(JoinAttempt attempt, JoinRequest request, PublicKey key)
     {
-        var (id, view, now) = (Certificates.NodeId(key), identity.View, time.GetUtcNow());
-        var token = request.Login.Principal == view.LoginOfNode(id).Principal ? null : request.Login.Principal;
+        var id = attempt.Node;
+        var view = identity.View;
+        var now = time.GetUtcNow();
+        var token = attempt.IsRenewal ? null : attempt.Login.Principal;
         using var current = token is null ? CertificateAuthority.ParseOrNull(request.Certificate) : null;
-        var isDue = view.Signer.IsDue(current, key, request.Names, now);
+        var isDue = view.Signer.IsDue(current, key, attempt.Names, now);
         var known = (await store.Nodes(id)).GetValueOrDefault(id);
         var node = new StoredNode(
-            id, request.Names, source, token ?? known?.Token, isDue ? now + identity.Lifetime : current!.NotAfter,
+            id, attempt.Names, attempt.Source, token ?? known?.Token, isDue ? now + identity.Lifetime : current!.NotAfter,
             [.. Certificates.Fingerprints(view.Trust.Authorities).Intersect(request.Trusts ?? [])],
             current?.Issuer == view.Signer.Certificate.Subject ? current.Issuer : "");
-        if (isDue || known?.Issuer != node.Issuer || !known.Trusts.SequenceEqual(node.Trusts)) view = await Record(request, node, known);
-        if (token is not null) LogJoined(log, request.Kind, id, source, token);
+        if (isDue || known?.Issuer != node.Issuer || !known.Trusts.SequenceEqual(node.Trusts)) view = await Record(attempt, node, known);
+        if (token is not null) LogJoined(log, attempt.Kind, id, attempt.Source, token);
         return new(
             view.Trust, isDue ? view.Signer.Issue(key, JoinToken.Agent, id, node.Names, now) : null,
             token is null ? null : view.LoginOfNode(id), Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime));
     }
 
-    private Task<AccessView> Record(JoinRequest request, StoredNode node, StoredNode? known) => store.Change(
+    private Task<AccessView> Record(JoinAttempt attempt, StoredNode node, StoredNode? known) => store.Change(
         async (state, records) =>
         {
-            var token = Authenticate(request, state, node.Id);
-            var index = records.GetAll(RecordKinds.NodeName);
-            var holders = await store.Nodes(index.Values.Where(other => other != node.Id && !state.RemovedNodes.Contains(other)));
-            foreach (var name in node.Names)
-            {
-                var holder = known?.Names.Contains(name) == true ? null : holders.GetValueOrDefault(index.GetValueOrDefault(name, ""));
-                Refuse(409, AccessRules.ValidateClaim(name, node.Source, state, holder));
-                records.Put(RecordKinds.NodeName, name, node.Id);
-            }
-
-            foreach (var name in index.Keys.Except(node.Names).Where(name => index[name] == node.Id))
-                records.Delete(RecordKinds.NodeName, name);
+            var holders = records.GetAll(RecordKinds.NodeName);
+            var rivals = await store.Nodes(JoinRules.RivalsOf(state, node.Id, holders));
+            var admission = JoinRules.AdmitAgent(state, attempt, new(holders, rivals, known), time.GetUtcNow()).OrThrow();
+            foreach (var name in node.Names) records.Put(RecordKinds.NodeName, name, node.Id);
+            foreach (var name in admission.ReleasedNames) records.Delete(RecordKinds.NodeName, name);
             records.Put(RecordKinds.Node, node.Id, node);
-            return token is null ? state : AccessRules.Use(state, token, node.Id);
+            return admission.State;
         },
         [(RecordKinds.Node.Name, node.Id), .. node.Names.Union(known?.Names ?? []).Select(name => (RecordKinds.NodeName.Name, name))]);
 

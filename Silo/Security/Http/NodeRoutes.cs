@@ -9,15 +9,13 @@ using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class NodeRoutes(ApiRequest request, AccessStore store)
+internal sealed class NodeRoutes(ApiRequest request, AccessStore store, IGrainFactory grains, ISiloGateways gateways)
 {
-    private readonly IGrainFactory _grains = request.Service<IGrainFactory>();
-
     public async Task<IResult> Answer()
     {
         request.RefuseUnreadParameters();
         var (view, stored) = (await store.Refresh(), await store.Nodes([null]));
-        var agents = (await _grains.Registrar().Read()).Slaves
+        var agents = (await grains.Registrar().Read()).Slaves
             .Where(agent => agent.Principal?.StartsWith(AccessRules.AgentPrefix, StringComparison.Ordinal) == true)
             .ToLookup(agent => agent.Principal![AccessRules.AgentPrefix.Length..]);
         NodeAnswer[] nodes =
@@ -42,7 +40,7 @@ internal sealed class NodeRoutes(ApiRequest request, AccessStore store)
 
     private async Task<MessageAnswer> RemoveSilo(string address)
     {
-        if (request.Service<ISiloGateways>().Masters.Contains(address)) throw new ApiException(409, $"Stop the silo {address} first");
+        if (gateways.Masters.Contains(address)) throw new ApiException(409, $"Stop the silo {address} first");
         await store.Change(state => state with { Silos = state.Silos.RemoveAll(silo => silo.Address == address) });
         return await request.Publish($"Removed the silo {address}. Erase its work directory, which still holds the cluster's keys.");
     }
@@ -52,7 +50,7 @@ internal sealed class NodeRoutes(ApiRequest request, AccessStore store)
         foreach (var agent in request.Flag("force") || node.Kind == "removed" ? [] : agents)
         {
             // An agent that does not answer may have data (invariant 11).
-            var shown = await _grains.Slave(agent.Id!.Value).Summarize();
+            var shown = await grains.Slave(agent.Id!.Value).Summarize();
             if (!shown.Connected || !shown.Used.IsEmpty || shown.ConvertedTotal is { Volumes.IsEmpty: false })
             {
                 throw new ApiException(409, $"{agent.Hostname} {(shown.Connected ? "has" : "does not answer, and may have")} tasks or "
@@ -70,7 +68,7 @@ internal sealed class NodeRoutes(ApiRequest request, AccessStore store)
                 return Task.FromResult(AccessRules.Revoke(state, token) with { RemovedNodes = [.. state.RemovedNodes.Union([node.Id])] });
             },
             [(RecordKinds.Node.Name, node.Id), .. node.Names.Select(name => (RecordKinds.NodeName.Name, name))]);
-        foreach (var agent in agents) await _grains.Slave(agent.Id!.Value).MarkGone(agent);
+        foreach (var agent in agents) await grains.Slave(agent.Id!.Value).MarkGone(agent);
         return await request.Publish($"Removed the node {node.Id} at {node.Names[0]}"
             + (token is null ? ". Revoke any token that it knows." : $". The token {token} that it joined with is no longer valid."));
     }

@@ -13,20 +13,18 @@ using MesosOrleans.Silo.Services;
 namespace MesosOrleans.Silo.Security.Http;
 
 /// <summary>Serves <c>/v2/secrets</c>. A principal may change the secrets of the roles in which it may launch tasks.</summary>
-internal sealed class SecretRoutes(ApiRequest request)
+internal sealed class SecretRoutes(
+    ApiRequest request, SecretStore store, SecretUse use, ServiceAccess access, AuthorizationService acls, SiloSyncService sync,
+    ClusterReader reader, IGrainFactory grains, SiloIdentity? identity = null)
 {
-    private readonly SecretStore _store = request.Service<SecretStore>();
-    private readonly ServiceAccess _access = request.Service<ServiceAccess>();
-    private readonly AuthorizationService _acls = request.Service<AuthorizationService>();
-
     public async Task<IResult> Answer()
     {
         var role = request.Method == "POST" ? null : request.Value("role");
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
         {
-            ("GET", []) => ApiRequest.Json(await Describe(await _store.Refresh(), secret =>
-                (role ?? secret.Role) == secret.Role && _acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
+            ("GET", []) => ApiRequest.Json(await Describe(await store.Refresh(), secret =>
+                (role ?? secret.Role) == secret.Role && acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
             ("PUT", [_, ..]) => ApiRequest.Json(await Set(Named(role), (await request.Http.ReadBody<SecretRequest>()).Value)),
             ("DELETE", [_, ..]) => ApiRequest.Json(await Remove(Named(role))),
             ("POST", ["rotate-key"]) => ApiRequest.Json(await RotateKey()),
@@ -40,11 +38,11 @@ internal sealed class SecretRoutes(ApiRequest request)
     /// <summary>The secret that the route names, without a value. A member with one role need not name it.</summary>
     private StoredSecret Named(string? role)
     {
-        var users = request.Http.RequestServices.GetService<SiloIdentity>()?.View.State.Users ?? [];
+        var users = identity?.View.State.Users ?? [];
         role ??= users.FirstOrDefault(user => user.Name == request.Principal)?.Roles is [var only] ? only : "*";
         var name = string.Join('/', request.Parts);
-        if ((SecretCatalog.ValidateName(name) ?? _access.ValidateRole(role)) is { } problem) throw new ApiException(422, problem);
-        request.Service<SecretUse>().DemandRole(request.Principal, role, name);
+        if ((SecretCatalog.ValidateName(name) ?? access.ValidateRole(role)) is { } problem) throw new ApiException(422, problem);
+        use.DemandRole(request.Principal, role, name);
         return new(role, name, 0, "", []);
     }
 
@@ -55,14 +53,14 @@ internal sealed class SecretRoutes(ApiRequest request)
             throw new ApiException(422, $"The value of '{secret.Name}' must have 1 to {SecretCatalog.MaxValueBytes} bytes");
         }
 
-        if (!_store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
-        _store.Keys.Reload();
+        if (!store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
+        store.Keys.Reload();
         await ProtectCertificate(secret, value);
-        var first = (await _store.Refresh()).Head.ActiveKeyId is null ? await Distribute(_store.Keys.Last ?? SealingKey.Create()) : null;
-        var stored = await _store.Change((catalog, records) =>
+        var first = (await store.Refresh()).Head.ActiveKeyId is null ? await Distribute(store.Keys.Last ?? SealingKey.Create()) : null;
+        var stored = await store.Change((catalog, records) =>
         {
             var keyId = catalog.Head.ActiveKeyId ?? first!.Id;
-            var key = _store.Keys.Find(keyId) ?? throw new ApiException(409, _store.Keys.Missing(keyId));
+            var key = store.Keys.Find(keyId) ?? throw new ApiException(409, store.Keys.Missing(keyId));
             var old = catalog.Secrets.GetValueOrDefault(secret.Key);
             if (old is not null && value.SequenceEqual(catalog.Decrypt(old).Value)) return catalog.Head;
             var next = Seal(secret with { Version = AccessRules.NextRevision(old?.Version ?? 0, request.Now) }, value, key);
@@ -77,7 +75,7 @@ internal sealed class SecretRoutes(ApiRequest request)
     /// <summary>Routers take a new value at once, without a deployment that could fail.</summary>
     private async Task ProtectCertificate(StoredSecret secret, byte[] value)
     {
-        var catalog = await _store.Refresh();
+        var catalog = await store.Refresh();
         var services = (await new SchedulerClient(request).Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
         if (services.Any(service => service.Publish.Any(
             one => one.TlsSecret is { } name && catalog.Find(service.Task.Role, name, isService: true)?.Key == secret.Key))
@@ -87,18 +85,18 @@ internal sealed class SecretRoutes(ApiRequest request)
 
     private async Task<MessageAnswer> Remove(StoredSecret secret)
     {
-        var catalog = await _store.Refresh();
+        var catalog = await store.Refresh();
         if (!catalog.Secrets.ContainsKey(secret.Key))
             throw new ApiException(404, $"Role '{secret.Role}' has no secret '{secret.Name}'");
         var users = (await Users(catalog))[secret.Key].Select(one => one.IsShown ? $"{one.Kind} {one.Id}" : $"another owner's {one.Kind}");
         if (users.Distinct().ToList() is [_, ..] named) throw InUse(string.Join(", ", named));
-        var cluster = await request.Service<ClusterReader>().Read(request.Http.RequestAborted);
+        var cluster = await reader.Read(request.Http.RequestAborted);
         // An executor can write any label, so a task counts only for a secret that its role could get.
         if (cluster.Frameworks.SelectMany(framework => framework.Tasks).Any(task => !task.State.IsTerminal()
             && catalog.Find(task.Role ?? "*", secret.Name, isService: true)?.Key == secret.Key
             && task.Statuses.SelectMany(TaskSecrets.VersionsIn).Any(label => label.Key == secret.VersionLabel.Key))) throw InUse("a task");
 
-        await _store.Change((latest, records) =>
+        await store.Change((latest, records) =>
         {
             if (latest.Secrets.ContainsKey(secret.Key)) records.Delete(RecordKinds.Secret, secret.Key);
             return latest.Head;
@@ -110,33 +108,27 @@ internal sealed class SecretRoutes(ApiRequest request)
 
     private async Task<MessageAnswer> RotateKey()
     {
-        if (!_store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
-        var before = await _store.Refresh();
-        if (!request.Flag("force")
-            && before.Secrets.Values.Select(before.Decrypt).FirstOrDefault(one => one.Value is null).Problem is { } why)
-        {
-            throw new ApiException(409, $"A secret cannot be read: {why}. If the key is lost, give --force and set the secrets again");
-        }
+        if (!store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
+        var force = request.Flag("force");
+        if (SecretKeyChange.Validate(await store.Refresh(), force) is { } refusal) throw refusal.ToException();
 
         var key = await Distribute(SealingKey.Create());
-        await _store.Change((catalog, records) =>
+        var change = new KeyChangeRequest(key.Id, (secret, value) => key.Seal(value, secret.Context), force);
+        await store.Change((catalog, records) =>
         {
-            foreach (var secret in catalog.Secrets.Values)
-            {
-                if (catalog.Decrypt(secret).Value is { } value) records.Put(RecordKinds.Secret, secret.Key, Seal(secret, value, key));
-            }
-
-            return catalog.Head with { ActiveKeyId = key.Id };
+            var next = SecretKeyChange.Activate(catalog, change).OrThrow();
+            foreach (var secret in next.Secrets) records.Put(RecordKinds.Secret, secret.Key, secret);
+            return next.Head;
         });
-        return await request.Publish($"Secrets now use the key {key.Id}. Keep a new copy of {_store.Keys.Path}, which later backups need.");
+        return await request.Publish($"Secrets now use the key {key.Id}. Keep a new copy of {store.Keys.Path}, which later backups need.");
     }
 
     /// <summary>A key seals nothing until every silo has it on its disk.</summary>
     private async Task<SealingKey> Distribute(SealingKey key)
     {
-        _store.Keys.Add(key);
-        await _store.Change((catalog, _) => catalog.Head with { KeyIds = [.. catalog.Head.KeyIds.Union([key.Id])] });
-        return await request.Service<SiloSyncService>().Spread(key) ? key : throw new ApiException(
+        store.Keys.Add(key);
+        await store.Change((catalog, _) => SecretKeyChange.Announce(catalog.Head, key.Id));
+        return await sync.Spread(key) ? key : throw new ApiException(
             503, "A silo has not stored the new key, so no secret was changed. Check that all silos run this version, and try again");
     }
 
@@ -158,9 +150,9 @@ internal sealed class SecretRoutes(ApiRequest request)
     {
         var scheduler = new SchedulerClient(request);
         var services = (await scheduler.Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
-        var jobs = (await scheduler.Ask(_ => request.Service<IGrainFactory>().Jobs().ReadAll())).Select(one => one.Definition);
+        var jobs = (await scheduler.Ask(_ => grains.Jobs().ReadAll())).Select(one => one.Definition);
         return services.Select(one => (Kind: "service", one.Id, one.Task)).Concat(jobs.Select(one => (Kind: "job", one.Id, one.Task)))
             .SelectMany(work => SecretUse.Of(work.Task, catalog), (work, secret) => (secret.Key, work))
-            .ToLookup(use => use.Key, use => (use.work.Kind, use.work.Id, _access.Shows(request.Principal, use.work.Task)));
+            .ToLookup(one => one.Key, one => (one.work.Kind, one.work.Id, access.Shows(request.Principal, one.work.Task)));
     }
 }

@@ -7,7 +7,7 @@ using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class TokenRoutes(ApiRequest request, AccessStore store)
+internal sealed class TokenRoutes(ApiRequest request, AccessStore store, FlagValues flags)
 {
     private const double MaxTtlSeconds = 3650 * 86_400;
 
@@ -32,7 +32,7 @@ internal sealed class TokenRoutes(ApiRequest request, AccessStore store)
         {
             { Kind: not (JoinToken.Agent or JoinToken.Silo) } => "kind must be agent or silo",
             { TtlSeconds: <= 0 or > MaxTtlSeconds } or { Uses: < 1 } => "a token needs a lifetime of up to ten years, and at least one use",
-            { Kind: JoinToken.Silo } when request.Service<FlagValues>().Get(SiloFlags.ClusterDatabase) is null =>
+            { Kind: JoinToken.Silo } when flags.Get(SiloFlags.ClusterDatabase) is null =>
                 "Several silos need PostgreSQL: give 'mesos init' --cluster_database, or move this cluster there by a backup and a restore",
             _ => null,
         };

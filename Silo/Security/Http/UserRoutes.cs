@@ -7,7 +7,7 @@ using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class UserRoutes(ApiRequest request, AccessStore store)
+internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceAccess access, CredentialsSource credentials)
 {
     public async Task<IResult> Answer()
     {
@@ -27,9 +27,9 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store)
     {
         var problem = user.Roles.Concat(user.UnixUsers).Any(string.IsNullOrEmpty) ? "a role or a Unix user is empty"
             : AccessRules.ValidateUser(user)
-                ?? user.Roles.Select(request.Service<ServiceAccess>().ValidateRole).FirstOrDefault(error => error is not null);
+                ?? user.Roles.Select(access.ValidateRole).FirstOrDefault(error => error is not null);
         if (problem is not null) throw new ApiException(422, problem);
-        var view = await store.Change(state => request.Service<CredentialsSource>().Find(user.Name) is null
+        var view = await store.Change(state => credentials.Find(user.Name) is null
             ? state with { Users = state.Users.Add(user) }
             : throw new ApiException(409, $"User '{user.Name}' exists; to change its rights or secret, remove it and add it again"));
         await request.Publish($"Added the {user.Kind} {user.Name}.");

@@ -40,6 +40,48 @@ public sealed class FencedRecordsTests : IAsyncLifetime, IIncomingGrainCallFilte
         Assert.Equal(["a"], (await Load()).GetAll(Note).Keys);
     }
 
+    [Fact]
+    public async Task A_change_is_decided_again_on_the_records_of_a_writer_that_came_first()
+    {
+        var writer = await Load();
+        var seen = new List<long>();
+
+        await writer.Change([(Note.Name, null)], Stage, () => writer.Guard + 1);
+
+        Assert.Equal([0, 1], seen);
+        Assert.Equal(["own 1", "rival"], (await Load()).GetAll(Note).Keys.Order());
+
+        async Task<bool> Stage(RecordTable table)
+        {
+            seen.Add(writer.Guard);
+            if (writer.Guard == 0) await Add(await Load(), "rival");
+            writer.Put(Note, $"own {writer.Guard}", "");
+            return true;
+        }
+    }
+
+    [Fact]
+    public async Task A_change_whose_outcome_is_unknown_is_not_applied_again()
+    {
+        var writer = await Load();
+        _nextWrite = async call =>
+        {
+            await call.Invoke();
+            await Task.Run(async () => await Add(await Load(), "rival"));
+            throw new TimeoutException();
+        };
+
+        await Assert.ThrowsAsync<TimeoutException>(() => writer.Change([(Note.Name, null)], Stage, () => writer.Guard + 1));
+
+        Assert.Equal(["own 0", "rival"], (await Load()).GetAll(Note).Keys.Order());
+
+        Task<bool> Stage(RecordTable table)
+        {
+            writer.Put(Note, $"own {writer.Guard}", "");
+            return Task.FromResult(true);
+        }
+    }
+
     [Theory]
     [InlineData(true, false, "Written", "own"), InlineData(false, false, "Written", "own")]
     [InlineData(false, true, "Conflict", "rival"), InlineData(true, true, "Unknown", "own rival")]
