@@ -172,14 +172,13 @@ internal static class AgentHosting
         app.MapMetrics(executors);
         app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
         app.MapTaskCommand(executors);
-        app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>());
-        app.MapPrometheusScrapingEndpoint("/metrics").WithAccess(RouteAccess.Metrics)
-            .WithHelp("/metrics", "The instruments of this agent in the text format of Prometheus.");
+        app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>(), executors);
+        app.MapPrometheus();
         var about = new AboutProcess(identity.Flags, identity.BuiltAt);
         app.MapAbout(MesosPath.Slave, about);
         app.MapOperators(new ProcessCalls(
             about, app.Services.GetRequiredService<Verbosity>(), files,
-            _ => Task.FromResult(MetricsEndpoint.Read(app.Services))));
+            (_, _) => Task.FromResult(MetricsEndpoint.Read(app.Services))));
         app.MapProcess(MesosPath.Slave);
         return app;
     }

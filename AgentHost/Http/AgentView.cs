@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
+using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
 
@@ -21,6 +22,7 @@ internal sealed class AgentView(AgentMachine machine, ViewRights rights)
     {
         Info = agent.Info with { Resources = agent.Info.Resources.Where(rights.Shows) },
         Total = agent.Total.Where(rights.Shows),
+        Flags = agent.Flags.RemoveRange(VisibleFlags.HiddenBy(rights)),
     };
 
     /// <summary>The owners of the executor's tasks, or its own if it has had none.</summary>

@@ -10,7 +10,7 @@ internal static class ContainerizerDebugEndpoint
 {
     public const string Route = "/slave(1)/containerizer/debug";
 
-    public static void MapContainerizerDebug(this IEndpointRouteBuilder app, ContainerRunsService containers) =>
+    public static void MapContainerizerDebug(this IEndpointRouteBuilder app, ContainerRunsService containers, ExecutorService executors) =>
         app.Map(Route, async (HttpContext http, string? jsonp) =>
         {
             if (JsonResult.ProblemOf(jsonp) is { } problem)
@@ -19,10 +19,13 @@ internal static class ContainerizerDebugEndpoint
                 return;
             }
 
+            var all = containers.Pending().ToList();
+            var rights = AgentView.RightsOf(http);
+            var shown = executors.Read(machine => all.FindAll(pending => new AgentView(machine, rights).Shows(pending.Container)));
             using var body = JsonBody.Begin(http, jsonp);
             var json = body.Json;
             json.WriteStartObject();
-            json.WriteArray("pending", containers.Pending(), pending =>
+            json.WriteArray("pending", shown, pending =>
             {
                 json.WriteStartObject();
                 json.WriteString("operation", $"containerizer::{pending.Operation}");

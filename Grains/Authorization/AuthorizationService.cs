@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
+using MesosOrleans.Security;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Authorization;
@@ -106,6 +107,13 @@ public sealed partial class AuthorizationService
         }
 
         return denial?.ToString();
+    }
+
+    /// <summary>As <see cref="Refuse"/>, for a denial about the owner of existing work. The text names no hidden owner.</summary>
+    internal string? RefuseForOwner(AclDenial? denial)
+    {
+        Refuse(denial);
+        return denial is null ? null : OwnerDenials.Describe(denial, ViewOf(denial.Principal).Rights);
     }
 
     /// <summary>Asks <c>get_endpoints</c> about a path under both of its spellings.</summary>

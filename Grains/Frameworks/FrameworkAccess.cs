@@ -28,7 +28,7 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
 
     public void DemandKill(TaskSummary? task, string? asker)
     {
-        if (asker is not null && acls.Refuse(KillDenial(task, acls.WorkOf(asker))) is { } denial)
+        if (asker is not null && acls.RefuseForOwner(KillDenial(task, acls.WorkOf(asker))) is { } denial)
         {
             throw new NotAuthorizedException($"principal {asker} may not kill tasks of framework {id}: {denial}");
         }
@@ -38,7 +38,7 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
     {
         var rights = acls.WorkOf(asker);
         if (asker is not null
-            && acls.Refuse(IsHosted ? rights.ToShutDown() : rights.Check(AclAction.ShutdownFrameworks, Principal)) is { } denial)
+            && acls.RefuseForOwner(IsHosted ? rights.ToShutDown() : rights.Check(AclAction.ShutdownFrameworks, Principal)) is { } denial)
         {
             throw new NotAuthorizedException($"principal {asker} may not end framework {id}: {denial}");
         }

@@ -34,7 +34,10 @@ public sealed partial class SlaveGrain : IExecAccessGrain, IDriverCheckGrain
         var credentials = ServiceProvider.GetRequiredService<CredentialsSource>();
         var access = new ExecAccess(
             authenticates.Frameworks || authenticates.Http, _settings.RootSubmissions, acls.WouldAllow,
-            name => credentials.Find(name) is not null);
+            name => credentials.Find(name) is not null)
+        {
+            Sight = acls.ViewOf(principal).Rights,
+        };
         return Task.FromResult(access.Decide(principal, question.User, question.Roles));
     }
 }

@@ -1,5 +1,7 @@
+using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Exec;
 
@@ -19,6 +21,9 @@ internal sealed record ExecAccess(
         (ExecActions.LaunchContainer, AclAction.LaunchNestedAsUser), (ExecActions.LaunchContainer, AclAction.LaunchNestedUnderUser),
     ];
 
+    /// <summary>What the caller may see. A refusal names no other user or role.</summary>
+    public ViewRights Sight { get; init; } = ViewRights.All;
+
     public ExecRights Decide(string? principal, string user, IEnumerable<string> roles)
     {
         if (ValidateLaunch(principal, user, roles) is { } refusal) return new(principal, ExecActions.None, refusal);
@@ -34,9 +39,13 @@ internal sealed record ExecAccess(
         if (principal is null && RequiresPrincipal) return "this cluster requires authentication; give a credential";
         if (principal is not null && !Knows(principal)) return "exec needs a principal of the silos' --credentials";
         if (!RootSubmissions && user == FrameworkValidation.Root) return "the task runs as root, and --root_submissions is off";
-        if (!Allows(AclAction.RunTasks, principal, user)) return $"--acls denies run_tasks for user '{user}'";
+        if (!Allows(AclAction.RunTasks, principal, user)) return $"--acls denies run_tasks for {NameOfUser(user)}";
         return roles.FirstOrDefault(role => !Allows(AclAction.RegisterFrameworks, principal, role)) is { } denied
-            ? $"--acls denies register_frameworks for role '{denied}'"
+            ? $"--acls denies register_frameworks for {NameOfRole(denied)}"
             : null;
     }
+
+    private string NameOfUser(string user) => Sight.HiddenBy(new(user, Resource.AnyRole)) is null ? $"user '{user}'" : "the task's user";
+
+    private string NameOfRole(string role) => Sight.ShowsWorkOf(role) ? $"role '{role}'" : "the task's role";
 }

@@ -35,7 +35,7 @@ internal sealed class ServiceBook : IWorkload
         _copies = new(_table, _releases);
         _health = new(_table, _copies);
         _orphans = new(_table, stored, _copies, _releases, access, principal);
-        _deployments = new(_table);
+        _deployments = new(_table, access);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         (Publishing, Uses) = (new(_table, stored, access), new(_table, access));
         Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses);

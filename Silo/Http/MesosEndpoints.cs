@@ -102,7 +102,11 @@ internal static class MesosEndpoints
         app.MapAbout(MesosPath.Master, about);
         app.MapOperators(new ProcessCalls(
             about, app.Services.GetRequiredService<Verbosity>(), log,
-            async longest => MetricNames.Snapshot(await app.Services.GetRequiredService<ClusterMetrics>().Read(longest ?? ClusterMetrics.Patience))));
+            async (http, longest) =>
+            {
+                var values = await app.Services.GetRequiredService<ClusterMetrics>().Read(longest ?? ClusterMetrics.Patience);
+                return VisibleMetrics.Of(MetricNames.Snapshot(values), http);
+            }));
         app.MapProcess(MesosPath.Master);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MesosOrleans.Authentication;
 using MesosOrleans.Http;
 
 namespace MesosOrleans.Web;
@@ -6,7 +7,14 @@ namespace MesosOrleans.Web;
 /// <summary>What silo and agent say of themselves alike.</summary>
 /// <param name="Flags">Flag to text, of all flags that have a value; secrets masked.</param>
 /// <param name="BuiltAt">When the program was built.</param>
-internal sealed record AboutProcess(IReadOnlyDictionary<string, string> Flags, DateTimeOffset BuiltAt);
+internal sealed record AboutProcess(IReadOnlyDictionary<string, string> Flags, DateTimeOffset BuiltAt)
+{
+    public SortedDictionary<string, string> FlagsFor(HttpContext http)
+    {
+        var hidden = VisibleFlags.HiddenBy(http.Features.Get<ViewRights>());
+        return new(Flags.ExceptBy(hidden, flag => flag.Key).ToDictionary(), StringComparer.Ordinal);
+    }
+}
 
 /// <summary><c>/version</c> and <c>/flags</c>, as Mesos has them since 0.28.</summary>
 internal static class AboutEndpoints
@@ -20,11 +28,10 @@ internal static class AboutEndpoints
         var (version, flags) = ($"/{paths.Actors[0]}/version", $"/{paths.Actors[0]}/flags");
         var git = BuildText.Git;
         var built = new VersionDocument(BuildText.Date(about.BuiltAt), about.BuiltAt.ToUnixTimeSeconds(), "", git.Branch, git.Sha, git.Tag, MesosRelease.OfApis);
-        var given = new FlagsDocument(new SortedDictionary<string, string>(about.Flags.ToDictionary(), StringComparer.Ordinal));
         app.Map(version, IResult (string? jsonp) => JsonResult.Of(built, Json.VersionDocument, jsonp))
             .WithAccess(HttpAccess.Open)
             .WithHelp(version, "The Mesos version whose APIs this program serves, and when this program was built.", Jsonp);
-        app.Map(flags, IResult (string? jsonp) => JsonResult.Of(given, Json.FlagsDocument, jsonp))
+        app.Map(flags, IResult (HttpContext http, string? jsonp) => JsonResult.Of(new(about.FlagsFor(http)), Json.FlagsDocument, jsonp))
             .WithAccess(HttpAccess.Read, RouteAccess.ViewFlags).WithHelp(flags, "The flags that have a value; secrets are masked.", Jsonp);
     }
 }

@@ -18,6 +18,8 @@ public sealed class TeamCluster : IAsyncDisposable
 
     public TestCluster Cluster { get; private set; } = null!;
 
+    public string[] MoreAgentFlags { get; init; } = [];
+
     public Task<string> AgentUrl => Cluster.Agents[0].Line("agent ready: ");
 
     public static JsonObject DocumentedAcls => JsonNode.Parse(
@@ -101,7 +103,7 @@ public sealed class TeamCluster : IAsyncDisposable
     [
         "--authenticate_http", "--hostname=127.0.0.1", $"--credential={_folder.Path}/agents",
         $"--metrics_credentials={_folder.Path}/prometheus", $"--http_credentials={_folder.Path}/administrators",
-        "--attributes=node:ip-10-123-45-67.eu-central-1.compute.internal",
+        "--attributes=node:ip-10-123-45-67.eu-central-1.compute.internal", .. MoreAgentFlags,
     ];
 
     private string Secrets(string file, params string[] principals)

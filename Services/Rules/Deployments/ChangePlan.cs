@@ -15,14 +15,16 @@ internal sealed class ChangePlan
     public const int FirstPort = 10_000, LastPort = 30_001;
 
     private readonly ServiceTable _table;
+    private readonly IServiceAccess _access;
     private readonly Dictionary<string, PlannedEdit> _edits = [];
     private readonly SortedSet<string> _ids = new(StringComparer.Ordinal);
     private readonly HashSet<int> _namedPorts;
     private int _nextPort = FirstPort;
 
-    public ChangePlan(ServiceTable table, ServiceChange change, string? reverts = null)
+    public ChangePlan(ServiceTable table, IServiceAccess access, ServiceChange change, string? reverts = null)
     {
         (_table, Change, Reverts) = (table, change, reverts);
+        _access = access;
         Version = DateTimeOffset.FromUnixTimeMilliseconds(
             Math.Max(table.Now.ToUnixTimeMilliseconds(), table.Draft.Version.ToUnixTimeMilliseconds() + 1));
         _namedPorts = [.. change.Edits.SelectMany(edit => edit.Definition?.Task.Ports ?? []).Select(port => port.Port)];
@@ -65,7 +67,7 @@ internal sealed class ChangePlan
     /// <summary>The refusal, or the deployment that would carry the change out.</summary>
     public ServiceResult Result()
     {
-        var order = new DependencyOrder(DependenciesOf, id => _edits.GetValueOrDefault(id)?.Action is not null);
+        var order = new DependencyOrder(DependenciesOf, id => _edits.GetValueOrDefault(id)?.Action is not null, NameOf);
         var steps = Edits.Where(edit => edit.Action is not null)
             .GroupBy(edit => edit.After is null ? int.MaxValue - order.LevelOf(edit.Id) : order.LevelOf(edit.Id))
             .OrderBy(step => step.Key).ToList();
@@ -118,7 +120,7 @@ internal sealed class ChangePlan
         { After: null } => null,
         { After.IsRecovered: true } when Reverts is null => Refusals.Invalid("/cmd", $"{edit.Id}: {RecoveredDefinitions.Advice}"),
         { Before: null } when ServiceIds.Lineage(edit.Id).Skip(1).Concat(Below(edit.Id)).FirstOrDefault(Remains) is { } other =>
-            Refusals.Invalid("/id", $"{edit.Id} conflicts with {other}, because a service cannot also be a group."),
+            Refusals.Invalid("/id", $"{edit.Id} conflicts with {NameOf(other)}, because a service cannot also be a group."),
         { After: { Update.Canaries: > 0 } and ({ EveryAgent: true } or { Volumes.IsEmpty: false }) } =>
             Refusals.Invalid("/rollout/canaries", $"{edit.Id} has no room for canaries, because it has volumes or runs on every agent."),
         { Before: { } before } when !DefinitionComparer.HasSameVolumes(before, edit.After) =>
@@ -187,6 +189,13 @@ internal sealed class ChangePlan
         }
 
         return _nextPort <= LastPort ? _nextPort++ : 0;
+    }
+
+    /// <summary>How a refusal refers to a service that the request may not have named.</summary>
+    private string NameOf(string id)
+    {
+        if (_edits.ContainsKey(id) || _table.Find(id) is not { } service) return id;
+        return _access.Shows(Change.Principal, service.Definition.Task) ? id : HiddenWork.Service;
     }
 
     private bool Remains(string id) => _edits.TryGetValue(id, out var edit) ? edit.After is not null : _table.Find(id) is not null;

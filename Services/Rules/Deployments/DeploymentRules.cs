@@ -6,12 +6,14 @@ namespace MesosOrleans.Services;
 internal sealed class DeploymentRules
 {
     private readonly ServiceTable _table;
+    private readonly IServiceAccess _access;
     private readonly DeploymentHistory _ended = new();
     private readonly HashSet<RunningDeployment> _touched = [];
 
-    public DeploymentRules(ServiceTable table)
+    public DeploymentRules(ServiceTable table, IServiceAccess access)
     {
         _table = table;
+        _access = access;
         var stored = table.Draft.Deployments.Values.OrderBy(one => (one.EndedAt, one.Version)).ToLookup(one => one.EndedAt is null);
         stored[false].ToList().ForEach(_ended.Add);
         foreach (var record in stored[true])
@@ -58,7 +60,7 @@ internal sealed class DeploymentRules
 
     /// <summary>Plans to give services earlier versions, or to delete those that had none.</summary>
     public ChangePlan PlanRevert(RunningDeployment deployment, IEnumerable<ServiceEdit> edits, string? principal) =>
-        new(_table, new() { Edits = [.. edits], Force = true, Principal = principal }, deployment.Record.Id);
+        new(_table, _access, new() { Edits = [.. edits], Force = true, Principal = principal }, deployment.Record.Id);
 
     public void Promote(RunningDeployment deployment, IEnumerable<ServiceState> services)
     {

@@ -9,7 +9,7 @@ internal sealed class ServiceRequests(
     {
         // Planning changes nothing, so a definition that makes it throw can simply be refused.
         ChangePlan plan = null!;
-        var error = RuleFailure.Catch(() => (plan = new(table, change)).Result())
+        var error = RuleFailure.Catch(() => (plan = new(table, access, change)).Result())
             ?? sizeError?.Invoke(plan.Edits.Where(edit => edit is { Action: not null, After: not null }).Select(edit => edit.After!));
         return error is null ? Start(plan) : Refusals.Invalid("/", error);
     }
@@ -104,7 +104,8 @@ internal sealed class ServiceRequests(
     {
         var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
-        return Forbidden(plan.Change.Principal, plan.Edits.Select(edit => edit.After).Concat(touched.SelectMany(InUse)))
+        var stored = touched.SelectMany(InUse).Concat(plan.Reverts is null ? [] : plan.Edits.Select(edit => edit.After));
+        return Forbidden(plan.Change.Principal, stored) ?? ForbiddenToRun(plan)
             ?? Unlaunchable(plan) ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) : null) ?? publishing.Refusal(plan)
             ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)
             ?? deployments.Start(plan);
@@ -132,7 +133,15 @@ internal sealed class ServiceRequests(
     private static IEnumerable<ServiceDefinition?> InUse(ServiceState service) =>
         [service.Definition, service.Served, service.Find(service.Record.CanaryBase)];
 
-    private ServiceResult? Forbidden(string? principal, IEnumerable<ServiceDefinition?> definitions) =>
-        definitions.OfType<ServiceDefinition>().Select(one => access.Refusal(principal, one.Task, !one.Volumes.IsEmpty))
-            .FirstOrDefault(refusal => refusal is not null) is { } message ? Refusals.Of(ServiceRefusal.Forbidden, message) : null;
+    private static ServiceResult? FirstRefusal(IEnumerable<ServiceDefinition?> definitions, Func<ServiceDefinition, string?> check) =>
+        definitions.OfType<ServiceDefinition>().Select(check).FirstOrDefault(refusal => refusal is not null) is { } message
+            ? Refusals.Of(ServiceRefusal.Forbidden, message)
+            : null;
+
+    private ServiceResult? Forbidden(string? principal, IEnumerable<ServiceDefinition?> stored) =>
+        FirstRefusal(stored, one => access.RefusalForStored(principal, one.Task, !one.Volumes.IsEmpty));
+
+    /// <summary>The request gave these definitions, so the refusal names their user or role.</summary>
+    private ServiceResult? ForbiddenToRun(ChangePlan plan) =>
+        FirstRefusal(plan.Edits.Select(edit => edit.After), one => access.Refusal(plan.Change.Principal, one.Task, !one.Volumes.IsEmpty));
 }

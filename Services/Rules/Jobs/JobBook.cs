@@ -237,7 +237,8 @@ internal sealed class JobBook : IWorkload
 
         var launched = change.Action == JobAction.StartRun ? job!.Definition : change.Definition;
         var launchError = launched is null ? null : _access.LaunchError(launched.Task);
-        if ((Denial(job?.Definition) ?? Denial(change.Definition) ?? launchError) is { } denial)
+        var storedDenial = job is null ? null : _access.RefusalForStored(change.Principal, job.Definition.Task, hasVolumes: false);
+        if ((storedDenial ?? Denial(change.Definition) ?? launchError) is { } denial)
         {
             return JobResult.Refused(ServiceRefusal.Forbidden, denial);
         }

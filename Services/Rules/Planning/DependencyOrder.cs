@@ -1,7 +1,8 @@
 namespace MesosOrleans.Services;
 
 /// <summary>Orders the services of a change, so that each comes after all changed services that it depends on, directly or not.</summary>
-internal sealed class DependencyOrder(Func<string, IEnumerable<string>> dependenciesOf, Func<string, bool> isChanged)
+internal sealed class DependencyOrder(
+    Func<string, IEnumerable<string>> dependenciesOf, Func<string, bool> isChanged, Func<string, string> nameOf)
 {
     private const int DepthMax = 100;
 
@@ -24,8 +25,9 @@ internal sealed class DependencyOrder(Func<string, IEnumerable<string>> dependen
             return level;
         }
 
-        Error = _path.IndexOf(id) is >= 0 and var start ? $"The dependencies form a cycle: {string.Join(" -> ", _path[start..])} -> {id}."
-            : _path.Count > DepthMax ? $"The dependencies of {_path[0]} are more than {DepthMax} deep."
+        Error = _path.IndexOf(id) is >= 0 and var start
+            ? $"The dependencies form a cycle: {string.Join(" -> ", _path[start..].Append(id).Select(nameOf))}."
+            : _path.Count > DepthMax ? $"The dependencies of {nameOf(_path[0])} are more than {DepthMax} deep."
             : null;
         _path.Add(id);
         level = dependenciesOf(id).TakeWhile(_ => Error is null)

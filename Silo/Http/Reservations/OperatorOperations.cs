@@ -120,7 +120,7 @@ internal sealed partial class OperatorOperations(
         var denials = entries.Select(entry => authorization.WorkOf(principal).ToActOn(
             owners?.ServiceOf(entry) is { } service ? services.OwnerOf(service.Task) : null,
             entry.IsVolume ? AclAction.DestroyVolumes : AclAction.UnreserveResources));
-        return authorization.Refuse(denials.FirstOrDefault(one => one is not null)) is { } denial
+        return authorization.RefuseForOwner(denials.FirstOrDefault(one => one is not null)) is { } denial
             ? $"Not authorized, because it belongs to a service and {denial}"
             : null;
     }

@@ -38,8 +38,11 @@ internal sealed partial class SandboxReader(AgentReader reader, Func<SandboxAddr
         }
 
         LogRefused(log, reader.Principal, action, subject);
+
+        // The owner of a sandbox may be a user of another team.
+        var named = file.Sandbox is not null && reader.Views.HidesAny ? "this sandbox" : subject;
         return TypedResults.Text(
-            $"Principal {reader.Principal} may not read {subject}: --acls restricts {action}.\n",
+            $"Principal {reader.Principal} may not read {named}: --acls restricts {action}.\n",
             statusCode: StatusCodes.Status403Forbidden);
     }
 

@@ -12,8 +12,10 @@ namespace MesosOrleans.AgentHost.Http.Operators;
 /// <param name="about">Version and flags.</param>
 /// <param name="verbosity">How much is logged.</param>
 /// <param name="files">What may be shown.</param>
-/// <param name="metrics">Every metric by its name that has a value within the time.</param>
-internal sealed class ProcessCalls(AboutProcess about, Verbosity verbosity, AttachedFiles files, Func<TimeSpan?, Task<SortedDictionary<string, double>>> metrics)
+/// <param name="metrics">The metrics that the request may see and that have a value within the time, by name.</param>
+internal sealed class ProcessCalls(
+    AboutProcess about, Verbosity verbosity, AttachedFiles files,
+    Func<HttpContext, TimeSpan?, Task<SortedDictionary<string, double>>> metrics)
 {
     // As the system's S_IFMT has them.
     private const uint File = 0x8000, Directory = 0x4000, Link = 0xA000;
@@ -32,13 +34,13 @@ internal sealed class ProcessCalls(AboutProcess about, Verbosity verbosity, Atta
                 answer = new() { Type = ProcessResponseType.GetHealth, GetHealth = new HealthPart(Healthy: true) };
                 break;
             case ProcessCallType.GetFlags:
-                answer = new() { Type = ProcessResponseType.GetFlags, GetFlags = new FlagsPart { Flags = Flags() } };
+                answer = new() { Type = ProcessResponseType.GetFlags, GetFlags = new FlagsPart { Flags = Flags(http) } };
                 break;
             case ProcessCallType.GetVersion:
                 answer = new() { Type = ProcessResponseType.GetVersion, GetVersion = new VersionPart(Version()) };
                 break;
             case ProcessCallType.GetMetrics:
-                var values = await metrics(call.GetMetrics!.Timeout);
+                var values = await metrics(http, call.GetMetrics!.Timeout);
                 answer = new() { Type = ProcessResponseType.GetMetrics, GetMetrics = new MetricsPart { Metrics = [.. values.Select(one => new MetricMessage(one.Key) { Value = one.Value })] } };
                 break;
             case ProcessCallType.GetLoggingLevel:
@@ -58,8 +60,8 @@ internal sealed class ProcessCalls(AboutProcess about, Verbosity verbosity, Atta
         await (other is null ? ApiCall.Answer(http, ProcessResponseCodec.Instance, answer!, format) : other.ExecuteAsync(http));
     }
 
-    private ImmutableArray<FlagMessage> Flags() =>
-        [.. about.Flags.OrderBy(flag => flag.Key, StringComparer.Ordinal).Select(flag => new FlagMessage(flag.Key) { Value = flag.Value })];
+    private ImmutableArray<FlagMessage> Flags(HttpContext http) =>
+        [.. about.FlagsFor(http).Select(flag => new FlagMessage(flag.Key) { Value = flag.Value })];
 
     private VersionMessage Version() =>
         new(MesosRelease.OfApis)

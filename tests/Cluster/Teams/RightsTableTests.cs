@@ -178,7 +178,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             .Select(async path => (await _teams.Send("ops", "GET", path)).Text));
 
     // A page repeats the name in its address.
-    private static bool Reveals(RightsRow row, string text) => !row.IsPrefix && row.Request != "GET_METRICS"
+    private static bool Reveals(RightsRow row, string text) => !row.IsPrefix
         && Regex.IsMatch(text, $@"\b(classified|shop|{TeamCluster.ShopUser}{(NamesWork(row) ? "" : "|orders")})(\b|_)");
 
     private static bool NamesWork(RightsRow row) => row.Route.Split('/', ':').Intersect(["APP", "POD", "JOB", "TASK"]).Any();
