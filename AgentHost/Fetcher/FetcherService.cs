@@ -22,6 +22,7 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
     public async Task Fetch(FetchRequest request, CancellationToken cancel)
     {
         var output = new FetchOutputStore(request.Directory);
+        using var reclaimed = request.Account is null ? null : new ReclaimedDirectory(request.Directory);
         try
         {
             output.Begin();
