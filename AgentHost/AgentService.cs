@@ -21,7 +21,8 @@ namespace MesosOrleans.AgentHost;
 internal sealed partial class AgentService(
     ExecutorDriverEndpoint drivers,
     AgentIdentity identity, AgentMaster master, RecoveryService recovery, ExecutorService executors, EffectsService effects, AgentEnd end,
-    IHostApplicationLifetime lifetime, TimeProvider time, ILoggerFactory logging, VolumeStore volumes) : BackgroundService
+    IHostApplicationLifetime lifetime, TimeProvider time, ILoggerFactory logging, VolumeStore volumes,
+    Containerizers.ContainerizerPlan containerizers) : BackgroundService
 {
     private readonly ILogger _log = logging.CreateLogger<AgentService>();
     private AgentSession? _session;
@@ -153,6 +154,7 @@ internal sealed partial class AgentService(
             EnforcesLimits = true,
             TakesSecrets = true,
             NestsContainers = true,
+            Allowance = containerizers.Allowance,
             TimelineOf = (framework, task) => executors.Read(machine =>
                 Http.TaskCommandEndpoint.FindTask(new(machine, ViewRights.All), framework, task)?.Timeline.Events ?? []),
         };

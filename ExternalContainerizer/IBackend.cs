@@ -7,7 +7,7 @@ namespace MesosOrleans.ExternalContainerizer;
 internal interface IBackend
 {
     /// <summary>Makes and starts a container, and what watches it. If that fails nothing of it is left.</summary>
-    Task Launch(ContainerPlan plan, CancellationToken cancellation);
+    Task Launch(AdmittedPlan admitted, CancellationToken cancellation);
 
     /// <summary>Ends when the container's first process has ended, whenever that was. Changes nothing, and may be broken off at any time.</summary>
     Task<Ending> AwaitEnd(string containerId, CancellationToken cancellation);

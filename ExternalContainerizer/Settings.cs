@@ -128,7 +128,7 @@ internal sealed record Settings
                 double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var part) && part is >= 0 and <= 1
                     ? part
                     : throw new FormatException("expected a number from 0 to 1")),
-            AllowedParameters = Parsed("docker_allowed_parameters", fallback.AllowedParameters, Plans.TaskUserRules.ParseAllowed),
+            AllowedParameters = Parsed("docker_allowed_parameters", fallback.AllowedParameters, Protocol.Privileges.Parse),
             MaxRlimits = Parsed("max_task_rlimits", fallback.MaxRlimits, Protocol.Rlimit.ParseCeilings),
             LegacyCommands = Parsed("legacy_commands", false, text => Boolean("legacy_commands", text)),
         };

@@ -29,6 +29,15 @@ internal sealed record ContainerSpec
     /// <summary>Of the executor; shown with the container's usage.</summary>
     public string Source { get; init; } = "";
 
+    /// <summary>What its owner has asked for, before the agent has added anything. Null for a recovered container.</summary>
+    public ProcessRequest? Request { get; init; }
+
+    /// <summary>The privileges of <see cref="Request"/>: those from the masters, and those of the agent's flags.</summary>
+    public ImmutableArray<string> Granted { get; init; } = [];
+
+    /// <summary>Set once the gate has passed <see cref="Request"/>. No containerizer launches a spec without it.</summary>
+    public Admission? Admission { get; init; }
+
     /// <summary>For <c>/bin/sh -c</c>; with <see cref="Arguments"/> the program.</summary>
     public required string Command { get; init; }
 
@@ -74,6 +83,9 @@ internal sealed record ContainerSpec
     /// <summary>The network that the agent has made for the container or its parent; null if it has made none.</summary>
     public Networks.ContainerNetwork? Network { get; init; }
 
+    /// <summary>The size of the <c>/dev/shm</c> that it shares with its siblings; null if it shares none.</summary>
+    public uint? SharedMemoryMegabytes { get; init; }
+
     /// <summary>The services whose addresses it gets.</summary>
     public IReadOnlyList<string> Uses { get; init; } = [];
 
@@ -94,6 +106,9 @@ internal sealed record ContainerSpec
 
     /// <summary>How long it goes on without an agent, if it outlives it.</summary>
     public TimeSpan RecoveryTimeout { get; init; }
+
+    /// <exception cref="InvalidOperationException">The gate was not asked.</exception>
+    public Admission DemandAdmission() => Admission ?? throw new InvalidOperationException($"container {Id} has not passed the gate");
 
     /// <summary>Replaces the container of a command, also in what an external program is told.</summary>
     public ContainerSpec With(ContainerInfo? container) => this with

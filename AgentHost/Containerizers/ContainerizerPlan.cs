@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 
@@ -24,7 +23,13 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
     /// <summary>
     /// Whether the external program is not the bundled one. Such a program may start <c>mesos-executor</c> for a command task.
     /// </summary>
-    public bool HasForeignProgram { get; init; }
+    public bool HasForeignProgram => Allowance.HasForeignContainerizer;
+
+    /// <summary>What this agent's flags allow to every task.</summary>
+    public AgentAllowance Allowance { get; init; } = new([], HasForeignContainerizer: false);
+
+    /// <summary>The same for the agent's own gate. The masters have decided what a foreign program may be asked for.</summary>
+    public ImmutableArray<string> AllowedPrivileges => HasForeignProgram ? Privileges.Names : Allowance.Privileges;
 
     public bool HasExternal => Order.Contains(External);
 
@@ -51,8 +56,7 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
         if (flags.Get(ImageFlags.Providers) is not null && !order.Contains(External)) order = order.Insert(0, External);
         return new ContainerizerPlan(order, !string.IsNullOrEmpty(flags.Get(ContainerizerFlags.DefaultContainerImage)))
         {
-            HasForeignProgram = order.Contains(External)
-                && !BundledContainerizer.IsNamedBy(flags.Get(ContainerizerFlags.ContainerizerPath)),
+            Allowance = AgentAllowances.Of(flags, hasProgram: order.Contains(External)),
             MaxRlimits = flags.Get(TaskLimitFlags.MaxRlimits),
             HasVolumes = Isolators.IsolatorSet.NamesOf(isolation).Contains("filesystem/shared"),
         };

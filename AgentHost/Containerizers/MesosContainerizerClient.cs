@@ -90,6 +90,7 @@ internal sealed class MesosContainerizerClient(
 
     private static LaunchSpec LaunchOf(ContainerSpec spec, UserAccount? account, IEnumerable<IIsolation> isolations) => new()
     {
+        Admission = spec.DemandAdmission(),
         Argv = spec.Arguments is { } arguments ? [spec.Command, .. arguments.Skip(1)] : ["/bin/sh", "-c", spec.Command],
         Argv0 = spec.Arguments?.FirstOrDefault(),
         IsHelper = spec.Arguments is not null && spec.Command == ContainerizerHosting.ExecutorPath,

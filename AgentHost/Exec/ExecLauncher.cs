@@ -38,6 +38,7 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
         foreach (var variable in spec.Command.Environment) variables[variable.Name] = variable.Reveal();
         return new LaunchSpec
         {
+            Admission = spec.Admit(),
             Argv = spec.Words,
             Argv0 = spec.Command.Shell ? null : spec.Command.Arguments.FirstOrDefault(),
             Environment = LoginVariables.Add(variables, account),

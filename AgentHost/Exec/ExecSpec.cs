@@ -23,5 +23,18 @@ internal sealed record ExecSpec
 
     public TtyInfo? Terminal { get; init; }
 
+    /// <summary>The user that a session asks for, and that of its task. Null for a check, which takes all from its task.</summary>
+    public (string Wanted, string OfTask)? SessionUsers { get; init; }
+
+    /// <summary>The command joins its task's container, so it asks for nothing but a user.</summary>
+    /// <exception cref="ArgumentException">The gate refuses it.</exception>
+    public Admission Admit()
+    {
+        var request = SessionUsers is var (wanted, ofTask)
+            ? ProcessRequests.Owned(ProcessKind.Exec, wanted) with { Parent = ProcessRequests.Owned(ProcessKind.Task, ofTask) }
+            : ProcessRequests.Owned(ProcessKind.Check, User ?? System.Environment.UserName);
+        return Admission.Demand(request, [], refusal => new ArgumentException(refusal));
+    }
+
     public string[] Words => Command.Shell ? ["/bin/sh", "-c", Command.Value] : [Command.Value, .. Command.Arguments.Skip(1)];
 }

@@ -45,7 +45,7 @@ internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient
         foreach (var (index, word) in spec.Words.Index()) variables[$"MESOS_EXEC_ARGUMENT_{index}"] = word;
         foreach (var (index, variable) in spec.Command.Environment.Index())
             variables[$"MESOS_EXEC_VARIABLE_{index}"] = $"{variable.Name}={variable.Reveal()}";
-        return launch with { Environment = variables, Exec = new ExecOptions { IsRelay = true } };
+        return launch with { Admission = spec.Admit(), Environment = variables, Exec = new ExecOptions { IsRelay = true } };
     }
 
     public async Task<TaskNetwork> FindNetwork(IContainer container, CancellationToken cancel)
@@ -124,6 +124,8 @@ internal sealed class ExternalExec(ExternalSettings settings, TaskLauncherClient
 
     private LaunchSpec LaunchOf(string call) => new()
     {
+        Admission = Admission.OfAgentTool,
+
         // The shell must not stay, because only the first process gets SIGTERM.
         Argv = ["/bin/sh", "-c", $"exec {(settings.Path.StartsWith('/') ? "" : "env ")}{settings.Path} {call}"],
 

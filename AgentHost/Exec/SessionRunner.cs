@@ -48,8 +48,6 @@ internal sealed partial class SessionRunner(
 
     private async Task<string?> Validate(Target target, IContainer parent, CancellationToken cancel)
     {
-        if (target.Spec.Command.User is { Length: > 0 } user && user != target.About.User)
-            return $"A session runs as its task's user '{target.About.User}'; remove 'command.user'";
         if (!await launcher.CanEnter(parent, cancel))
             return "The task's external containerizer has no 'exec' call: the protocol of Mesos 0.19 cannot run a command in a container";
         return parent.Pid is null && ProgramName.IsCustom(target.Spec.Command)
@@ -119,6 +117,7 @@ internal sealed partial class SessionRunner(
             User = place.User,
             ContainerInfo = place.Info,
             Terminal = call.Container?.TtyInfo,
+            SessionUsers = (call.Command!.User is { Length: > 0 } user ? user : about.User, about.User),
         });
     }
 

@@ -93,6 +93,19 @@ internal sealed partial class ContainerRunsService(
         var claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses);
         var run = new Run(spec.Id, events ?? _events) { Sandbox = sandbox, Spec = spec, Claims = claims };
         _runs.TryAdd(spec.Id, run);
+        try
+        {
+            var admission = Admission.Demand(spec.Request!, spec.Granted, refusal => new ContainerizerException(refusal));
+            run.Spec = spec with { Admission = admission };
+        }
+        catch (ContainerizerException e)
+        {
+            // The refusal takes the way of any failed launch, and nothing is attached before it.
+            run.Prepared = Task.FromException<ContainerSpec>(e);
+            Enqueue(run);
+            return;
+        }
+
         if (routes?.Concerns(spec) == true || Array.Exists(_attachments, one => one.Concerns(spec))) _ = Task.Run(() => AwaitPrepared(run));
         else Enqueue(run);
     }
@@ -345,7 +358,7 @@ internal sealed partial class ContainerRunsService(
 
         public SandboxPath? Sandbox { get; init; }
 
-        public ContainerSpec? Spec { get; init; }
+        public ContainerSpec? Spec { get; set; }
 
         public Task<ContainerSpec>? Prepared { get; set; }
 

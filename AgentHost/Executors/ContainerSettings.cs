@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.External;
 using MesosOrleans.AgentHost.HealthChecks;
+using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -79,6 +81,8 @@ internal sealed record ContainerSettings
             ExecutorId = executor.Id,
             ExecutorName = executor.Info.Name,
             Source = executor.Info.Source,
+            Request = RequestOf(executor, start.Task, start.Resources),
+            Granted = GrantedTo(start.Task),
             Command = command.Value,
             Arguments = command.Shell ? null : command.Arguments,
             Uris = command.Uris,
@@ -110,6 +114,9 @@ internal sealed record ContainerSettings
         {
             Id = id,
             Parent = executor.Container,
+            Request = RequestOf(ProcessKind.Task, framework, task.Role, command, task.Container, task.Resources),
+            Granted = GrantedTo(task),
+            SharedMemoryMegabytes = HasImage(command, task.Container) ? PodSharedMemory.SizeFor(executor.Info, task) : null,
             FrameworkId = executor.Framework.Id,
             ExecutorId = executor.Id,
             Command = command.Value,
@@ -156,6 +163,31 @@ internal sealed record ContainerSettings
     public bool HasImage(CommandInfo? command, ContainerInfo? container) =>
         Containerizers.Choose(command?.Container, container, out _) == ContainerizerPlan.External;
 
+    /// <summary>Describes an executor that runs, as the parent of what it asks for.</summary>
+    public ProcessRequest RequestOf(AgentExecutor executor) =>
+        RequestOf(executor, executor.Launched.Values.FirstOrDefault()?.Info, executor.Resources);
+
+    private ProcessRequest RequestOf(AgentExecutor executor, TaskInfo? task, Resources resources)
+    {
+        var kind = executor.IsCommand ? ProcessKind.Task : ProcessKind.Executor;
+        var container = executor.IsCommand ? task?.Container : executor.Info.Container;
+        return RequestOf(kind, executor.Framework.Info, task?.Role ?? executor.Info.Role, executor.Info.Command, container, resources);
+    }
+
+    private ProcessRequest RequestOf(
+        ProcessKind kind, FrameworkInfo framework, string? role, CommandInfo command, ContainerInfo? container, Resources resources)
+    {
+        var owner = ProcessRequests.Owned(kind, WorkOwner.Of(framework, command.User, role).User, role);
+        owner = owner with
+        {
+            IsPrivileged = owner.IsPrivileged || TaskUser.Of(framework, command, SwitchUser, AgentUser) is null,
+            HasImage = HasImage(command, container),
+        };
+        return owner.With(command, container, resources);
+    }
+
+    private ImmutableArray<string> GrantedTo(TaskInfo task) => Containerizers.AllowedPrivileges.AddRange(task.Grant?.Privileges ?? []);
+
     /// <summary>Null for the agent's own user.</summary>
     public string? UserOf(AgentExecutor executor) => TaskUser.Of(executor.Framework.Info, executor.Info.Command, SwitchUser, AgentUser);
 
@@ -165,6 +197,7 @@ internal sealed record ContainerSettings
         Executor = WithExecutorEnvironment(executor.Info with { Command = Vault.Resolve(task, executor.Info.Command) }),
         SlaveId = task.SlaveId,
         SlavePid = AgentPid,
+        Privileges = task.Grant?.Privileges ?? [],
         Environment = TaskEnvironment.OfProgram(this with { ExecutorEnvironment = null }, executor, task)
             .ToImmutableSortedDictionary(StringComparer.Ordinal),
     };
@@ -182,6 +215,7 @@ internal sealed record ContainerSettings
             Executor = WithExecutorEnvironment(CommandExecutor.Of(executor.Framework.Id, task) with { ExecutorId = new(id.Value) }),
             SlaveId = task.SlaveId,
             SlavePid = AgentPid,
+            Privileges = task.Grant?.Privileges ?? [],
             Environment = TaskEnvironment.OfNestedAgent(this with { ExecutorEnvironment = null }, executor, task, sandbox)
                 .ToImmutableSortedDictionary(StringComparer.Ordinal).SetItem("MESOS_EXECUTOR_ID", id.Value),
         };

@@ -7,7 +7,7 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Nested;
 
 /// <summary>An executor that calls the agent API with its token.</summary>
-internal sealed record ExecutorCaller(ContainerId Container, string User)
+internal sealed record ExecutorCaller(ContainerId Container, ProcessRequest Process, bool IsDefault)
 {
     public string Principal => $"executor:{Container}";
 }
@@ -16,7 +16,7 @@ internal sealed record ExecutorCaller(ContainerId Container, string User)
 /// Recognizes executors by their tokens. An executor reaches only its own nested containers and sessions, and the masters are not asked,
 /// so its tasks start and stop while they are down (invariant 8).
 /// </summary>
-internal sealed class ExecutorCallers(ExecutorService executors, ExecutorSecrets secrets, NestedTable table)
+internal sealed class ExecutorCallers(ExecutorService executors, ExecutorSecrets secrets, NestedTable table, ContainerSettings settings)
 {
     public const string OnlyChildren = "an executor's token reaches only its own nested containers";
 
@@ -31,7 +31,8 @@ internal sealed class ExecutorCallers(ExecutorService executors, ExecutorSecrets
         var found = executors.Read(machine => machine.Table.LiveExecutors.Where(one => !one.IsCommand).ToArray())
             .FirstOrDefault(executor => secrets.IsOf(token, executor.Framework.Id, executor.Id));
         if (found is null) return null;
-        var caller = new ExecutorCaller(found.Container, WorkOwner.Of(found.Framework.Info, found.Info.Command.User, null).User);
+        var process = executors.Read(_ => settings.RequestOf(found));
+        var caller = new ExecutorCaller(found.Container, process, found.Info.Type is ExecutorType.Default);
         http.Features.Set(caller);
         return caller;
     }
@@ -42,9 +43,14 @@ internal sealed class ExecutorCallers(ExecutorService executors, ExecutorSecrets
         var above = id.Parent is { } parent ? NestedRules.IdOf(parent) : table.Find(new(id.Value))?.Parent;
         if (above is null || (table.Find(above.Value)?.Parent ?? above) != caller.Container) return OnlyChildren;
 
-        // The executor's plain tasks have its token too, and must not become a sibling's user.
-        return action is ExecActions.Launch or ExecActions.AttachInput && user != caller.User && caller.User != "root"
-            ? $"an executor of the user '{caller.User}' cannot run a command as '{user}'"
-            : null;
+        if (action is not (ExecActions.Launch or ExecActions.AttachInput)) return null;
+
+        // The tasks of a default executor have users and images of their own, and its plain tasks can read its token in /proc.
+        var session = ProcessRequests.Owned(ProcessKind.Exec, user) with
+        {
+            HasImage = caller.Process.HasImage && !caller.IsDefault,
+            Parent = caller.Process,
+        };
+        return LaunchGate.Validate(session, []);
     }
 }

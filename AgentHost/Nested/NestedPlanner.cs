@@ -42,8 +42,14 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
         var name = call.ContainerId.Value;
         var own = executor.Launched.Values.Select(one => one.Info)
             .FirstOrDefault(one => one.Isolation != GroupIsolation.None && GroupTasks.ContainerName(one.TaskId) == name);
-        var task = own is { Isolation: GroupIsolation.Container } ? own : TaskOf(executor, slave, call, own);
+        var ofParent = settings.RequestOf(executor);
+        var task = own is { Isolation: GroupIsolation.Container } ? own : TaskOf(executor, ofParent, slave, call, own);
         var spec = settings.NestedSpecOf(executor, task, NestedRules.IdOf(executor.Container, name));
+        if (task != own) spec = spec with { Request = spec.Request! with { Kind = ProcessKind.NestedContainer, Parent = ofParent } };
+
+        // The launch asks the gate too, but only after the shared volumes have been made.
+        if (LaunchGate.Validate(spec.Request!, spec.Granted) is { } refusal) throw new ContainerizerException(refusal);
+
         var hasImage = containerizers.Choose(spec.CommandContainer, spec.Container, out _) == ContainerizerPlan.External;
         var canShare = !hasImage && parent is MesosContainer && task.Container?.LinuxInfo?.ShareCgroups != false;
         var share = own is null ? ShareOf(executor, call, canShare)
@@ -69,7 +75,16 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
         };
     }
 
-    private TaskInfo TaskOf(AgentExecutor executor, SlaveId slave, LaunchContainerCall call, TaskInfo? own)
+    /// <summary>A child that names no image stays in its parent's.</summary>
+    private static ContainerInfo? WithImageOf(ProcessRequest parent, ContainerInfo? container)
+    {
+        if (parent.Image is null || container is { Mesos.Image: not null }) return container;
+
+        var image = new ContainerImage { Type = ImageType.Docker, Docker = new(parent.Image) };
+        return (container ?? new() { Type = ContainerType.Mesos }) with { Mesos = new() { Image = image }, Raw = [] };
+    }
+
+    private TaskInfo TaskOf(AgentExecutor executor, ProcessRequest parent, SlaveId slave, LaunchContainerCall call, TaskInfo? own)
     {
         var command = call.Command ?? new CommandInfo { Value = "", Shell = false };
         var task = new TaskInfo
@@ -79,18 +94,15 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
             SlaveId = slave,
             Resources = call.Resources,
             Command = string.IsNullOrEmpty(command.User) ? command with { User = executor.Info.Command.User } : command,
-            Container = own is null ? call.Container : null,
+            Container = own is null ? WithImageOf(parent, call.Container) : null,
             Role = executor.Info.Role,
         };
-        var user = WorkOwner.Of(executor.Framework.Info, executor.Info.Command.User, null).User;
         var refusal = task switch
         {
             _ when own is null && table.ChildrenOf(executor.Container).Length >= ChildrenMax =>
                 $"The parent has {ChildrenMax} nested containers: remove those that have ended",
-            _ when TaskSecrets.AreUsedBy(task) => "A nested container cannot name a stored secret, unless it is a task of a group",
-            _ when user != "root" && GroupTasks.IsOtherUser(task.Command, user) =>
-                $"A nested container runs as its parent's user '{user}': remove 'command.user'",
-            _ when user == "root" && GroupTasks.IsOtherUser(task.Command, user) && !settings.SwitchUser =>
+            _ when TaskSecrets.AreUsedBy(task) => LaunchGate.NoSecretsForChildren,
+            _ when parent.User == ProcessRequest.Root && GroupTasks.IsOtherUser(task.Command, parent.User) && !settings.SwitchUser =>
                 "The agent has --switch_user=false: remove 'command.user'",
             _ => TaskRefusal.Of(task) ?? ContainerSupport.ValidateNested(task.Container),
         };

@@ -25,6 +25,7 @@ internal sealed class NetworkPrograms(TaskLauncherClient launcher, FlagValues fl
         {
             await using var process = await ExecProcess.Start(launcher, new LaunchSpec
             {
+                Admission = Protocol.Admission.OfAgentTool,
                 Argv = argv,
                 Environment = new Dictionary<string, string>(variables) { ["PATH"] = path },
                 WorkingDirectory = "/",

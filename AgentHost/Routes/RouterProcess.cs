@@ -30,6 +30,7 @@ internal sealed class RouterProcess(string directory, TimeSpan recoveryTimeout, 
         Directory.CreateDirectory(_run.Path);
         _task = launcher.Launch(new()
         {
+            Admission = Protocol.Admission.OfAgentTool,
             Argv = [TaskLauncherClient.DotnetHost(), Path.Combine(AppContext.BaseDirectory, "MesosOrleans.Router.dll")],
             Environment = Executors.AgentCoreHosting.EnvironmentOfTasks().SetItems(RouterClient.Variables),
             WorkingDirectory = _run.Path,

@@ -13,7 +13,7 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
     public ContainerSpec Prepare(ContainerSpec spec, TaskInfo task)
     {
         var isSecret = (spec.Container?.Volumes ?? []).ToLookup(volume => volume.Source?.File is not null);
-        var container = spec.Container is { } given ? given with { Volumes = [.. isSecret[false]] } : null;
+        var container = isSecret[true].Any() ? spec.Container! with { Volumes = [.. isSecret[false]], Raw = [] } : spec.Container;
         var hasImage = plan.Choose(spec.CommandContainer, container, out _) == ContainerizerPlan.External;
         var user = ContainerUserClient.Account(spec.User);
 

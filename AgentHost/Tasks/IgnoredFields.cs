@@ -16,6 +16,10 @@ internal static class IgnoredFields
             if (LosesName(plan, executor.Command, executor.Container)) fields.Add("executor.command.arguments[0]");
             // A custom executor receives the rest of the task and decides what it means.
             if (executor.Type is not ExecutorType.Default) return fields;
+
+            // These describe the /dev/shm that the group's containers share.
+            fields.Remove("executor.container.linux_info.shm_size");
+            if (executor.Container?.LinuxInfo?.IpcMode is IpcMode.Private) fields.Remove("executor.container.linux_info.ipc_mode");
         }
 
         AddCommand(fields, "command", task.Command);
@@ -23,6 +27,7 @@ internal static class IgnoredFields
         AddCommand(fields, "health_check.command", HealthCheckKind.Of(task)?.Command, isCheck: true);
         AddCommand(fields, "check.command.command", task.Check?.Command?.Command, isCheck: true);
         AddContainer(fields, "container", task.Container, HasImage(plan, task.Command, task.Container));
+        if (task.Executor is not null && HasImage(plan, task.Command, task.Container)) fields.Remove("container.linux_info.ipc_mode");
         if (task.Executor is not null && task.Container?.LinuxInfo?.ShareCgroups is { } shares)
         {
             const string Field = "container.linux_info.share_cgroups";

@@ -52,6 +52,7 @@ internal static class CommandTable
             args => CommandGroup.Run("job", JobCommands.All, args), () => JobCommands.All[0].Flags!())
             { Subcommands = () => JobCommands.All },
         Group("publish", "Says which ports and host names a role may publish.", () => PublishCommands.All),
+        Group("privilege", "Says which restricted container options a role may use.", () => PrivilegeCommands.All),
         Group("secret", "Stores passwords and keys for tasks.", () => SecretCommands.All),
         new("ps", "Shows running tasks and their resource usage.", args => PsCommand.Run(args), () => PsCommand.Set),
         new("top", "Shows a cluster and its busiest tasks on a live screen.", args => TopCommand.Run(args), () => TopCommand.Set),

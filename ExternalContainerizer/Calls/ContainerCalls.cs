@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
@@ -16,32 +17,24 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
     {
         var launch = CallStreams.Read(ContainerizerLaunchCodec.Instance);
         var asked = LaunchRules.Plan(launch, Environment.GetEnvironmentVariable, settings);
-        var isRoot = launch.User is null || FileOwner.Of(asked.Directory).IsRoot;
-        if (Rlimit.CheckCeilings(asked.Rlimits, settings.MaxRlimits, isRoot ? null : Native.HardLimit) is { } refusal)
+
+        // The agent has given the sandbox to the task's user (rule 18.8).
+        var owner = launch.User is null ? new FileOwner(0, 0) : FileOwner.Of(asked.Directory);
+        if (Rlimit.CheckCeilings(asked.Rlimits, settings.MaxRlimits, owner.IsRoot ? null : Native.HardLimit) is { } refusal)
             throw new ContainerizerException(refusal);
         if (asked.Limits.MemoryReservation is { } request)
             asked = asked with { OomScore = CgroupMemory.OomScore(request, Native.MachineMemory()) };
 
-        ContainerPlan ForUser()
-        {
-            if (launch.User is not { } name) return asked;
-
-            // The agent has given it to him (rule 18.8).
-            var user = FileOwner.Of(asked.Directory);
-            return TaskUserRules.Apply(asked, name, user, path => user.Reach(path, asked.Directory), settings.AllowedParameters);
-        }
-
-        var plan = ForUser();
+        var admitted = TaskUserRules.Admit(asked, owner, [.. launch.Privileges, .. settings.AllowedParameters]);
+        var plan = admitted.Plan;
         var agentGone = CallStreams.InputClosed();
         SandboxStore.MakeOutputs(plan.Directory);
         FetcherClient.Fetch(launch.TaskInfo?.Command ?? launch.ExecutorInfo!.Command, launch, settings);
-        // Check the volumes again, because an archive may have replaced the source of one with a link.
-        plan = ForUser();
-        if (!isRoot) plan = plan with { Image = CheckedImage(plan) };
         using var logs = SandboxStore.StartLogs(plan.Directory);
         if (logs is not null) plan = plan with { Stdout = LogFifos.Stdout, Stderr = LogFifos.Stderr };
-        // It may have been fetched just now.
-        await backend.Launch(EnvironmentFileStore.Read(plan), agentGone);
+        // The files of variables and the sources of volumes may have been fetched just now.
+        var user = new FileCredentials(owner.Uid, owner.Gid, [.. launch.Groups]);
+        await Start(admitted with { Plan = EnvironmentFileStore.Read(plan) }, user, agentGone);
         if (!report.Runs())
         {
             await backend.Remove(plan.Id, CancellationToken.None);
@@ -104,6 +97,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         var destroy = CallStreams.Read(ContainerizerDestroyCodec.Instance);
         var id = LaunchRules.Checked(destroy.ContainerId);
         await (destroy.Grace is { } grace ? End(id, grace) : backend.Remove(id, CancellationToken.None));
+        new MountStaging(settings.WorkDirectory, id).Dispose();
         return 0;
     }
 
@@ -117,14 +111,16 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
     public async Task<int> Recover()
     {
         await backend.Recover(CancellationToken.None);
+        MountStaging.RemoveAll(settings.WorkDirectory);
         return 0;
     }
 
-    // A directory is an image only for a user who could enter it, unless the operator provides it.
-    private ImageName CheckedImage(ContainerPlan plan) =>
-        plan.Image.Path is not { } path || plan.Image.Text == settings.DefaultImage || settings.ChosenBackend == BackendKind.Docker
-            ? plan.Image
-            : plan.Image with { Path = FileOwner.Of(plan.Directory).ReachImage(path, plan.Directory) };
+    private async Task Start(AdmittedPlan admitted, FileCredentials user, CancellationToken agentGone)
+    {
+        using var staging = new MountStaging(settings.WorkDirectory, admitted.Plan.Id);
+        using var sources = new VolumeSources(admitted.Plan, user, staging, settings);
+        await backend.Launch(admitted with { Plan = sources.Open() }, agentGone);
+    }
 
     private async Task End(string id, TimeSpan grace)
     {

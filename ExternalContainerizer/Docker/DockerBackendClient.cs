@@ -24,12 +24,23 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
 
     public void Dispose() => _engine.Dispose();
 
-    public async Task Launch(ContainerPlan plan, CancellationToken cancellation)
+    public async Task Launch(AdmittedPlan admitted, CancellationToken cancellation)
     {
+        var plan = admitted.Plan;
         var image = await Image(plan, cancellation);
+        var checksGroups = plan.GainsNoPrivileges && !(plan.Groups.IsEmpty && plan.Devices.Groups.IsEmpty);
+        if (checksGroups && !await HasTrustworthyGroups(plan, image, cancellation))
+        {
+            await log.WriteLineAsync("the task gets no supplementary groups: the image's /etc/group is not root's alone, or has a number as a name");
+            plan = plan with { Groups = [], Devices = plan.Devices with { Groups = [] } };
+        }
+
         var name = DockerRequest.NameOf(plan.Id);
         var entry = self.RunsInImages ? self.Path : null;
         var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), entry);
+
+        // The tag may move to another image after the check.
+        if (checksGroups) request = request with { Image = image.Id };
         await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
         try
         {
@@ -81,6 +92,35 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
             }
 
             await Task.Delay(Pause, time, cancellation);
+        }
+    }
+
+    /// <summary>Reads the image through a container without volumes, which never starts.</summary>
+    private async Task<bool> HasTrustworthyGroups(ContainerPlan plan, ImageDocument image, CancellationToken cancellation)
+    {
+        var name = DockerRequest.NameOf(plan.Id);
+        var bare = new ContainerPlan
+        {
+            Id = plan.Id,
+            Directory = plan.Directory,
+            Request = plan.Request,
+            Image = plan.Image,
+            Limits = plan.Limits,
+            Labels = plan.Labels,
+            Entrypoint = ["/"],
+            Network = "none",
+        };
+        var request = DockerRequest.Of(bare, new ImageConfig(), self: null) with { Image = image.Id };
+        await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
+        try
+        {
+            return await Asked(
+                () => _engine.ReadArchive(name, "/etc", etc => ImageGroups.AreTrustworthy(etc, cancellation), cancellation),
+                $"the /etc of image '{plan.Image.Text}' cannot be read");
+        }
+        finally
+        {
+            await Delete(name, CancellationToken.None);
         }
     }
 

@@ -118,6 +118,14 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         }
     }
 
+    /// <summary>Streams a path of a container as a tar archive.</summary>
+    public async Task<T> ReadArchive<T>(string name, string path, Func<Stream, Task<T>> read, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/containers/{name}/archive?path={Uri.EscapeDataString(path)}");
+        using var response = await Send(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        return await read(await response.Content.ReadAsStreamAsync(cancellation));
+    }
+
     /// <summary>Ends when the container does not run, at once if it does not now.</summary>
     public async Task AwaitEnd(string name, CancellationToken cancellation)
     {

@@ -31,10 +31,10 @@ internal static class DockerRequest
         var isAttached = IsAttached(plan, self);
         var ports = plan.Ports.Length > 0 || plan.Network is "host" or "none" ? plan.Ports : Paired(plan.OwnPorts, image);
         ImmutableArray<string> entry = self is null ? ["/bin/sh", "-c", ByShell, "enter"] : [Entry, Host.EnterProgram.Command];
-        var withColon = plan.Volumes.RemoveAll(volume => volume.Source?.Contains(':', StringComparison.Ordinal) != true);
+        var asMounts = plan.Volumes.RemoveAll(volume => !NeedsMountsField(volume));
         ImmutableArray<HostMount> mounts =
         [
-            .. withColon.Select(volume => new HostMount("bind", volume.Source!, volume.Target, volume.IsReadOnly)),
+            .. asMounts.Select(volume => new HostMount("bind", volume.Source!, volume.Target, volume.IsReadOnly)),
             .. plan.Docker.Volumes.Select(volume => MountOf(volume, plan.Docker.VolumeDriver)),
             .. plan.Devices.Mounts.Select(one => new HostMount(
                 one.Type, one.Type == "bind" ? one.HostPath : "", one.ContainerPath, one.Options.Contains("ro"))),
@@ -64,7 +64,7 @@ internal static class DockerRequest
             {
                 Binds =
                 [
-                    .. plan.Volumes.RemoveRange(withColon).Where(volume => volume.Source is not null)
+                    .. plan.Volumes.RemoveRange(asMounts).Where(volume => volume.Source is not null)
                         .Select(volume => $"{volume.Source}:{volume.Target}:{(volume.IsReadOnly ? "ro" : "rw")}"),
                     .. self is null ? [] : new[] { $"{self}:{Entry}:ro" },
                 ],
@@ -86,7 +86,7 @@ internal static class DockerRequest
                 CapAdd = Given(plan.Docker.CapAdd),
                 CapDrop = Given(plan.Docker.CapDrop),
                 Devices = devices.IsEmpty ? null : devices,
-                GroupAdd = Given([.. plan.Devices.Groups.Select(group => $"{group}")]),
+                GroupAdd = Given([.. plan.Groups.Union(plan.Devices.Groups).Select(group => $"{group}")]),
                 Dns = Given(plan.Docker.Dns),
                 DnsSearch = Given(plan.Docker.DnsSearch),
                 ExtraHosts = Given(plan.Docker.ExtraHosts),
@@ -116,6 +116,10 @@ internal static class DockerRequest
     /// </summary>
     public static bool IsAttached(ContainerPlan plan, string? self) =>
         plan.Docker.IsLogged || (self is null && plan.Entrypoint is not ["/bin/sh", ..]);
+
+    /// <summary>The field <c>Binds</c> cannot hold a colon, and creates a source that the engine does not see.</summary>
+    private static bool NeedsMountsField(VolumeMount volume) =>
+        volume.Source is { } source && (volume.IsStaged || (source + volume.Target).Contains(':', StringComparison.Ordinal));
 
     private static HostMount MountOf(NamedVolume volume, string? defaultDriver)
     {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Oci;
 using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.ExternalContainerizer.Docker;
 
@@ -36,15 +37,15 @@ internal static class RegistryCredentialStore
 
             // A fetched link must not make this program, which may be root, read another user's credentials.
             var isFetched = file.StartsWith(sandbox + "/", StringComparison.Ordinal);
-            if (isFetched && !FileOwner.IsBelow(file, sandbox))
-                throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");
+            using var fetched = isFetched ? OpenFetched(sandbox, file) : null;
+            var path = fetched?.ProcPath ?? file;
 
             // An archive may hold a pipe, which has no length and would block the read.
-            if ((File.ResolveLinkTarget(file, returnFinalTarget: true) ?? new FileInfo(file)) is FileInfo { Exists: true, Length: 0 })
+            if ((File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true, Length: 0 })
                 throw new ContainerizerException($"{file}: expected credentials as docker login writes them, but it is empty or a pipe");
             try
             {
-                if (Read(registry, File.ReadAllText(file), mayRunHelpers: !isFetched && file != secret, log) is { } login) return login;
+                if (Read(registry, File.ReadAllText(path), mayRunHelpers: !isFetched && file != secret, log) is { } login) return login;
                 if (file == secret) log.WriteLine($"the task's secret has no login for the registry {registry}");
             }
             catch (Exception e) when (e is JsonException or FormatException or IOException or UnauthorizedAccessException or InvalidOperationException)
@@ -84,6 +85,24 @@ internal static class RegistryCredentialStore
         }
 
         return null;
+    }
+
+    private static PathHandle OpenFetched(string sandbox, string file)
+    {
+        try
+        {
+            using var home = PathHandle.OpenDirectory(sandbox);
+            var opened = home.Resolve(Path.GetRelativePath(sandbox, file));
+            if (Protocol.MountPaths.IsBelow(opened.RealPath, home.RealPath)) return opened;
+
+            opened.Dispose();
+        }
+        catch (IOException e)
+        {
+            throw new ContainerizerException(e.Message, e);
+        }
+
+        throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");
     }
 
     // A failed helper does not fail the pull, because the image may be public.

@@ -15,13 +15,16 @@ internal static class AccountText
     {
         var (name, groupName) = (user ?? "").Split(':', 2) is [var before, var after] ? (before, after) : (user ?? "", "");
         if (name.Length == 0) name = "0";
-        var account = Lines(passwd, 4).FirstOrDefault(fields => fields[0] == name || fields[2] == name);
+
+        // A number always means itself. Otherwise an image could name a user "1000", and give that name the ID 0.
+        var account = Lines(passwd, 4).FirstOrDefault(fields => fields[IsNumber(name) ? 2 : 0] == name);
         var uid = account is null ? NumberOf(name, "user", user) : NumberOf(account[2], "user", user);
         var gid = account is null ? 0 : NumberOf(account[3], "group", user);
         var groups = ImmutableArray<uint>.Empty;
         if (groupName.Length > 0)
         {
-            gid = NumberOf(Lines(group, 3).FirstOrDefault(fields => fields[0] == groupName)?[2] ?? groupName, "group", user);
+            var named = IsNumber(groupName) ? null : Lines(group, 3).FirstOrDefault(fields => fields[0] == groupName);
+            gid = NumberOf(named?[2] ?? groupName, "group", user);
         }
         else if (account is not null)
         {
@@ -30,6 +33,8 @@ internal static class AccountText
 
         return (new OciUser(uid, gid, groups), account is { Length: > 5 } ? account[5] : null);
     }
+
+    private static bool IsNumber(string text) => text.All(char.IsAsciiDigit);
 
     private static IEnumerable<string[]> Lines(string text, int fields) =>
         text.Split('\n').Select(line => line.TrimEnd('\r').Split(':')).Where(line => line.Length >= fields);

@@ -19,8 +19,9 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
 
     public void Dispose() => _own?.Dispose();
 
-    public Task Launch(ContainerPlan plan, CancellationToken cancellation)
+    public Task Launch(AdmittedPlan admitted, CancellationToken cancellation)
     {
+        var plan = admitted.Plan;
         var bundle = _layout.BundleOf(plan.Id);
         if (Directory.Exists(bundle.Folder)) throw new ContainerizerException($"container '{plan.Id}' is there already");
         _own = new OciContainerClient(_runtime, settings.WorkDirectory, plan.Id, bundle, plan);

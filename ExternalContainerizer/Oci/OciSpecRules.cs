@@ -84,7 +84,7 @@ internal static class OciSpecRules
             Hooks = plan.Devices.Hooks,
             Process = new OciProcess
             {
-                User = around.User with { AdditionalGids = around.User.AdditionalGids.AddRange(plan.Devices.Groups) },
+                User = around.User with { AdditionalGids = [.. around.User.AdditionalGids, .. plan.Groups, .. plan.Devices.Groups] },
                 Args = around.Init is null ? words : [InitPath, "--", .. words],
                 Env = [.. Environment(plan, around).Select(variable => $"{variable.Key}={variable.Value}")],
                 Cwd = directory,
@@ -102,9 +102,7 @@ internal static class OciSpecRules
                 .. around.NameFiles.Select(file => Bind(file, "/etc/" + System.IO.Path.GetFileName(file), false)),
 
                 // A mount must come after the one that it lies in.
-                .. plan.Tmpfs.IsEmpty
-                    ? Volumes(plan, around)
-                    : Volumes(plan, around).Concat(plan.Tmpfs.Select(Tmpfs)).OrderBy(mount => mount.Destination.Length),
+                .. Volumes(plan, around).Concat(plan.Tmpfs.Select(Tmpfs)).OrderBy(mount => Protocol.MountPaths.DepthOf(mount.Destination)),
                 .. plan.Devices.Mounts.Select(mount => new OciMount(mount.ContainerPath, mount.Type, mount.HostPath, mount.Options)),
             ],
             Linux = new OciLinux

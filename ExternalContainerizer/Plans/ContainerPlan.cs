@@ -22,6 +22,9 @@ internal sealed record ContainerPlan
     /// <summary>Whether the agent has made an input pipe in the sandbox. Only the OCI backend connects it.</summary>
     public bool HasInput { get; init; }
 
+    /// <summary>What the launch asks for, as the gate reads it.</summary>
+    public required ProcessRequest Request { get; init; }
+
     public required ImageName Image { get; init; }
 
     /// <summary>True to fetch the image even if it is there.</summary>
@@ -41,6 +44,9 @@ internal sealed record ContainerPlan
 
     /// <summary>A user of the image, as <c>user</c>, <c>uid</c>, <c>user:group</c> or <c>uid:gid</c>; null for what the image says.</summary>
     public string? User { get; init; }
+
+    /// <summary>The supplementary groups that the task's user has on this machine.</summary>
+    public ImmutableArray<uint> Groups { get; init; } = [];
 
     /// <summary>True if no program in it may become somebody else, as those may that belong to root and say so.</summary>
     public bool GainsNoPrivileges { get; init; }
@@ -101,7 +107,14 @@ internal sealed record ContainerPlan
 }
 
 /// <summary>A directory of this machine inside the container; without a source a new one.</summary>
-internal sealed record VolumeMount(string? Source, string Target, bool IsReadOnly = false);
+internal sealed record VolumeMount(string? Source, string Target, bool IsReadOnly = false)
+{
+    /// <summary>The agent has chosen the source, and the task's user need not reach it.</summary>
+    public bool IsOfAgent { get; init; }
+
+    /// <summary>The source is a mount that exists only during the launch.</summary>
+    public bool IsStaged { get; init; }
+}
 
 /// <summary>A volume of Docker's engine, which outlives the container.</summary>
 internal sealed record NamedVolume(string Name, string Target, bool IsReadOnly)

@@ -40,6 +40,8 @@ internal static class LaunchRules
         {
             Id = id,
             Directory = launch.Directory,
+            Request = RequestOf(launch).With(command, container, resources),
+            Groups = launch.Groups,
             Image = ImageOf(command, container, settings),
             Environment = Environment(launch, command, variable),
             // That of the agent's message is another matter: see TaskUserRules.
@@ -57,6 +59,7 @@ internal static class LaunchRules
         plan = settings.LegacyCommands ? plan with { WorkingDirectory = ContainerPlan.Sandbox } : WithImageRules(plan, launch, container);
         plan = RunOptions.Apply(plan, command.Container is { } old ? [.. old.Options] : []);
         plan = container is null ? plan : WithContainer(plan, container, resources);
+        plan = WithSharedMemory(plan, variable(ContainerSupport.SharedMemoryVariable));
         plan = DeviceRules.Apply(plan, launch.Devices);
         var takesResolver = plan.Docker.Dns.IsEmpty && plan.Network?.Split(':')[0] is not ("none" or "container");
         return takesResolver && variable(ContainerSupport.ResolverVariable) is { } server ? RunOptions.Apply(plan, "dns", server) : plan;
@@ -68,6 +71,21 @@ internal static class LaunchRules
         id.Value.Length is > 0 and <= IdLengthMax && char.IsAsciiLetterOrDigit(id.Value[0]) && id.Value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? id.Value
             : throw new ContainerizerException($"container ID '{id.Value}': expected 1 to {IdLengthMax} letters, digits, '-', '_' and '.', beginning with a letter or digit");
+
+    private static ProcessRequest RequestOf(ContainerizerLaunch launch)
+    {
+        var kind = launch.TaskInfo is null ? ProcessKind.Executor : ProcessKind.Task;
+        return ProcessRequests.Owned(kind, launch.User ?? ProcessRequest.Root, "ROLE") with { HasImage = true };
+    }
+
+    private static ContainerPlan WithSharedMemory(ContainerPlan plan, string? directory)
+    {
+        const string Target = "/dev/shm";
+        var hasOwn = plan.Request.Mounts.Any(mount => MountPaths.Normalize(mount.Target, ContainerPlan.Sandbox) == Target);
+        if (directory is null || hasOwn) return plan;
+
+        return plan with { ShmBytes = null, Volumes = plan.Volumes.Add(new VolumeMount(directory, Target) { IsOfAgent = true }) };
+    }
 
     private static ImmutableArray<string> OwnedVolumes(ContainerInfo? container, string links) =>
     [

@@ -10,44 +10,42 @@ namespace MesosOrleans.ExternalContainerizer.Plans;
 /// </summary>
 internal static class RunOptions
 {
-    private sealed record Option(string Name, char Letter, bool IsSwitch, Func<ContainerPlan, string, ContainerPlan> Apply);
+    private sealed record Option(string Name, Func<ContainerPlan, string, ContainerPlan> Apply);
 
     private static readonly ImmutableArray<Option> Known =
     [
-        new("volume", 'v', false, WithVolume),
-        new("volume-driver", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { VolumeDriver = value } }),
-        new("tmpfs", '\0', false, WithTmpfs),
-        new("shm-size", '\0', false, (plan, value) => plan with { ShmBytes = BytesOf(value) }),
-        new("ulimit", '\0', false, (plan, value) =>
+        new("volume", WithVolume),
+        new("volume-driver", (plan, value) => plan with { Docker = plan.Docker with { VolumeDriver = value } }),
+        new("tmpfs", WithTmpfs),
+        new("shm-size", (plan, value) => plan with { ShmBytes = BytesOf(value) }),
+        new("ulimit", (plan, value) =>
             plan with { Rlimits = [.. plan.Rlimits.Prepend(Rlimit.Parse(value)).DistinctBy(limit => limit.Name)] }),
-        new("init", '\0', true, (plan, value) => plan with { Init = SwitchOf(value) }),
-        new("stop-signal", '\0', false, (plan, value) => plan with { StopSignal = value }),
-        new("log-driver", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { LogDriver = value } }),
-        new("log-opt", '\0', false, (plan, value) =>
+        new("init", (plan, value) => plan with { Init = SwitchOf(value) }),
+        new("stop-signal", (plan, value) => plan with { StopSignal = value }),
+        new("log-driver", (plan, value) => plan with { Docker = plan.Docker with { LogDriver = value } }),
+        new("log-opt", (plan, value) =>
             plan with { Docker = plan.Docker with { LogOptions = WithVariable(plan.Docker.LogOptions, value) } }),
-        new("publish", 'p', false, (plan, value) => plan with { Ports = plan.Ports.Add(PortOf(value)) }),
-        new("expose", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { Expose = plan.Docker.Expose.AddRange(ExposedBy(value)) } }),
-        new("env", 'e', false, (plan, value) => plan with { Environment = WithVariable(plan.Environment, value) }),
-        new("env-file", '\0', false, (plan, value) => plan with { EnvironmentFiles = plan.EnvironmentFiles.Add(value) }),
-        new("user", 'u', false, (plan, value) => plan with { User = value }),
-        new("workdir", 'w', false, (plan, value) => plan with { WorkingDirectory = value }),
-        new("net", '\0', false, (plan, value) => plan with { Network = value }),
-        new("network", '\0', false, (plan, value) => plan with { Network = value }),
-        new("hostname", 'h', false, (plan, value) => plan with { Hostname = value }),
-        new("entrypoint", '\0', false, (plan, value) => plan with { Entrypoint = value.Length == 0 ? [] : [value] }),
-        new("privileged", '\0', true, (plan, value) => plan with { Privileged = value == "true" }),
-        new("cpuset", '\0', false, (plan, value) => plan with { CpuSet = value }),
-        new("cpuset-cpus", '\0', false, (plan, value) => plan with { CpuSet = value }),
-        new("cap-add", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { CapAdd = plan.Docker.CapAdd.Add(value) } }),
-        new("cap-drop", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { CapDrop = plan.Docker.CapDrop.Add(value) } }),
-        new("device", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { Devices = plan.Docker.Devices.Add(value) } }),
-        new("dns", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { Dns = plan.Docker.Dns.Add(value) } }),
-        new("dns-search", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { DnsSearch = plan.Docker.DnsSearch.Add(value) } }),
-        new("add-host", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { ExtraHosts = plan.Docker.ExtraHosts.Add(value) } }),
-        new("link", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { Links = plan.Docker.Links.Add(value) } }),
-        new("volumes-from", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { VolumesFrom = plan.Docker.VolumesFrom.Add(value) } }),
-        new("security-opt", '\0', false, (plan, value) => plan with { Docker = plan.Docker with { SecurityOptions = plan.Docker.SecurityOptions.Add(value) } }),
-        new("label", 'l', false, (plan, value) => plan with { Labels = WithLabel(plan.Labels, value) }),
+        new("publish", (plan, value) => plan with { Ports = plan.Ports.Add(PortOf(value)) }),
+        new("expose", (plan, value) => plan with { Docker = plan.Docker with { Expose = plan.Docker.Expose.AddRange(ExposedBy(value)) } }),
+        new("env", (plan, value) => plan with { Environment = WithVariable(plan.Environment, value) }),
+        new("env-file", (plan, value) => plan with { EnvironmentFiles = plan.EnvironmentFiles.Add(value) }),
+        new("user", (plan, value) => plan with { User = value }),
+        new("workdir", (plan, value) => plan with { WorkingDirectory = value }),
+        new("network", (plan, value) => plan with { Network = value }),
+        new("hostname", (plan, value) => plan with { Hostname = value }),
+        new("entrypoint", (plan, value) => plan with { Entrypoint = value.Length == 0 ? [] : [value] }),
+        new("privileged", (plan, value) => plan with { Privileged = value == "true" }),
+        new("cpuset-cpus", (plan, value) => plan with { CpuSet = value }),
+        new("cap-add", (plan, value) => plan with { Docker = plan.Docker with { CapAdd = plan.Docker.CapAdd.Add(value) } }),
+        new("cap-drop", (plan, value) => plan with { Docker = plan.Docker with { CapDrop = plan.Docker.CapDrop.Add(value) } }),
+        new("device", (plan, value) => plan with { Docker = plan.Docker with { Devices = plan.Docker.Devices.Add(value) } }),
+        new("dns", (plan, value) => plan with { Docker = plan.Docker with { Dns = plan.Docker.Dns.Add(value) } }),
+        new("dns-search", (plan, value) => plan with { Docker = plan.Docker with { DnsSearch = plan.Docker.DnsSearch.Add(value) } }),
+        new("add-host", (plan, value) => plan with { Docker = plan.Docker with { ExtraHosts = plan.Docker.ExtraHosts.Add(value) } }),
+        new("link", (plan, value) => plan with { Docker = plan.Docker with { Links = plan.Docker.Links.Add(value) } }),
+        new("volumes-from", (plan, value) => plan with { Docker = plan.Docker with { VolumesFrom = plan.Docker.VolumesFrom.Add(value) } }),
+        new("security-opt", (plan, value) => plan with { Docker = plan.Docker with { SecurityOptions = plan.Docker.SecurityOptions.Add(value) } }),
+        new("label", (plan, value) => plan with { Labels = WithLabel(plan.Labels, value) }),
     ];
 
     // Option by option, why not.
@@ -63,17 +61,19 @@ internal static class RunOptions
     private static readonly ImmutableArray<string> TmpfsOptions =
         ["size", "mode", "uid", "gid", "nr_inodes", "rw", "ro", "exec", "noexec", "suid", "nosuid", "dev", "nodev", "noatime", "relatime"];
 
+    /// <summary>The long names of all options that a backend honours.</summary>
+    public static IEnumerable<string> Names => Known.Select(option => option.Name);
+
     /// <summary>The plan with the options of a command line over it.</summary>
     /// <exception cref="ContainerizerException">One is unknown, refused or malformed; the message names it.</exception>
     public static ContainerPlan Apply(ContainerPlan plan, IReadOnlyList<string> words)
     {
-        for (var i = 0; i < words.Count; i++)
+        foreach (var (word, name, value) in ContainerParameters.Read(words))
         {
-            var word = words[i];
-            var (name, value) = Split(word);
+            if (word is not ['-', _, ..]) throw Bad(word, "expected an option of docker run, which begins with -");
+
             var option = Find(name, word);
-            if (value is null && !option.IsSwitch && ++i == words.Count) throw Bad(word, "it needs a value");
-            plan = Apply(plan, option, word, value ?? (option.IsSwitch ? "true" : words[i]));
+            plan = Apply(plan, option, word, value ?? throw Bad(word, "it needs a value"));
         }
 
         return plan;
@@ -81,7 +81,8 @@ internal static class RunOptions
 
     /// <summary>The plan with one parameter over it, as <c>--key=value</c>.</summary>
     /// <exception cref="ContainerizerException">It is unknown, refused or malformed; the message names it.</exception>
-    public static ContainerPlan Apply(ContainerPlan plan, string key, string value) => Apply(plan, Find(key, key), key, value);
+    public static ContainerPlan Apply(ContainerPlan plan, string key, string value) =>
+        Apply(plan, Find(ContainerParameters.LongNameOf(key), key), key, value);
 
     private static ContainerPlan Apply(ContainerPlan plan, Option option, string word, string value)
     {
@@ -95,14 +96,6 @@ internal static class RunOptions
         }
     }
 
-    /// <summary><c>--name=value</c>, <c>--name value</c>, <c>-n value</c>, <c>-nvalue</c> and <c>-n=value</c>.</summary>
-    private static (string Name, string? Value) Split(string word)
-    {
-        if (word.StartsWith("--", StringComparison.Ordinal)) return word[2..].Split('=', 2) is [var name, var value] ? (name, value) : (word[2..], null);
-        if (word.Length < 2 || word[0] != '-') throw Bad(word, "expected an option of docker run, which begins with -");
-        return (word[1..2], word.Length == 2 ? null : word[2..].TrimStart('='));
-    }
-
     private static Option Find(string name, string word)
     {
         foreach (var (reason, names) in Refused)
@@ -112,7 +105,7 @@ internal static class RunOptions
 
         foreach (var option in Known)
         {
-            if (option.Name == name || (name.Length == 1 && option.Letter == name[0])) return option;
+            if (option.Name == name) return option;
         }
 
         throw Bad(word, $"known are {string.Join(", ", Known.Select(option => "--" + option.Name))}");

@@ -12,6 +12,9 @@ internal sealed record PublishGrant(
     [property: Id(0)] string Role, [property: Id(1)] string[] Ports, [property: Id(2)] string[] Hosts,
     [property: Id(3)] string[] SharedPorts)
 {
+    /// <summary>By role. The service scheduler writes these records, and the masters read them for host ports.</summary>
+    public static readonly Registrar.RecordKind<PublishGrant> Kind = new("service-grant");
+
     public static bool IsHost(string? host) => host is { Length: <= 253 } && (host is ['*', '.', .. var rest] ? rest : host).Split('.').All(
         label => label is { Length: <= 63 } and [not '-', ..] and [.., not '-']
             && label.All(c => c is '-' or (>= 'a' and <= 'z') or (>= '0' and <= '9')));
@@ -30,6 +33,8 @@ internal sealed record PublishGrant(
 
     public bool Allows(int port, string host) => host == "" ? Has(Ports, port) : (Has(Ports, port) || Has(SharedPorts, port))
         && Hosts.Any(allowed => allowed == host || (allowed[0] == '*' && host.EndsWith(allowed[1..], StringComparison.Ordinal)));
+
+    public bool SharesPort(int port) => Has(SharedPorts, port);
 
     public override string ToString() => string.Join(", and ", new[]
     {

@@ -72,6 +72,7 @@ public sealed partial class AgentSession
                 IsAfterReboot = _isAfterReboot,
                 EnforcesLimits = EnforcesLimits,
                 TakesSecrets = TakesSecrets,
+                Allowance = Allowance,
                 NestsContainers = NestsContainers,
             };
         }

@@ -87,6 +87,8 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
 
     internal bool NestsContainers { get; init; }
 
+    internal AgentAllowance? Allowance { get; init; }
+
     internal Func<FrameworkId, TaskId, ImmutableArray<TaskEvent>>? TimelineOf { get; init; }
 
     /// <summary>With these, the agent takes reservations and volumes.</summary>

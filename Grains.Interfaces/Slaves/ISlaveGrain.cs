@@ -155,6 +155,10 @@ public sealed record AgentRegistration
     [Id(76)]
     internal bool NestsContainers { get; init; }
 
+    /// <summary>Null for an agent of a release that does not tell.</summary>
+    [Id(77)]
+    internal AgentAllowance? Allowance { get; init; }
+
     /// <summary>The resources of <see cref="Info"/> with the stored reservations and volumes; null if there are none.</summary>
     [Id(31)]
     public Values.Resources? Total { get; init; }
@@ -260,6 +264,10 @@ public sealed record SlaveView
     /// <summary>The offers among <see cref="HeldShares"/>.</summary>
     [Id(51)]
     internal ImmutableArray<FrameworkShare> OfferedShares { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>See <see cref="AgentRegistration.Allowance"/>.</summary>
+    [Id(77)]
+    internal AgentAllowance? Allowance { get; init; }
 
     /// <summary>The resources of <see cref="Info"/> with the dynamic reservations and volumes.</summary>
     public Values.Resources Total { get => ConvertedTotal ?? Info.Resources; init => ConvertedTotal = value; }

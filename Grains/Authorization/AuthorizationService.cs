@@ -98,6 +98,9 @@ public sealed partial class AuthorizationService
 
     internal WorkRights WorkOf(string? principal) => new(_current(), principal);
 
+    /// <summary>Whether a rule or the default may keep somebody from running as root.</summary>
+    internal bool RestrictsUsers => _current() is var acls && (!acls.Permissive || acls.Rules.ContainsKey(AclAction.RunTasks));
+
     /// <summary>Logs a denial, and returns its text.</summary>
     internal string? Refuse(AclDenial? denial)
     {

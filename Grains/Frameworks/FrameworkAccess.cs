@@ -66,6 +66,11 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
         }
 
         var framework = store.State.Info!;
+        if (GatedLaunches.NeedGrants(task, framework) && task.Role is { } role && !Allows(AclAction.RegisterFrameworks, role))
+        {
+            return $"Not authorized to use the privileges of role '{role}'";
+        }
+
         return ForbidsUser(TaskValidation.UserOf(task, framework)) ?? ForbidsUser(TaskValidation.ExecutorUserOf(task, framework));
     }
 

@@ -18,6 +18,7 @@ public static class RegistrarHosting
         services.AddSingleton<RecordCodec>();
         services.AddSingleton<ScheduleStore>();
         services.AddSingleton<RegistryRecordsClient>();
+        services.AddSingleton<Authorization.RoleGrantStore>();
         services.AddSingleton<RegistryMigration>();
         services.AddSingleton<MasterDowntime>();
         services.AddSingleton(place);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
+using MesosOrleans.Authorization;
 using MesosOrleans.Failover;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
@@ -198,6 +199,13 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             await LookUp();
         }
 
+        RoleGrants? grants = null;
+        if (GatedLaunches.NeedGrants(submission))
+        {
+            grants = await ServiceProvider.GetRequiredService<RoleGrantStore>().ReadOrLastKnown();
+            if (grants is null) return Receipt.Busy;
+        }
+
         var factsWaiting = _channels.Frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;
         var judgement = Lifecycle.JudgeCalls(submission.Calls, _channels.Agent?.Commands.Count ?? 0, factsWaiting);
         switch (judgement.Verdict)
@@ -216,7 +224,9 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             return Receipt.Busy;
         }
 
+        Machine?.Grants = grants;
         var result = Lifecycle.Submit(submission, judgement, Now, Effects);
+        Machine?.Grants = null;
         Machine?.Secrets = null;
         switch (result)
         {

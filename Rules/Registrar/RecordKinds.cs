@@ -56,6 +56,9 @@ public static class RecordKinds
     /// <summary>By role.</summary>
     internal static readonly RecordKind<RoleQuota> Quota = new("quota");
 
+    /// <summary>By role.</summary>
+    internal static readonly RecordKind<Authorization.PrivilegeGrant> Privileges = new("role-privileges");
+
     /// <summary>By the ID of the cluster key, so that a silo with another key can overwrite nothing.</summary>
     internal static readonly RecordKind<Security.AccessState> Access = new("access");
 

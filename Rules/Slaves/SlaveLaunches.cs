@@ -78,6 +78,7 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             ? "The task uses another service, and this agent has no router; upgrade it"
             : null;
         refusal ??= slave.NestsContainers ? null : GroupValidation.RefuseNested(framework, tasks);
+        refusal ??= Authorization.GatedLaunches.Admit(ref tasks, framework, slave.Grants, slave.Info, slave.Allowance);
         refusal ??= Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, slave.TakesSecrets, newUuid);
         if (refusal is not null)
         {

@@ -79,6 +79,11 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
     /// <summary>The host sets this while it submits launches.</summary>
     internal Security.SecretCatalog? Secrets { get; set; }
 
+    /// <summary>The host sets this while it submits launches that need privileges. Null grants none.</summary>
+    internal Authorization.RoleGrants? Grants { get; set; }
+
+    internal AgentAllowance? Allowance { get; private set; }
+
     internal bool TakesSecrets { get; private set; }
 
     internal bool NestsContainers { get; private set; }
@@ -110,6 +115,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
         (_enforcesLimits, TakesSecrets) = (registration.EnforcesLimits, registration.TakesSecrets);
         NestsContainers = registration.NestsContainers;
+        Allowance = registration.Allowance;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);
         Work.Restore(registration, effects);
@@ -374,6 +380,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
         HeldShares = _ledger.HeldShares(),
         OfferedShares = _ledger.OfferedShares(),
         HasExecutors = !Work.Executors.IsEmpty,
+        Allowance = Allowance,
         ConvertedTotal = Total.HasDetails ? Total : null,
         Reservations = Operations.Usage,
         Operations = [.. Operations.Records],

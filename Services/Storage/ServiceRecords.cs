@@ -28,7 +28,7 @@ internal static class ServiceRecords
     public static readonly RecordKind<string> RecoveryAgent = new("service-recovery-agent");
 
     /// <summary>By role.</summary>
-    public static readonly RecordKind<Routing.PublishGrant> Grant = new("service-grant");
+    public static readonly RecordKind<Routing.PublishGrant> Grant = Routing.PublishGrant.Kind;
 
     /// <summary>The guard of all these records: a random name of the scheduler that wrote last.</summary>
     public static readonly RecordKind<string> Writer = new("service-writer");

@@ -13,7 +13,7 @@ namespace MesosOrleans.Silo.Services;
 [GrainType("services"), Reentrant, KeepAlive]
 internal sealed class ServicesGrain(
     RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
-    ServiceInstruments instruments, IGrainFactory grains, ILogger<ServicesGrain> log)
+    ServiceInstruments instruments, IGrainFactory grains, SubmissionGate gate, ILogger<ServicesGrain> log)
     : Grain, IServicesGrain, IJobsGrain, IServiceRoutesGrain, IDisposable
 {
     private const int MaxChangeBytes = RecordSizes.MaxWrite - RecordSizes.MaxBatch;
@@ -63,7 +63,12 @@ internal sealed class ServicesGrain(
 
     public async Task<ServiceEvents> Events(long? after) => _pages.Cut(await _scheduler.Events(after));
 
-    public Task<ServiceResult> Change(ServiceChange change) => Ask(change.Principal, requests => requests.Change(change, TooLarge));
+    public async Task<ServiceResult> Change(ServiceChange change)
+    {
+        var changed = change.Edits.Where(edit => edit.Definition is not null).Select(edit => (edit.Id, edit.Definition!.Task));
+        var refusals = await gate.Judge(changed);
+        return await Ask(change.Principal, requests => requests.Change(change, TooLarge, refusals));
+    }
 
     public Task<ServiceResult> Kill(ServiceKill kill) => Ask(kill.Principal, requests => requests.Kill(kill));
 

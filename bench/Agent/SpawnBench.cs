@@ -30,6 +30,7 @@ internal static class SpawnBench
         var sandbox = Directory.CreateTempSubdirectory("mesos-bench-").FullName;
         var spec = new LaunchSpec
         {
+            Admission = Protocol.Admission.OfAgentTool,
             Argv = ["/bin/sh", "-c", "true"],
             Environment = Environment,
             WorkingDirectory = sandbox,

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
+using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Machines;
 
@@ -71,9 +72,10 @@ internal sealed class ActionRunner(ProgramDirectory programs, string runs)
 
     private async Task<ActionStatus> Run(ActionOrder order)
     {
-        if (!programs.Names().Contains(order.Action))
+        var request = ProcessRequests.Owned(ProcessKind.Action, Environment.UserName) with { Program = order.Action };
+        if (LaunchGate.Validate(request, [.. programs.Names()]) is { } refusal)
         {
-            return new(order.Id, ActionOutcome.Failed, "is not in the directory of actions");
+            return new(order.Id, ActionOutcome.Failed, refusal);
         }
 
         TryPrune();

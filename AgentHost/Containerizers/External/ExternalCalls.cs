@@ -31,10 +31,13 @@ internal sealed class ExternalCalls(ExternalSettings settings)
         if (spec.Logs is { } logs) variables[Launcher.LogRotation.Variable] = logs.For(spec.Environment).ToString();
         if (spec.Network is { } network) variables[ContainerNetworks.Variable] = network.Directory;
         variables["MESOS_CONTAINERIZER_REPORT"] = $"{ExternalProcessClient.Report}";
+        var launch = LaunchRequest.Of(spec, settings.ExecutorPath);
+        if (owner is not null) launch = launch with { Groups = owner.Groups.RemoveAll(group => group == owner.GroupId) };
+
         return new ExternalCall
         {
             Command = ContainerizerCommand.Launch,
-            Input = HostFrame.Of(ContainerizerLaunchCodec.Instance, LaunchRequest.Of(spec, settings.ExecutorPath)),
+            Input = HostFrame.Of(ContainerizerLaunchCodec.Instance, launch),
             Directory = spec.Directory,
             Owner = owner,
             Environment = variables.ToImmutable(),

@@ -17,6 +17,7 @@ internal sealed partial class ExternalContainerizerClient(
 
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
+        spec.DemandAdmission();
         var of = new ExternalContainerCallsClient(program, calls, spec, ContainerUserClient.Account(spec.User));
         if (spec.RunDirectory is { } run) await File.WriteAllBytesAsync(Path.Combine(run, MarkName), [], cancel);
         if (spec.RunDirectory is { } directory && !HasLegacyCommands)

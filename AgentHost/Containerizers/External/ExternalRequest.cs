@@ -14,6 +14,9 @@ internal sealed record ExternalRequest
 
     public required SlaveId SlaveId { get; init; }
 
+    /// <summary>What the masters have granted. The program adds what its own flags allow.</summary>
+    public ImmutableArray<string> Privileges { get; init; } = [];
+
     /// <summary><c>slave(1)@IP:PORT</c>.</summary>
     public required string SlavePid { get; init; }
 

@@ -20,7 +20,7 @@ internal static class LaunchRequest
         {
             var container = spec.Container ?? new ContainerInfo { Type = ContainerType.Mesos };
             var own = container.Volumes.Select(volume => IsInReadOnlyVolume(volume, spec) ? volume with { Mode = VolumeMode.Ro } : volume);
-            container = container with { Volumes = [.. own, .. spec.PersistentVolumes] };
+            container = container with { Volumes = [.. own, .. spec.PersistentVolumes], Raw = [] };
             request = request.Task is null
                 ? request with { Executor = request.Executor with { Container = container } }
                 : request with { Task = request.Task with { Container = container } };
@@ -30,6 +30,7 @@ internal static class LaunchRequest
         {
             ContainerId = spec.Id,
             Devices = spec.Devices,
+            Privileges = request.Privileges,
             TaskInfo = request.Task is { } task ? task with { Command = Shelled(task.Command!, task.Container) } : null,
             ExecutorInfo = ExecutorOf(request, executorPath) with { Resources = spec.Resources },
             Directory = spec.Directory,

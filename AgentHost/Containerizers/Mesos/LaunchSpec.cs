@@ -3,6 +3,9 @@ namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 /// <summary>A command to be run by a launcher.</summary>
 internal sealed record LaunchSpec
 {
+    /// <summary>The gate's consent to this command.</summary>
+    public required Protocol.Admission Admission { get; init; }
+
     /// <summary>The program, looked up in the PATH of <see cref="Environment"/> unless it has a slash, and its arguments.</summary>
     public required IReadOnlyList<string> Argv { get; init; }
 

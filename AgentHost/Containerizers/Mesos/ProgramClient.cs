@@ -31,6 +31,7 @@ internal sealed class ProgramClient(TaskLauncherClient launcher, IReadOnlyDictio
     {
         using var program = launcher.Launch(new LaunchSpec
         {
+            Admission = Protocol.Admission.OfAgentTool,
             Argv = argv,
             Environment = environment.ContainsKey("PATH") ? environment : new Dictionary<string, string>(environment) { ["PATH"] = SearchPath },
             WorkingDirectory = directory,

@@ -69,6 +69,8 @@ internal sealed class OfferAcceptance(
             {
                 Role = role,
                 AllocatedRole = null,
+                Grant = null,
+                Isolation = GroupIsolation.None,
                 Executor = said.Executor is { } executor
                     ? executor with { FrameworkId = executor.FrameworkId ?? id, Role = role, AllocatedRole = null }
                     : null,

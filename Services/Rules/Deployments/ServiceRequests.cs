@@ -5,13 +5,18 @@ internal sealed class ServiceRequests(
     ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access,
     PublishRules publishing, UseRules uses)
 {
-    public ServiceResult Change(ServiceChange change, Func<IEnumerable<ServiceDefinition>, string?>? sizeError = null)
+    /// <param name="change">The request.</param>
+    /// <param name="sizeError">Says why the new definitions are too large to store.</param>
+    /// <param name="gateRefusals">Why the launch gate would refuse the tasks of a new definition, by the service's ID.</param>
+    public ServiceResult Change(
+        ServiceChange change, Func<IEnumerable<ServiceDefinition>, string?>? sizeError = null,
+        IReadOnlyDictionary<string, string>? gateRefusals = null)
     {
         // Planning changes nothing, so a definition that makes it throw can simply be refused.
         ChangePlan plan = null!;
         var error = RuleFailure.Catch(() => (plan = new(table, access, change)).Result())
             ?? sizeError?.Invoke(plan.Edits.Where(edit => edit is { Action: not null, After: not null }).Select(edit => edit.After!));
-        return error is null ? Start(plan) : Refusals.Invalid("/", error);
+        return error is null ? Start(plan, gateRefusals) : Refusals.Invalid("/", error);
     }
 
     public ServiceResult Kill(ServiceKill kill)
@@ -100,13 +105,14 @@ internal sealed class ServiceRequests(
             ? Forbidden(principal, deployments.ServicesOf(deployment).SelectMany(InUse)) ?? act(deployment)
             : Refusals.UnknownDeployment(id);
 
-    private ServiceResult Start(ChangePlan plan)
+    private ServiceResult Start(ChangePlan plan, IReadOnlyDictionary<string, string>? gateRefusals = null)
     {
         var touched = plan.Edits.Select(edit => table.Services.GetValueOrDefault(edit.Id)).OfType<ServiceState>()
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
         var stored = touched.SelectMany(InUse).Concat(plan.Reverts is null ? [] : plan.Edits.Select(edit => edit.After));
         return Forbidden(plan.Change.Principal, stored) ?? ForbiddenToRun(plan)
-            ?? Unlaunchable(plan) ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) : null) ?? publishing.Refusal(plan)
+            ?? Unlaunchable(plan) ?? RefusedByGate(plan, gateRefusals)
+            ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) : null) ?? publishing.Refusal(plan)
             ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)
             ?? deployments.Start(plan);
     }
@@ -128,6 +134,17 @@ internal sealed class ServiceRequests(
     private ServiceResult? Unlaunchable(ChangePlan plan) =>
         plan.Edits.Select(edit => edit.After is { } after ? access.LaunchError(after.Task) : null)
             .FirstOrDefault(error => error is not null) is { } message ? Refusals.Of(ServiceRefusal.Forbidden, message) : null;
+
+    /// <summary>A service that has lost a privilege can still be scaled, suspended or removed.</summary>
+    private static ServiceResult? RefusedByGate(ChangePlan plan, IReadOnlyDictionary<string, string>? refusals)
+    {
+        foreach (var edit in plan.Edits.Where(edit => edit.Action is DeploymentActionType.Start or DeploymentActionType.Restart))
+        {
+            if (refusals?.GetValueOrDefault(edit.Id) is { } refusal) return Refusals.Of(ServiceRefusal.Forbidden, $"{edit.Id}: {refusal}");
+        }
+
+        return null;
+    }
 
     /// <summary>The versions that a change may stop, or start by failing.</summary>
     private static IEnumerable<ServiceDefinition?> InUse(ServiceState service) =>

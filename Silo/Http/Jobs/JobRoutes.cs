@@ -87,6 +87,9 @@ internal sealed class JobRoutes(MarathonRequest request)
         var old = (await Read(id)).FirstOrDefault();
         if ((Denial(old?.Definition.Task ?? task) ?? Denial(task)) is { } denial) throw new MarathonException(403, denial);
 
+        var refusals = await request.Service<SubmissionGate>().Judge([(id, task)]);
+        if (refusals.TryGetValue(id, out var refusal)) throw new MarathonException(403, $"{id}: {refusal}");
+
         var stored = task.Uses.IsEmpty ? [] : (await new SchedulerClient(request).Read()).Services;
         var services = (beside?.Edits ?? []).Select(edit => edit.Definition!).Concat(stored.Select(one => one.Definition));
         return UseRules.Validate(id, task, old?.Definition.Task, name => services.FirstOrDefault(one => one.Id == name)) is { } unknown

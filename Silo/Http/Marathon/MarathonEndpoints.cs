@@ -12,7 +12,7 @@ internal static class MarathonEndpoints
 {
     public static IServiceCollection AddServiceAccess(this IServiceCollection services) =>
         services.AddSingleton<ServiceAccess>().AddSingleton<IServiceAccess>(provider => provider.GetRequiredService<ServiceAccess>())
-            .AddSingleton<ChangeThrottle>().AddSingleton<PatternTrial>();
+            .AddSingleton<ChangeThrottle>().AddSingleton<PatternTrial>().AddSingleton<SubmissionGate>();
 
     public static void MapMarathon(this WebApplication app)
     {
@@ -35,6 +35,9 @@ internal static class MarathonEndpoints
         app.MapV2(
             "grants", ResourceRights.OwnWork with { ForOperators = new("/v2/grants", "change what a role can publish") },
             "What roles may publish: GET, PUT, and DELETE of /ROLE.", request => new Routes.GrantRoutes(request).Answer());
+        app.MapV2(
+            "privileges", ResourceRights.OwnWork with { ForOperators = new("/v2/privileges", "change a role's privileges") },
+            "The restricted container options that roles may use: GET, PUT, and DELETE of /ROLE.", PrivilegeRoutes.Answer);
         app.MapWork("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapWork("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapWork("leader", "The address of the leading silo.", InfoRoutes.Leader);

@@ -47,6 +47,14 @@ public sealed record ContainerizerLaunch
     [Id(90)]
     internal DeviceEdits? Devices { get; init; }
 
+    /// <summary>An extension: the privileges that the masters have granted to the container's role.</summary>
+    [Id(91)]
+    internal ImmutableArray<string> Privileges { get; init; } = [];
+
+    /// <summary>An extension: the supplementary groups of <see cref="User"/>.</summary>
+    [Id(92)]
+    internal ImmutableArray<uint> Groups { get; init; } = [];
+
     /// <summary>An extension: how far the whole container may burst above its resources.</summary>
     [Id(98)]
     internal ImmutableArray<TaskLimit> Limits { get; init; } = [];

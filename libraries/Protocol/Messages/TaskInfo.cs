@@ -86,6 +86,10 @@ public sealed record TaskInfo
     /// <summary>The agent sets this for a task of the default executor, and keeps it in its checkpoint.</summary>
     [Id(112)]
     internal GroupIsolation Isolation { get; init; }
+
+    /// <summary>The masters set this for a task that needs privileges, whatever its scheduler has sent.</summary>
+    [Id(113)]
+    internal LaunchGrant? Grant { get; init; }
 }
 
 /// <summary>A limit of a task: an entry of the map that <see cref="TaskInfo.Limits"/> is on the wire.</summary>

@@ -9,6 +9,9 @@ internal static class ContainerSupport
     /// <summary>Tells a containerizer program the DNS server of a container that names none.</summary>
     public const string ResolverVariable = "MESOS_CONTAINER_RESOLVER";
 
+    /// <summary>Tells a containerizer program the directory that is the <c>/dev/shm</c> of all containers of a pod.</summary>
+    public const string SharedMemoryVariable = "MESOS_CONTAINER_SHARED_MEMORY";
+
     private const string UsePath = "mount a directory with host_path";
     private const string UseCapOptions = "use the Docker parameters cap-add and cap-drop";
     private const string UseReference = "store it with 'mesos secret set', and give a secret of type REFERENCE";

@@ -103,6 +103,7 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
         "PUT /v2/jobs" => TeamCluster.Work("shop", "'id':'JOB','cmd':'true','cron':'0 0 29 2 *'"),
         "PUT /v2/jobs/JOB" => TeamCluster.Work("shop", "'cmd':'true','cron':'0 0 29 2 *'"),
         "PUT /v2/grants" => "{'role':'idle','ports':['80'],'hosts':[],'sharedPorts':[]}",
+        "PUT /v2/privileges" => "{'role':'idle','privileges':['device']}",
         "PUT /v2/secrets/NAME" => "{'value':'AQID'}",
         "KILL_CONTAINER" => "{'container_id':{'value':'VICTIM'}}",
         "LAUNCH_NESTED_CONTAINER_SESSION" => $"{{{Session},'command':{{'value':'true'}}}}",

@@ -39,7 +39,7 @@ public sealed class ImageRulesTests
     {
         var plan = Launches.Plan(Launches.OfTask(Launches.Command("true", option)));
         ContainerPlan Apply(string allowed) =>
-            TaskUserRules.Apply(plan, "alice", new FileOwner(7, 7), path => path, TaskUserRules.ParseAllowed(allowed));
+            TaskUserRules.Admit(plan, new FileOwner(7, 7), Protocol.Privileges.Parse(allowed)).Plan;
 
         Assert.EndsWith("=" + name, Assert.Throws<ContainerizerException>(() => Apply("device")).Message, StringComparison.Ordinal);
         Assert.Equal(name == "user" ? "0" : "7:7", Apply(name).User);

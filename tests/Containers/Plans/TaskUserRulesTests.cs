@@ -40,17 +40,18 @@ public sealed class TaskUserRulesTests
     }
 
     [Fact]
-    public void Directories_of_the_machine_are_mounted_only_where_the_user_could_go_himself()
+    public void Every_option_that_a_backend_honours_is_classified()
     {
-        Assert.Contains(new VolumeMount("/real/data", "/data"), Plan(Alice, null, "-v", "/data:/data").Volumes);
-        Assert.Throws<ContainerizerException>(() => Plan(Alice, null, "-v", "/secret/data:/data"));
+        var unlisted = RunOptions.Names.Where(name => ContainerParameters.PrivilegeOf(new(name, "x")) == Privileges.Unlisted);
+
+        Assert.Empty(unlisted);
+        Assert.Empty(ContainerParameters.Harmless.Concat(ContainerParameters.Described).Except(RunOptions.Names));
     }
 
     private static ContainerPlan Plan(FileOwner user, Func<CommandInfo, CommandInfo>? change, params string[] options)
     {
         var command = Launches.Command("true", options);
         var launch = Launches.OfTask(change?.Invoke(command) ?? command) with { User = "alice" };
-        return TaskUserRules.Apply(
-            Launches.Plan(launch), "alice", user, path => path.StartsWith("/secret", StringComparison.Ordinal) ? throw new ContainerizerException(path) : "/real" + path);
+        return TaskUserRules.Admit(Launches.Plan(launch), user).Plan;
     }
 }

@@ -57,14 +57,37 @@ public abstract partial class ContainerContract
 
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => LaunchedBy("4242", Command("true", "-v", closed + "/open:/data")));
 
-        Assert.Contains($"the task's user (uid 4242) may not enter {closed}", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"the task's user may not enter {closed}", refused.Message, StringComparison.Ordinal);
         Assert.Empty(await Program.Containers());
     }
 
-    /// <summary>As an agent launches for somebody who is not its own user: the sandbox is his.</summary>
-    private async Task<ContainerizerLaunch> LaunchedBy(string uid, CommandInfo command)
+    [Fact]
+    public async Task A_users_groups_open_a_volume_and_hold_inside_the_container()
     {
-        var launch = ContainerizerProgram.Launch(Program.NewSandbox(), command) with { User = uid };
+        await ImageScene.Tool("sh", "-c", $"cd {Folder}; mkdir -p team/data; echo ours > team/data/file; chgrp -R 777 team; "
+            + "chmod -R u=rwX,g=rX,o= team; chmod 711 .");
+
+        var task = await LaunchedBy("4242", Command("cat /data/file", "-v", Folder + "/team/data:/data"), groups: 777);
+        await Program.Termination(task);
+
+        Assert.Equal(["ours"], await Lines(task, "stdout"));
+    }
+
+    [Fact]
+    public async Task A_link_in_the_sandbox_mounts_nothing_of_the_machine_even_for_root()
+    {
+        var volume = new Volume { HostPath = "left/etc", ContainerPath = "/data", Mode = VolumeMode.Rw };
+        var launch = ContainerizerProgram.Launch(Program.NewSandbox(), Command("true"));
+        launch = launch with { TaskInfo = launch.TaskInfo! with { Container = new() { Type = ContainerType.Mesos, Volumes = [volume] } } };
+        File.CreateSymbolicLink(launch.Directory + "/left", "/");
+
+        Assert.Contains("'left' is a link that leaves the sandbox", (await Program.Launch(launch)).Errors, StringComparison.Ordinal);
+    }
+
+    /// <summary>As an agent launches for somebody who is not its own user: the sandbox is his.</summary>
+    private async Task<ContainerizerLaunch> LaunchedBy(string uid, CommandInfo command, params uint[] groups)
+    {
+        var launch = ContainerizerProgram.Launch(Program.NewSandbox(), command) with { User = uid, Groups = [.. groups] };
         using (var give = Process.Start("chown", [$"{uid}:{uid}", launch.Directory!])) await give.WaitForExitAsync();
         return await Launched(launch);
     }

@@ -160,7 +160,7 @@ public sealed class RegistryPullTests(TestRegistry registry) : IClassFixture<Tes
         await ImageScene.Tool("chown", "1234:1234", task.Directory!);
         await ImageScene.Tool("chmod", "711", _scene.Folder);
         await ImageScene.Tool("chmod", "700", _scene.Folder + "/root");
-        Assert.Matches("may not enter it", (await _scene.Launch(_scene.Oci(), task)).Errors);
+        Assert.Matches("may not enter .*/root", (await _scene.Launch(_scene.Oci(), task)).Errors);
         await ImageScene.Tool("chmod", "755", _scene.Folder + "/root");
         Assert.Equal("1234\n", await _scene.Run(_scene.Oci(), task));
 

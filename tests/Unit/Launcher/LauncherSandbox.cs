@@ -23,6 +23,7 @@ internal sealed partial class LauncherSandbox : IDisposable
 
     public LaunchSpec Spec(string script) => new()
     {
+        Admission = Protocol.Admission.OfAgentTool,
         Argv = ["/bin/sh", "-c", script],
         Environment = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },
         WorkingDirectory = Path,

@@ -59,6 +59,7 @@ internal sealed class ContainerScene : IAsyncDisposable
             Id = id,
             FrameworkId = new FrameworkId("F"),
             ExecutorId = new ExecutorId("E"),
+            Admission = Admission.OfAgentTool,
             Command = command,
             Directory = sandbox,
             Environment = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },

@@ -76,6 +76,7 @@ internal sealed class ExternalScene : IAsyncDisposable
         };
         return new ContainerSpec
         {
+            Admission = Admission.OfAgentTool,
             Id = id,
             FrameworkId = new FrameworkId("F"),
             ExecutorId = new ExecutorId("T"),

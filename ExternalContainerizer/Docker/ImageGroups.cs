@@ -1,0 +1,38 @@
+using System.Formats.Tar;
+
+namespace MesosOrleans.ExternalContainerizer.Docker;
+
+/// <summary>
+/// The engine looks a supplementary group up in the container's <c>/etc/group</c> by name first, at the start and at each exec. An image
+/// with a group named <c>100</c> and the number 0 would thus give its task root's group on the machine.
+/// </summary>
+internal static class ImageGroups
+{
+    private const UnixFileMode WritableByOthers = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
+
+    /// <summary>Whether numbers mean themselves in this image, and only root can change that.</summary>
+    /// <param name="etc">The archive of the image's <c>/etc</c>.</param>
+    /// <param name="cancellation">Ends the read.</param>
+    public static async Task<bool> AreTrustworthy(Stream etc, CancellationToken cancellation)
+    {
+        await using var archive = new TarReader(etc);
+        var directory = await archive.GetNextEntryAsync(copyData: false, cancellation);
+        if (directory is not { EntryType: TarEntryType.Directory } || !IsRoots(directory)) return false;
+
+        while (await archive.GetNextEntryAsync(copyData: false, cancellation) is { } entry)
+        {
+            if (entry.Name.TrimEnd('/') != "etc/group") continue;
+            if (entry.EntryType != TarEntryType.RegularFile || !IsRoots(entry)) return false;
+            if (entry.DataStream is null) return true;
+
+            using var text = new StreamReader(entry.DataStream);
+            return !(await text.ReadToEndAsync(cancellation)).Split('\n').Any(HasNumberAsName);
+        }
+
+        return true;
+    }
+
+    private static bool IsRoots(TarEntry entry) => entry.Uid == 0 && (entry.Mode & WritableByOthers) == 0;
+
+    private static bool HasNumberAsName(string line) => line.Trim().Split(':')[0] is [_, ..] name && name.All(char.IsAsciiDigit);
+}

@@ -1,0 +1,92 @@
+using MesosOrleans.Frameworks;
+using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
+using MesosOrleans.Wire;
+
+namespace MesosOrleans.Authorization;
+
+/// <summary>Has the <see cref="LaunchGate"/> judge a launch before it leaves the masters, and gives its tasks their grants.</summary>
+internal static class GatedLaunches
+{
+    /// <summary>Whether the host must read the <see cref="RoleGrants"/> before it submits these calls.</summary>
+    public static bool NeedGrants(FrameworkSubmission submission)
+    {
+        foreach (var call in submission.Calls.Items)
+        {
+            if (call is not FrameworkCall.Accept accept) continue;
+
+            foreach (var task in accept.Tasks)
+            {
+                if (NeedGrants(task, submission.Framework)) return true;
+            }
+        }
+
+        return false;
+    }
+
+    public static bool NeedGrants(TaskInfo task, FrameworkInfo framework) =>
+        !ProcessRequests.IsPlain(task) && RequestsOf(task, framework).Any(request => Privileges.NeededBy(request).Any());
+
+    /// <summary>Replaces the tasks by ones with their grants, or returns why none of them may start.</summary>
+    public static string? Admit(
+        ref ReadOnlySpan<TaskInfo> tasks, FrameworkInfo framework, RoleGrants? grants, SlaveInfo agent, AgentAllowance? allowance)
+    {
+        grants ??= RoleGrants.None;
+        TaskInfo[]? changed = null;
+        for (var i = 0; i < tasks.Length; i++)
+        {
+            if (ProcessRequests.IsPlain(tasks[i])) continue;
+
+            HashSet<string> granted = [];
+            foreach (var request in RequestsOf(tasks[i], framework))
+            {
+                granted.UnionWith(grants.GrantedTo(request));
+                if (LaunchGate.Validate(request, [.. granted, .. grants.AllowedOn(agent, allowance)]) is { } refusal) return refusal;
+            }
+
+            if (granted.Count == 0) continue;
+
+            changed ??= tasks.ToArray();
+            changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) };
+        }
+
+        if (changed is not null) tasks = changed;
+        return null;
+    }
+
+    private static IEnumerable<ProcessRequest> RequestsOf(TaskInfo task, FrameworkInfo framework)
+    {
+        var sent = task with
+        {
+            Command = AsSent(task.Command),
+            Container = AsSent(task.Container),
+            Executor = task.Executor is { } executor
+                ? executor with { Command = AsSent(executor.Command)!, Container = AsSent(executor.Container) }
+                : null,
+        };
+        var taskUser = TaskValidation.UserOf(task, framework);
+        var executorUser = TaskValidation.ExecutorUserOf(task, framework);
+        return ProcessRequests.OfTask(task, taskUser, executorUser).Concat(ProcessRequests.OfTask(sent, taskUser, executorUser));
+    }
+
+    // A containerizer gets a container's raw bytes if it has any, and a scheduler in C# can make those differ from its fields.
+    private static ContainerInfo? AsSent(ContainerInfo? container) =>
+        container is { Raw.IsEmpty: false } ? Reread(ContainerInfoCodec.Instance, container) : container;
+
+    private static CommandInfo? AsSent(CommandInfo? command) => command?.Container is { Raw.IsEmpty: false } container
+        ? command with { Container = Reread(CommandContainerInfoCodec.Instance, container) }
+        : command;
+
+    private static T Reread<T>(MessageCodec<T> codec, T message)
+    {
+        try
+        {
+            return codec.FromProtobuf(codec.ToProtobuf(message, Dialect.V0), Dialect.V0);
+        }
+        catch (MessageException)
+        {
+            // No containerizer can read these bytes either.
+            return message;
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace MesosOrleans.Protocol;
+
+/// <summary>Something that a process asks for, and the privilege that allows it.</summary>
+/// <param name="Privilege">A name of <see cref="Privileges.Names"/>, or a host port.</param>
+/// <param name="Subject">What was asked for, in words for a refusal.</param>
+internal sealed record PrivilegeNeed(string Privilege, string Subject);
+
+/// <summary>The privileges that the masters have granted to one task. The agent adds those of its own flags.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.LaunchGrant")]
+internal sealed record LaunchGrant([property: Id(0)] ImmutableArray<string> Privileges);
+
+/// <summary>The privileges that an agent's flags allow to every task.</summary>
+/// <param name="Privileges">Their names.</param>
+/// <param name="HasForeignContainerizer">Whether its containers are run by a program that knows nothing of privileges.</param>
+[GenerateSerializer, Immutable, Alias("mesos.AgentAllowance")]
+internal sealed record AgentAllowance([property: Id(0)] ImmutableArray<string> Privileges, [property: Id(1)] bool HasForeignContainerizer);
+
+/// <summary>What only root may ask for, unless an operator has granted it to a role or allowed it on an agent.</summary>
+internal static class Privileges
+{
+    public const string NamedVolume = "named-volume", VolumeOptions = "volume-opt", Link = "link";
+
+    /// <summary>Every port of the machine.</summary>
+    public const string AnyHostPort = "publish";
+
+    /// <summary>Parameters and kinds of volumes that no list names. Only another containerizer could honour them.</summary>
+    public const string Unlisted = "unlisted";
+
+    private const string HostPortPrefix = "publish:";
+
+    /// <summary>Every release of the bundled containerizer refuses these by itself, unless its flags allow them.</summary>
+    public static ImmutableArray<string> CheckedByContainerizer { get; } =
+    [
+        "user", "privileged", "cap-add", "device", "env-file", "volumes-from", "security-opt", "network", NamedVolume, VolumeOptions,
+        "log-driver", "log-opt",
+    ];
+
+    /// <summary>These only keep teams apart, so a cluster in which everybody may run as root grants them to all.</summary>
+    public static ImmutableArray<string> BetweenTeams { get; } = [Link, AnyHostPort, Unlisted];
+
+    public static ImmutableArray<string> Names { get; } = [.. CheckedByContainerizer, .. BetweenTeams];
+
+    public static string OfHostPort(int port) => HostPortPrefix + port.ToString(CultureInfo.InvariantCulture);
+
+    public static bool IsHostPort(string privilege) => privilege.StartsWith(HostPortPrefix, StringComparison.Ordinal);
+
+    /// <summary>Reads names with commas between them.</summary>
+    /// <exception cref="FormatException">One is unknown.</exception>
+    public static ImmutableArray<string> Parse(string text)
+    {
+        var names = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return Validate(names) is { } problem ? throw new FormatException(problem) : [.. names];
+    }
+
+    public static string? Validate(IEnumerable<string> names) => names.Except(Names).ToList() is [var unknown, ..]
+        ? $"'{unknown}' is not a restricted option: expected some of {string.Join(", ", Names)}"
+        : null;
+
+    public static IEnumerable<PrivilegeNeed> NeededBy(ProcessRequest request)
+    {
+        if (request.IsPrivileged) yield break;
+
+        foreach (var parameter in request.Parameters)
+        {
+            if (ContainerParameters.PrivilegeOf(parameter) is { } privilege)
+                yield return new(privilege, $"container option '--{(privilege == Unlisted ? parameter.Key : privilege)}'");
+        }
+
+        if (!request.Capabilities.IsEmpty) yield return Option("cap-add");
+        if (!request.Devices.IsEmpty) yield return Option("device");
+        if (!request.Namespaces.IsEmpty) yield return Option("network");
+        foreach (var need in request.Mounts.SelectMany(NeededBy)) yield return need;
+        foreach (var port in request.HostPorts) yield return new(OfHostPort(port), $"host port {port}");
+    }
+
+    // A named volume has no owner, and the options of the local driver can mount any directory of the host.
+    private static PrivilegeNeed[] NeededBy(MountRequest mount) => mount.Kind switch
+    {
+        MountKind.HostPath or MountKind.Sandbox or MountKind.ParentSandbox or MountKind.Secret or MountKind.Empty => [],
+        MountKind.Named => [Option(NamedVolume)],
+        MountKind.NamedWithOptions => [Option(NamedVolume), Option(VolumeOptions)],
+        _ => [new(Unlisted, $"the kind of the volume at '{mount.Target}'")],
+    };
+
+    private static PrivilegeNeed Option(string name) => new(name, $"container option '--{name}'");
+}
