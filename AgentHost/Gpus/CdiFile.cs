@@ -30,9 +30,8 @@ internal sealed class CdiFile
 
     public Edits? ContainerEdits { get; set; }
 
-    /// <summary>Returns the file's kind, the edits for all its devices, and those of each device.</summary>
     /// <exception cref="IsolatorException">The text is not a valid file.</exception>
-    public static (string Kind, DeviceEdits Shared, List<(string Name, DeviceEdits Edits)> Devices) Parse(string path, string text)
+    public static CdiContent Parse(string path, string text)
     {
         try
         {
@@ -40,7 +39,7 @@ internal sealed class CdiFile
                 ? JsonSerializer.Deserialize<CdiFile>(text, Json)
                 : new DeserializerBuilder().WithNamingConvention(CamelCaseNamingConvention.Instance).Build().Deserialize<CdiFile?>(text);
             Required(file?.CdiVersion, "cdiVersion");
-            return (Required(file!.Kind, "kind"), EditsOf(file.ContainerEdits),
+            return new(Required(file!.Kind, "kind"), EditsOf(file.ContainerEdits),
                 [.. (file.Devices ?? []).Select(device => (Required(device?.Name, "a device's name"), EditsOf(device!.ContainerEdits)))]);
         }
         catch (Exception e) when (e is JsonException or YamlException or FormatException)

@@ -14,10 +14,11 @@ internal static class CdiGpus
     public const string Kind = "nvidia.com/gpu";
 
     /// <exception cref="IsolatorException">A file about NVIDIA's GPUs is not valid.</exception>
-    public static ImmutableArray<Gpu> Find(IEnumerable<string> directories)
+    public static ImmutableArray<Gpu> Find(IEnumerable<string> directories, CdiFileCache? cache = null)
     {
+        var files = cache ?? new();
         Dictionary<string, Listing[]> byName = [];
-        foreach (var named in directories.Where(Directory.Exists).SelectMany(directory => Read(directory).GroupBy(one => one.Name)))
+        foreach (var named in directories.Where(Directory.Exists).SelectMany(directory => Read(directory, files).GroupBy(one => one.Name)))
         {
             byName[named.Key] = [.. named];
         }
@@ -60,12 +61,12 @@ internal static class CdiGpus
     }
 
     /// <summary>Other vendors' files are not parsed, so that their errors cannot stop the agent.</summary>
-    private static IEnumerable<Listing> Read(string directory) =>
+    private static IEnumerable<Listing> Read(string directory, CdiFileCache files) =>
         from path in Directory.GetFiles(directory).Order(StringComparer.Ordinal)
         where Path.GetExtension(path) is ".json" or ".yaml"
         let text = File.ReadAllText(path)
         where text.Contains("nvidia.com", StringComparison.Ordinal)
-        let file = CdiFile.Parse(path, text)
+        let file = files.Parse(path, text)
         where file.Kind == Kind
         from device in file.Devices
         select new Listing(path, device.Name, device.Edits, file.Shared);

@@ -11,6 +11,9 @@ internal sealed record Gpu(int Index, ImmutableArray<DeviceNode> Nodes)
     /// <summary>Names the GPU in checkpoints. Its index could change when a CDI file is generated again.</summary>
     public string Key => Nodes[0].HostPath;
 
+    /// <summary>A file that is generated again may list the nodes in another order.</summary>
+    public bool Has(string key) => Nodes.Any(node => node.HostPath == key);
+
     public string? Uuid { get; init; }
 
     /// <summary>What a container needs for this GPU, with <see cref="Nodes"/>.</summary>

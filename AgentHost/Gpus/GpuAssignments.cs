@@ -37,7 +37,7 @@ internal sealed partial class GpuAssignments(GpuInventory inventory, string dire
         if (count > 0) await Take(spec.Id, count, cancel);
         string[] keys;
         lock (_gate) keys = _held.GetValueOrDefault(spec.Parent ?? spec.Id, []);
-        return GpuGrant.Apply(spec, inventory.All.RemoveAll(gpu => !keys.Contains(gpu.Key)), log);
+        return GpuGrant.Apply(spec, inventory.Describe(keys), log);
     }
 
     public Task Detach(ContainerId container)
@@ -95,7 +95,8 @@ internal sealed partial class GpuAssignments(GpuInventory inventory, string dire
     {
         lock (_gate)
         {
-            string[] free = [.. inventory.Offered.Select(gpu => gpu.Key).Except(_held.Values.SelectMany(keys => keys)).Take(count)];
+            var taken = _held.Values.SelectMany(keys => keys).ToList();
+            string[] free = [.. inventory.Offered.Where(gpu => !taken.Exists(gpu.Has)).Select(gpu => gpu.Key).Take(count)];
             if (free.Length < count) return _released.Task;
             CheckpointFileStore.Replace(Path.Combine(directory, container.Value), Encoding.UTF8.GetBytes(string.Join('\n', free) + "\n"));
             _held[container] = free;

@@ -16,6 +16,8 @@ internal static partial class GpuGrant
             Nodes = [.. edits.Nodes.Select(Resolve).OfType<DeviceNode>()],
             Variables = [.. edits.Variables, .. VariablesOf(gpus)],
         };
+        if (spec.CommandContainer is not null || spec.Container is { Type: ContainerType.Docker } or { Mesos.Image: not null })
+            RequireSources(edits.Mounts);
         var variables = new Dictionary<string, string>(spec.Environment, StringComparer.Ordinal);
         foreach (var pair in gpus.IsEmpty ? [] : edits.Variables.Select(variable => variable.Split('=', 2)))
         {
@@ -35,6 +37,14 @@ internal static partial class GpuGrant
             LogMissing(log, spec.Id.Value, node.HostPath);
             return null;
         }
+    }
+
+    // Only an image gets the mounts. Docker would make a directory for a missing one, and runc's error names no remedy.
+    private static void RequireSources(ImmutableArray<DeviceMount> mounts)
+    {
+        if (mounts.FirstOrDefault(mount => mount.Type == "bind" && !Path.Exists(mount.HostPath)) is not { } missing) return;
+        throw new ContainerizerException($"the agent's CDI file names {missing.HostPath}, which does not exist; "
+            + "after a driver's upgrade, run 'nvidia-ctk cdi generate' again");
     }
 
     private static IEnumerable<string> VariablesOf(ImmutableArray<Gpu> gpus)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
@@ -6,9 +7,15 @@ using MesosOrleans.Values;
 
 namespace MesosOrleans.AgentHost.Gpus;
 
-/// <summary>The GPUs of the machine, and those of them that the agent assigns. Tasks are denied all that are not their own.</summary>
+/// <summary>
+/// The GPUs of the machine, and those of them that the agent assigns. Tasks are denied all that are not their own.
+/// The offered GPUs are those of the agent's start. What each needs is read again at every launch, since a driver's upgrade changes it.
+/// </summary>
 internal sealed record GpuInventory(ImmutableArray<Gpu> All, ImmutableArray<Gpu> Offered)
 {
+    /// <summary>Looks for the machine's GPUs as they are now.</summary>
+    private Func<ImmutableArray<Gpu>> Rediscover { get; init; } = () => All;
+
     /// <summary>Null without <c>gpu/nvidia</c>.</summary>
     /// <exception cref="IsolatorException">The flags do not fit the machine.</exception>
     public static GpuInventory? Open(FlagValues flags)
@@ -17,9 +24,16 @@ internal sealed record GpuInventory(ImmutableArray<Gpu> All, ImmutableArray<Gpu>
         try
         {
             var directories = flags.Get(GpuFlags.CdiDirectories).Split(',', StringSplitOptions.TrimEntries);
-            var all = CdiGpus.Find(directories) is [_, ..] listed ? listed : DriverGpus.Find();
+            var cache = new CdiFileCache();
+            var listed = CdiGpus.Find(directories, cache);
+
+            // A CDI file may appear after the start. If one disappears instead, the driver's devices are no substitute for it.
+            var unlisted = listed.IsEmpty ? DriverGpus.Find() : [];
             var given = ResourceNames.In(flags.Get(AgentFlags.Resources)).Contains(WholeGpus.Name) ? AgentFlags.ReadResources(flags) : null;
-            return Of(all, flags.Get(GpuFlags.Devices), given);
+            return Of(listed.AddRange(unlisted), flags.Get(GpuFlags.Devices), given) with
+            {
+                Rediscover = () => CdiGpus.Find(directories, cache) is [_, ..] now ? now : unlisted,
+            };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -63,10 +77,49 @@ internal sealed record GpuInventory(ImmutableArray<Gpu> All, ImmutableArray<Gpu>
         ? resources
         : resources + Resources.Of(Resource.Scalar(WholeGpus.Name, Offered.Length * 1000L, role));
 
+    /// <summary>The GPUs with these keys, as the machine describes them now.</summary>
+    /// <exception cref="ContainerizerException">One is no longer usable.</exception>
+    public ImmutableArray<Gpu> Describe(IReadOnlyList<string> keys)
+    {
+        if (keys.Count == 0) return [];
+        var problem = TryRediscover(out var current);
+        if (problem is not null) throw new ContainerizerException($"the agent cannot read its GPUs: {problem}");
+        return [.. keys.Select(Find)];
+
+        Gpu Find(string key) => current.FirstOrDefault(gpu => gpu.Has(key)) switch
+        {
+            null => throw new ContainerizerException(
+                $"no file in --cdi_spec_dirs lists its GPU {key} any more; generate the file again, or restart the agent"),
+            { Problem: { } reason } => throw new ContainerizerException($"its GPU {key} is not usable: {reason}"),
+            var gpu => gpu,
+        };
+    }
+
     /// <summary>The nodes of all GPUs that a container with these edits does not have. A node may have appeared since the start.</summary>
-    public ImmutableArray<DeviceNode> DeniedTo(DeviceEdits? edits) =>
-    [
-        .. All.SelectMany(gpu => gpu.Nodes).Where(node => edits?.Nodes.Any(own => own.HostPath == node.HostPath) != true)
-            .Select(node => DeviceFiles.Resolve(node) ?? node).Where(node => node.Major > 0),
-    ];
+    public ImmutableArray<DeviceNode> DeniedTo(DeviceEdits? edits)
+    {
+        // A broken file must not stop tasks without GPUs, so they are then denied the nodes that the agent knew at its start.
+        _ = TryRediscover(out var current);
+        return
+        [
+            .. All.Concat(current).SelectMany(gpu => gpu.Nodes).DistinctBy(node => node.HostPath)
+                .Where(node => edits?.Nodes.Any(own => own.HostPath == node.HostPath) != true)
+                .Select(node => DeviceFiles.Resolve(node) ?? node).Where(node => node.Major > 0),
+        ];
+    }
+
+    /// <summary>Returns why the files cannot be read, or null.</summary>
+    private string? TryRediscover(out ImmutableArray<Gpu> current)
+    {
+        try
+        {
+            current = Rediscover();
+            return null;
+        }
+        catch (Exception e) when (e is IsolatorException or IOException or UnauthorizedAccessException)
+        {
+            current = [];
+            return e.Message;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Gpus;
+using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Unit.AgentHost.Executors;
@@ -15,7 +16,10 @@ public sealed class GpuAssignmentTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _time = new();
     private StandInGpus _gpus = null!;
+    private GpuInventory _inventory = null!;
     private GpuAssignments _assignments = null!;
+
+    private string CdiPath => $"{_gpus.Folder}/nvidia.yaml";
 
     public async ValueTask InitializeAsync()
     {
@@ -84,6 +88,49 @@ public sealed class GpuAssignmentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task After_a_drivers_upgrade_an_image_is_refused_until_the_CDI_file_names_the_new_library()
+    {
+        var image = Spec("image", 1) with { Container = new() { Type = ContainerType.Docker } };
+        File.Move($"{_gpus.Folder}/libcuda.so", $"{_gpus.Folder}/libcuda.so.2");
+        var failure = await Assert.ThrowsAsync<ContainerizerException>(() => _assignments.Attach(image, CancellationToken.None));
+        Assert.Contains("libcuda.so, which does not exist", failure.Message, StringComparison.Ordinal);
+        await _assignments.Detach(image.Id);
+
+        Regenerate("libcuda.so", "libcuda.so.2");
+
+        var granted = await _assignments.Attach(image, CancellationToken.None);
+        Assert.Equal("/usr/lib/libcuda.so.2", Assert.Single(granted.Devices!.Mounts).ContainerPath);
+    }
+
+    [Fact]
+    public async Task A_node_that_a_new_CDI_file_puts_first_goes_only_to_the_holder_of_its_GPU_also_after_a_restart()
+    {
+        await Attach("holder", 1);
+        File.CreateSymbolicLink($"{_gpus.Folder}/card0", "nvidiactl");
+        Regenerate($"    - path: {_gpus.Folder}/nvidia0\n", $"    - path: {_gpus.Folder}/card0\n    - path: {_gpus.Folder}/nvidia0\n");
+
+        var nested = await _assignments.Attach(Spec("nested", 0) with { Parent = new("holder") }, CancellationToken.None);
+        Assert.Equal("card0 nvidia0 nvidiactl", NodesOf(nested));
+        Assert.Contains(_inventory.DeniedTo(null), node => node.HostPath == $"{_gpus.Folder}/card0");
+
+        await Restart("holder");
+        Assert.Equal("nvidia1 nvidia2 nvidiactl", NodesOf(await Attach("other", 2)));
+    }
+
+    [Theory]
+    [InlineData("devices:", "devices: [", "nvidia.yaml is not valid")]
+    [InlineData("nvidia.com", "example.com", "lists its GPU")]
+    public async Task A_broken_or_missing_CDI_file_stops_only_launches_with_GPUs(string old, string replacement, string reason)
+    {
+        Regenerate(old, replacement);
+
+        var failure = await Assert.ThrowsAsync<ContainerizerException>(() => Attach("with", 1));
+
+        Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
+        Assert.Equal(3, _inventory.DeniedTo((await Attach("without", 0)).Devices).Length);
+    }
+
+    [Fact]
     public async Task CUDA_is_told_UUIDs_unless_the_task_sets_the_variable_itself()
     {
         var own = Spec("own", 1) with { Environment = new Dictionary<string, string> { ["CUDA_VISIBLE_DEVICES"] = "0" } };
@@ -136,12 +183,15 @@ public sealed class GpuAssignmentTests : IAsyncLifetime
         Resources = Resources.Parse($"gpus:{gpus}"),
     };
 
+    private void Regenerate(string old, string replacement) =>
+        File.WriteAllText(CdiPath, File.ReadAllText(CdiPath).Replace(old, replacement, StringComparison.Ordinal));
+
     private Task<ContainerSpec> Attach(string id, int gpus) => _assignments.Attach(Spec(id, gpus), CancellationToken.None);
 
     private Task Restart(params string[] known)
     {
-        var inventory = GpuInventory.Of(CdiGpus.Find([_gpus.Folder]), null, null);
-        _assignments = new(inventory, $"{_gpus.Folder}/meta/gpus", _time, NullLogger<GpuAssignments>.Instance);
+        _inventory = GpuInventory.Open(AgentFlags.Set.Parse(["--master=h:1", "--isolation=gpu/nvidia", _gpus.AgentFlag]))!;
+        _assignments = new(_inventory, $"{_gpus.Folder}/meta/gpus", _time, NullLogger<GpuAssignments>.Instance);
         return _assignments.Recover(known.Select(id => new ContainerId(id)).ToHashSet(), CancellationToken.None);
     }
 }
