@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.AgentHost.Networks;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Exec;
@@ -34,9 +35,20 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
         return pairs.Exists(pair => pair.Near == port) ? port : pairs.FirstOrDefault(pair => pair.Far == port, (Far: 0, Near: port)).Near;
     }
 
+    /// <summary>
+    /// The network from which to ask the task's own address. That is the host's only if the host is the task's gateway. Linux lets no
+    /// machine reach its own macvlan and ipvlan containers, and it need not have a route to an overlay.
+    /// </summary>
+    public async Task<TaskNetwork> ToReach(IPAddress address)
+    {
+        if (Namespace is null) return Host;
+        var routes = await Inside(() => File.ReadAllText("/proc/thread-self/net/route"));
+        return ContainerRouteTable.LeadsThrough(routes, address, MachineNetwork.Addresses()) ? Host : this;
+    }
+
     public async Task<Socket> Connect(EndPoint address, CancellationToken cancel)
     {
-        var socket = Namespace is null ? NewSocket() : await NewSocketInside();
+        var socket = Namespace is null ? NewSocket() : await Inside(NewSocket);
         try
         {
             await socket.ConnectAsync(address, cancel);
@@ -52,7 +64,7 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
     private static Socket NewSocket() => new(SocketType.Stream, ProtocolType.Tcp);
 
     // A socket stays in the namespace in which it was made. The thread returns before it wakes anyone, since new threads would inherit.
-    private Task<Socket> NewSocketInside() => Task.Factory.StartNew(
+    private Task<T> Inside<T>(Func<T> open) => Task.Factory.StartNew(
         () =>
         {
             using var own = File.OpenHandle("/proc/self/ns/net");
@@ -60,7 +72,7 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
             Descriptors.Checked(Native.setns((int)theirs.DangerousGetHandle(), NetworkNamespace), "cannot enter the task's network");
             try
             {
-                return NewSocket();
+                return open();
             }
             finally
             {

@@ -71,7 +71,8 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
             if (target.Limit is { } most) timeout.CancelAfter(most);
             return HealthCheckKind.TypeOf(target.Check) switch
             {
-                HealthCheckType.Http or HealthCheckType.Tcp when target.Check.IsFromOutside => await AskFromOutside(target, both.Token),
+                HealthCheckType.Http or HealthCheckType.Tcp when target.Check.IsFromOutside =>
+                    await AskFromOutside(target, container, both.Token),
                 HealthCheckType.Http => await Ask(target.Check.Http!, await launcher.FindNetwork(container, both.Token), both.Token),
                 HealthCheckType.Tcp => await Connect(target.Check.Tcp!, await launcher.FindNetwork(container, both.Token), both.Token),
                 _ => await Execute(target, container, both.Token),
@@ -110,17 +111,24 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
         return new CheckFinding($"more than {RedirectsMax} redirects");
     }
 
-    private static async Task<CheckFinding> AskFromOutside(HealthTarget target, CancellationToken cancel)
+    private async Task<CheckFinding> AskFromOutside(HealthTarget target, IContainer? container, CancellationToken cancel)
     {
         var (host, check) = (await FirstResolving(target.Hosts, cancel), target.Check);
         var port = check.HostPort ?? (int)(check.Http?.Port ?? check.Tcp!.Port);
+        var network = TaskNetwork.Host;
+        if (check.HostPort is null && IPAddress.TryParse(host, out var address))
+        {
+            var own = await launcher.FindNetwork(container, cancel);
+            network = await own.ToReach(address);
+        }
+
         if (check.Http is not { } request)
         {
-            using var socket = await TaskNetwork.Host.Connect(new DnsEndPoint(host, port), cancel);
+            using var socket = await network.Connect(new DnsEndPoint(host, port), cancel);
             return default;
         }
 
-        using var http = ClientOf(TaskNetwork.Host);
+        using var http = ClientOf(network);
         var url = new Uri(new UriBuilder(request.Scheme ?? "http", host, port).Uri.AbsoluteUri + request.Path?.TrimStart('/'));
         using var answer = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancel);
         var status = (int)answer.StatusCode;

@@ -14,8 +14,12 @@ internal sealed class BuiltInBridge(FlagValues flags, Iptables iptables)
 
     private const int UsualMtu = 1500;
 
-    private readonly Lock _gate = new();
-    private Task _rules = Task.CompletedTask;
+    private readonly SharedCheck _rules = new(() => AddMissingRules(iptables, $"{flags.Get(NetworkFlags.BridgeSubnet)}"));
+
+    /// <summary>A file may define another network of the same name.</summary>
+    public bool Serves(JoinedNetwork network) => network.Plugins is [var first, ..]
+        && $"{first["name"]}" == ContainerNetworks.Bridge && $"{first["bridge"]}" == Device
+        && $"{first["ipam"]?["dataDir"]}" == LeaseDirectory;
 
     /// <exception cref="ContainerizerException">The machine cannot have the bridge.</exception>
     public async Task<CniNetwork> Open(bool mapsPorts)
@@ -40,12 +44,12 @@ internal sealed class BuiltInBridge(FlagValues flags, Iptables iptables)
         if (mapsPorts)
             plugins.Add(new JsonObject { ["type"] = CniNetwork.PortMap, ["capabilities"] = new JsonObject { ["portMappings"] = true } });
         CniPluginClient.Locate("bridge", flags.Get(NetworkFlags.PluginsDir));
-
-        // Each launch checks the rules, because a reload of the firewall removes them. Launches at the same time share one check.
-        lock (_gate) _rules = _rules.IsCompleted ? Task.Run(() => EnsureRules($"{subnet}")) : _rules;
-        await _rules;
+        await EnsureRules();
         return CniNetwork.Parse(new JsonObject { ["name"] = ContainerNetworks.Bridge, ["cniVersion"] = "0.4.0", ["plugins"] = plugins });
     }
+
+    /// <summary>A reload of the firewall removes the rules, so no check counts for long.</summary>
+    public Task EnsureRules() => _rules.Run();
 
     /// <summary>A plugin that was killed between creating a lease and writing its owner leaves one that no <c>DEL</c> finds.</summary>
     public void RemoveOwnerlessLeases()
@@ -71,16 +75,12 @@ internal sealed class BuiltInBridge(FlagValues flags, Iptables iptables)
         .Append(UsualMtu).Min();
 
     // These serve all containers, so unlike the rules of ipMasq they cannot leak with one.
-    private async Task EnsureRules(string subnet)
+    private static async Task AddMissingRules(Iptables iptables, string subnet)
     {
-        const string Expected = "--ctstate RELATED,ESTABLISHED,DNAT";
         await iptables.Ensure("nat", "-A", $"POSTROUTING -s {subnet} ! -o {Device} -j MASQUERADE");
 
         // Docker sets the policy of FORWARD to DROP.
         await iptables.Ensure("filter", "-A", $"FORWARD -i {Device} -j ACCEPT");
-        await iptables.Ensure("filter", "-A", $"FORWARD -o {Device} -m conntrack {Expected} -j ACCEPT");
-
-        // The plugin portmap sets route_localnet, which would open the host's loopback services to containers.
-        await iptables.Ensure("filter", "-I", $"INPUT -i {Device} -d 127.0.0.0/8 -m conntrack ! {Expected} -j DROP");
+        await iptables.Ensure("filter", "-A", $"FORWARD -o {Device} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT");
     }
 }

@@ -11,10 +11,21 @@ internal sealed record CniNetwork(string Name, IReadOnlyList<JsonObject> Plugins
     public const string PortMap = "portmap", ExcludedDevices = "excludeDevices";
 
     private const string MesosPortMapper = "mesos-cni-port-mapper", PortMappings = "portMappings", OldestVersion = "0.1.0";
+    private const string Nftables = "nftables";
 
     public static string TypeOf(JsonObject plugin) => (string)plugin["type"]!;
 
     public static bool MapsPorts(JsonObject input) => input["runtimeConfig"]?[PortMappings] is JsonArray { Count: > 0 };
+
+    public static bool Masquerades(JsonObject plugin) => plugin["ipMasq"]?.ToString() == "true";
+
+    /// <summary>Whether the plugin is the standard portmap, and keeps this container's mappings in iptables.</summary>
+    public static bool MapsPortsInIptables(JsonObject input) =>
+        TypeOf(input) == PortMap && MapsPorts(input) && $"{input["backend"]}" != Nftables;
+
+    /// <summary>Whether the plugin is a standard one that keeps this container's masquerading in iptables.</summary>
+    public static bool MasqueradesInIptables(JsonObject plugin) =>
+        TypeOf(plugin) is "bridge" or "ptp" && Masquerades(plugin) && $"{plugin["ipMasqBackend"]}" != Nftables;
 
     /// <summary>Reads a single configuration or a list.</summary>
     /// <exception cref="FormatException">It is neither.</exception>

@@ -26,6 +26,12 @@ internal static class CniResult
     public static JsonObject? Dns(JsonNode? result) =>
         result?["dns"] is JsonObject dns && dns["nameservers"] is JsonArray { Count: > 0 } ? dns : null;
 
+    /// <summary>The plugin bridge lists its bridge, the host's end of the link, and the container's end.</summary>
+    public static string? HostEndOfLink(JsonNode? result) =>
+        result?["interfaces"] is JsonArray and [_, { } host, _, ..] && string.IsNullOrEmpty((string?)host["sandbox"])
+            ? (string?)host["name"]
+            : null;
+
     // A result may also list the address of the host's end of a link.
     private static bool IsOnHost(JsonNode result, JsonNode? entry) =>
         (int?)entry?["interface"] is { } index && result["interfaces"] is JsonArray interfaces

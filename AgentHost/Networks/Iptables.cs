@@ -8,17 +8,28 @@ namespace MesosOrleans.AgentHost.Networks;
 internal sealed class Iptables(NetworkPrograms programs)
 {
     private const int ChainLengthMax = 28;
+    private const string Multicast = "224.0.0.0/4";
 
     /// <summary>Adds a rule with <c>-A</c> or <c>-I</c>, unless it exists.</summary>
-    public async Task Ensure(string table, string how, string rule)
-    {
-        if (await Run(["-t", table, "-C", .. rule.Split(' ')], mayFail: true) is null) await Run(["-t", table, how, .. rule.Split(' ')]);
-    }
+    public Task Ensure(string table, string how, string rule) => Ensure(table, how, rule.Split(' '));
+
+    public async Task<NatRules> ReadNat() => new((await Run(["-t", "nat", "-S"]))!);
 
     /// <summary>Keeps packets from these devices out of a container's port mappings. The rules go with the chain of portmap.</summary>
     public async Task Exclude(string network, string container, IEnumerable<string> devices)
     {
-        foreach (var device in devices) await Run(["-t", "nat", "-I", ChainOf("DN-", network, container), "-i", device, "-j", "RETURN"]);
+        foreach (var device in devices) await Ensure("nat", "-I", [ChainOf("DN-", network, container), "-i", device, "-j", "RETURN"]);
+    }
+
+    /// <summary>Writes the rules of <c>ipMasq</c> as the standard plugins do, so that their <c>DEL</c> finds them.</summary>
+    public async Task RestoreMasquerade(string network, string container, CniAddress address)
+    {
+        var chain = ChainOf("", network, container);
+        string[] comment = ["-m", "comment", "--comment", CommentOf(network, container)];
+        await Run(["-t", "nat", "-N", chain], mayFail: true);
+        await Ensure("nat", "-I", [chain, "-d", $"{address.Subnet}", .. comment, "-j", "ACCEPT"]);
+        await Ensure("nat", "-A", [chain, "!", "-d", Multicast, .. comment, "-j", "MASQUERADE"]);
+        await Ensure("nat", "-A", ["POSTROUTING", "-s", $"{address.Address}", .. comment, "-j", chain]);
     }
 
     /// <summary>The standard plugins leave the rules of <c>ipMasq</c> behind if <c>DEL</c> finds no device in the container.</summary>
@@ -29,7 +40,7 @@ internal sealed class Iptables(NetworkPrograms programs)
         foreach (var rule in rules.Select(rule => rule.Split(' ')))
         {
             if (rule is not ["-A", "POSTROUTING", "-s", var source, .., "-j", var target] || target != chain) continue;
-            var comment = $"name: \"{network}\" id: \"{container}\"";
+            var comment = CommentOf(network, container);
             await Run(["-t", "nat", "-D", "POSTROUTING", "-s", source, "-m", "comment", "--comment", comment, "-j", chain]);
         }
 
@@ -38,8 +49,15 @@ internal sealed class Iptables(NetworkPrograms programs)
     }
 
     /// <summary>The name that the standard plugins give a container's chain.</summary>
-    private static string ChainOf(string kind, string network, string container) =>
+    public static string ChainOf(string kind, string network, string container) =>
         $"CNI-{kind}{Convert.ToHexStringLower(SHA512.HashData(Encoding.UTF8.GetBytes(network + container)))}"[..ChainLengthMax];
+
+    private static string CommentOf(string network, string container) => $"name: \"{network}\" id: \"{container}\"";
+
+    private async Task Ensure(string table, string how, string[] rule)
+    {
+        if (await Run(["-t", table, "-C", .. rule], mayFail: true) is null) await Run(["-t", table, how, .. rule]);
+    }
 
     private async Task<string?> Run(string[] arguments, bool mayFail = false)
     {

@@ -15,7 +15,8 @@ namespace MesosOrleans.AgentHost.Networks;
 /// </summary>
 internal sealed partial class NetworkAttachment(
     FlagValues flags, ContainerizerPlan plan, NetworkStore store, NetworkSetup setup, NetworkTable table, BuiltInBridge bridge,
-    TimeProvider time, ILogger<NetworkAttachment> log, ExternalSettings? external = null) : IContainerAttachment, IDisposable
+    NetworkRepair repair, TimeProvider time, ILogger<NetworkAttachment> log, ExternalSettings? external = null)
+    : IContainerAttachment, IDisposable
 {
     /// <summary>A plugin that has never completed an <c>ADD</c> for the container gets this many calls of <c>DEL</c>.</summary>
     private const int BrokenPluginAttempts = 3;
@@ -51,6 +52,7 @@ internal sealed partial class NetworkAttachment(
         table.Remove(container);
         if (_records.TryRemove(container, out var record))
         {
+            await repair.Forget(container);
             if (!await TryRelease(container, record, attempt: 1)) _ = KeepReleasing(container, record, _closing.Token);
         }
         else if (owner is { } parent)
@@ -69,6 +71,7 @@ internal sealed partial class NetworkAttachment(
             _ports.Restore(container, network.Infos);
             if (!known.Contains(container)) continue;
             foreach (var member in store.NestedIn(container).Append(container)) table.Add(member, container, network);
+            repair.Watch(container, record);
         }
 
         await Task.WhenAll(all.Where(container => !known.Contains(container)).Select(Detach)).WaitAsync(cancel);
@@ -78,19 +81,15 @@ internal sealed partial class NetworkAttachment(
     // The source stays usable, because containers may still end while the agent stops.
     public void Dispose() => _closing.Cancel();
 
-    private bool HasImage(ContainerSpec spec) =>
-        plan.Choose(spec.CommandContainer, spec.Container is { } given ? given with { Volumes = [] } : null, out _)
-        == ContainerizerPlan.External;
-
     private ImmutableArray<NetworkInfo> RequestsOf(ContainerSpec spec) =>
         ContainerNetworks.WithoutDocker(spec.Container) is [_, ..] requests
-        && (HasImage(spec) ? HasOciBackend : spec.Container!.Docker is null) ? requests : [];
+        && (plan.HasImage(spec) ? HasOciBackend : spec.Container!.Docker is null) ? requests : [];
 
     private ContainerNetwork Share(ContainerSpec spec, ContainerId parent)
     {
         if (table.Find(parent) is not { } network || table.OwnerOf(parent) is not { } owner)
             throw new ContainerizerException("the parent container has ended");
-        if (HasImage(spec) && !HasOciBackend)
+        if (plan.HasImage(spec) && !HasOciBackend)
         {
             throw new ContainerizerException(
                 $"Docker's engine cannot put a nested container on its parent's network '{network.Infos[0].Name}': "
@@ -114,6 +113,7 @@ internal sealed partial class NetworkAttachment(
         {
             var network = await setup.Join(spec, requests, record, cancel);
             table.Add(spec.Id, spec.Id, network);
+            repair.Watch(spec.Id, record);
             return network;
         }
         catch (Exception e) when (e is CniException or IOException or UnauthorizedAccessException)

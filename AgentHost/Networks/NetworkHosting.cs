@@ -14,5 +14,8 @@ internal static class NetworkHosting
                 .AddSingleton(new NetworkStore($"{new CheckpointLayout(workDirectory).Meta}/networks"))
                 .AddSingleton<NetworkTable>().AddSingleton<NetworkPrograms>().AddSingleton<Iptables>().AddSingleton<CniPluginClient>()
                 .AddSingleton<CniRuntime>().AddSingleton<CniConfigStore>().AddSingleton<BuiltInBridge>().AddSingleton<NetworkSetup>()
+                .AddSingleton<LoopbackGuard>().AddSingleton<ConnectionTracker>().AddSingleton<EngineNetworks>()
+                .AddSingleton<NetworkRepair>().AddHostedService(given => given.GetRequiredService<NetworkRepair>())
+                .AddSingleton<IContainerAttachment>(given => given.GetRequiredService<EngineNetworks>())
                 .AddSingleton<IContainerAttachment, NetworkAttachment>();
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net.NetworkInformation;
 using System.Text.Json.Nodes;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.Flags;
@@ -61,9 +60,7 @@ internal sealed class NetworkSetup(FlagValues flags, NetworkStore store, CniConf
     {
         string? failure = null;
         var path = NetworkNamespace.Exists(store.NamespaceOf(container)) ? store.NamespaceOf(container) : null;
-
-        // The plugins may have moved while the agent was down.
-        var searchPath = string.Join(':', new[] { record.SearchPath, flags.Get(NetworkFlags.PluginsDir) }.Distinct());
+        var searchPath = cni.SearchPathOf(record);
         foreach (var network in Enumerable.Reverse(record.Networks))
             failure = await cni.Delete(new(container.Value, path, network.Interface, searchPath), network, insists) ?? failure;
         var isDone = record.Networks.TrueForAll(network => network.Plugins.Count == 0);
@@ -81,8 +78,7 @@ internal sealed class NetworkSetup(FlagValues flags, NetworkStore store, CniConf
 
     private static NetworkGateway? GatewayOf(List<JoinedNetwork> networks)
     {
-        var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses)
-            .Select(one => one.Address).ToHashSet();
+        var own = MachineNetwork.Addresses();
         return networks.SelectMany(network => CniResult.Addresses(network.Result))
             .Where(address => address is { IsVersion4: true, Gateway: { } gateway } && own.Contains(gateway))
             .Select(address => new NetworkGateway($"{address.Gateway}", $"{address.Subnet}")).FirstOrDefault();

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.FileTrees;
@@ -27,6 +28,18 @@ internal sealed record JoinedNetwork(string Interface, JsonNode Request, List<Js
 
     /// <summary>The last output of <c>ADD</c>.</summary>
     public JsonNode? Result { get; set; }
+
+    /// <summary>The device that links the container to a bridge. Null unless the agent can join it again with the same address.</summary>
+    [JsonIgnore]
+    public string? BridgePort =>
+        Plugins is [var first, ..] && CniNetwork.TypeOf(first) == "bridge" && $"{first["ipam"]?["type"]}" == "host-local"
+            ? CniResult.HostEndOfLink(Result)
+            : null;
+
+    [JsonIgnore]
+    public bool HasNatRules => Plugins.Exists(plugin => CniNetwork.MapsPortsInIptables(plugin) || CniNetwork.MasqueradesInIptables(plugin));
+
+    public JoinedNetwork Copy() => this with { Plugins = Plugins.ConvertAll(plugin => plugin.DeepClone().AsObject()) };
 
     public NetworkInfo ToStatus() => NetworkInfoCodec.Instance.FromJson(JsonSerializer.SerializeToUtf8Bytes(Request), Dialect.V1) with
     {

@@ -32,7 +32,7 @@ public sealed class BridgedServiceTests
         }
 
         // The agent's own rules serve all containers, so there is one of each.
-        Assert.Equal("4", await scene.Shell("iptables-save | grep -c mesos0"));
+        Assert.Equal("4", await scene.Shell("iptables-save | grep -cE 'mesos0|127.0.0.0/8'"));
 
         static string Publish(int port) => $"'uses':['/db'],'publish':[{{'port':{port}}}]";
 

@@ -101,6 +101,14 @@ internal sealed partial class NetworkScene : IAsyncDisposable
         await Agent.Line("agent ready: ");
     }
 
+    public async Task RestartAgent(params string[] moreFlags)
+    {
+        Agent.Signal("TERM");
+        await Agent.Exit();
+        _flags = [.. _flags, .. moreFlags];
+        await StartAgent();
+    }
+
     /// <summary>Runs a shell command on the machine, and returns its output.</summary>
     public async Task<string> Shell(string command)
     {

@@ -23,6 +23,9 @@ public sealed class DockerEngine : IAsyncLifetime
     /// <summary>The engine runs on this machine, and has its default bridge there.</summary>
     public Support.Networks.TestMachine? On { get; init; }
 
+    /// <summary>Further flags of dockerd.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+
     public string Socket => _folder + "/docker.sock";
 
     private string Log => _folder + "/dockerd.log";
@@ -96,7 +99,7 @@ public sealed class DockerEngine : IAsyncLifetime
             "-c", $"exec {(HasOwnNetwork ? "unshare --net" : string.Join(' ', On?.Enter ?? []))} dockerd \"$@\" >> \"$0\" 2>&1", Log,
             "--iptables=false", On is null ? "--bridge=none" : "--bip=192.0.2.1/24",
             "-H", "unix://" + Socket, "--data-root", _folder + "/data",
-            "--exec-root", _folder + "/exec", "--pidfile", _folder + "/pid", "--cgroup-parent", "/" + CgroupParent,
+            "--exec-root", _folder + "/exec", "--pidfile", _folder + "/pid", "--cgroup-parent", "/" + CgroupParent, .. Flags,
         ]);
         _process = Process.Start(start)!;
         using var http = Http();

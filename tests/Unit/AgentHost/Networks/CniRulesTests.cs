@@ -1,5 +1,7 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Networks;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
@@ -22,6 +24,25 @@ public sealed class CniRulesTests
     [InlineData("{}", "")]
     public void Both_result_formats_give_addresses_without_their_prefix_length(string result, string expected) => Assert.Equal(
         expected, string.Join(", ", CniResult.Addresses(Json(result)).Select(one => $"{one.ToStatus().IpAddress} in {one.Subnet}")));
+
+    [Theory]
+    [InlineData("10.1.0.2", true)]
+    [InlineData("10.2.0.2", false)]
+    [InlineData("fd00::2", false)]
+    public void A_check_comes_from_the_machine_only_for_an_address_whose_gateway_it_is(string address, bool isFromMachine)
+    {
+        var table = $"""
+            Iface Destination Gateway Flags RefCnt Use Metric Mask
+            eth0 00000000 {Hex("10.1.0.1")} 0003 0 0 0 00000000
+            eth0 {Hex("10.1.0.0")} 00000000 0001 0 0 0 {Hex("255.255.255.0")}
+            eth1 {Hex("10.2.0.0")} 00000000 0001 0 0 0 {Hex("255.255.255.0")}
+            """.Replace(' ', '\t');
+        HashSet<IPAddress> machine = [IPAddress.Parse("10.1.0.1"), IPAddress.Parse("10.2.0.9")];
+
+        Assert.Equal(isFromMachine, ContainerRouteTable.LeadsThrough(table, IPAddress.Parse(address), machine));
+
+        static string Hex(string text) => $"{BitConverter.ToUInt32(IPAddress.Parse(text).GetAddressBytes()):X8}";
+    }
 
     [Fact]
     public void Only_a_plugin_that_declares_the_capability_gets_the_port_mappings()
@@ -91,7 +112,7 @@ public sealed class CniRulesTests
         var (flags, table) = (Flags("--containerizers=docker,mesos"), new NetworkTable());
         table.Add(new("parent"), new("parent"), new("/n", "pod", [Mapped], null, HasOwnResolver: false));
         using var networks =
-            new NetworkAttachment(flags, ContainerizerPlan.Of(flags), null!, null!, table, null!, TimeProvider.System, null!);
+            new NetworkAttachment(flags, ContainerizerPlan.Of(flags), null!, null!, table, null!, null!, TimeProvider.System, null!);
         var nested = new ContainerSpec
         {
             Id = new("child"),
