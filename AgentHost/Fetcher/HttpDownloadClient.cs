@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using MesosOrleans.Connection;
 
 namespace MesosOrleans.AgentHost.Fetcher;
 
@@ -10,21 +11,8 @@ namespace MesosOrleans.AgentHost.Fetcher;
 /// </summary>
 internal sealed class HttpDownloadClient(TimeSpan connectTimeout) : IDisposable
 {
-    private const int RedirectsMax = 10;
-    private static readonly TimeSpan ConnectionLife = TimeSpan.FromMinutes(2);
-
-    private readonly HttpClient _http = new(new SocketsHttpHandler
-    {
-        MaxAutomaticRedirections = RedirectsMax,
-        ConnectTimeout = connectTimeout,
-        PooledConnectionLifetime = ConnectionLife,
-        UseCookies = false,
-    })
-    {
-        // The stall watch judges: a large file may take its time.
-        Timeout = Timeout.InfiniteTimeSpan,
-        DefaultRequestHeaders = { { "User-Agent", "mesos-fetcher" } },
-    };
+    // The stall watch judges: a large file may take its time.
+    private readonly HttpClient _http = HttpClients.Create(HttpClients.ForDownloads(connectTimeout), Timeout.InfiniteTimeSpan);
 
     /// <exception cref="FetchException">The server cannot be reached, or does not answer with 200.</exception>
     public async Task Download(Uri uri, string target, FetchBudget budget, StallWatch stall)
@@ -32,6 +20,7 @@ internal sealed class HttpDownloadClient(TimeSpan connectTimeout) : IDisposable
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, uri);
+            request.Headers.Add("User-Agent", "mesos-fetcher");
             if (uri.UserInfo.Length > 0)
             {
                 var words = Encoding.UTF8.GetBytes(Uri.UnescapeDataString(uri.UserInfo));

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.HealthChecks;
@@ -28,24 +29,17 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
     private static readonly TimeSpan EndNoticeTime = TimeSpan.FromSeconds(2);
 
     // Each check has its own client, because a shared one could hand it a connection into another task's network.
-    private static HttpClient ClientOf(TaskNetwork network) => new(new SocketsHttpHandler
+    private static HttpClient ClientOf(TaskNetwork network)
     {
-        ConnectCallback = async (to, cancel) => new NetworkStream(await network.Connect(to.DnsEndPoint, cancel), ownsSocket: true),
-        // The handler would not follow a redirect from HTTPS to HTTP, or stop at a status that the check names.
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        UseCookies = false,
-        // Each check asks the task anew, not a connection that was good before.
-        PooledConnectionLifetime = TimeSpan.Zero,
-#pragma warning disable CA5359 // The task's own certificate on this machine's own loopback: nothing is told to it, nothing of it is believed.
-        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
-#pragma warning restore CA5359
-    })
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
+        var handler = HttpClients.ForChecks();
+        handler.ConnectCallback = async (to, cancel) => new NetworkStream(await network.Connect(to.DnsEndPoint, cancel), ownsSocket: true);
+        var client = HttpClients.Create(handler, Timeout.InfiniteTimeSpan);
+
         // Some servers refuse a request without these headers, which curl sends.
-        DefaultRequestHeaders = { { "User-Agent", "mesos-health-check" }, { "Accept", "*/*" } },
-    };
+        client.DefaultRequestHeaders.Add("User-Agent", "mesos-health-check");
+        client.DefaultRequestHeaders.Add("Accept", "*/*");
+        return client;
+    }
 
     public IAsyncDisposable Start(HealthTarget target, Action<CheckFinding> report) => new Checking(this, target, report, time);
 

@@ -64,7 +64,7 @@ internal sealed class MasterHttp : IDisposable
     public string Scheme => Tls is null ? "http" : "https";
 
     /// <summary>With which agents are asked.</summary>
-    public HttpClient AgentClient(TimeSpan timeout) => new(Tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = timeout };
+    public HttpClient AgentClient(TimeSpan timeout) => HttpClients.Create(HttpClients.ForCommands(Tls?.ToAnyServer()), timeout);
 
     public Task<StateDocument> State(CancellationToken cancel) => Read("master/state.json", StateJson.Default.StateDocument, cancel);
 

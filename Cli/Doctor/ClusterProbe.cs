@@ -16,7 +16,7 @@ internal static class ClusterProbe
     /// <summary>One master: whether it is ready, and how far its clock is from this one.</summary>
     public static async Task<Finding> Master(Uri master, TlsIdentity? tls, TimeProvider time, CancellationToken cancel)
     {
-        using var http = new HttpClient(tls?.SiloHandler() ?? new SocketsHttpHandler()) { Timeout = Patience };
+        using var http = HttpClients.Create(HttpClients.ForCommands(tls?.ToSilo()), Patience);
         try
         {
             using var ready = await http.GetAsync(new Uri(master, "master/ready"), cancel);
@@ -55,13 +55,13 @@ internal static class ClusterProbe
     public static async Task<X509Certificate2?> Certificate(Uri master, TlsIdentity tls, CancellationToken cancel)
     {
         X509Certificate2? shown = null;
-        var handler = tls.Handler();
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+        var options = tls.ToAnyServer();
+        options.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
         {
             shown = certificate is null ? null : new(certificate);
             return false;
         };
-        using var http = new HttpClient(handler) { Timeout = Patience };
+        using var http = HttpClients.Create(HttpClients.ForCommands(options), Patience);
         await ((Task)http.GetAsync(master, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return shown;
     }
@@ -90,6 +90,7 @@ internal static class ClusterProbe
             var words = new NpgsqlConnectionStringBuilder(connection) { Host = host, Port = port, Pooling = false };
             words.Remove("Target Session Attributes");
             await using var login = new NpgsqlConnection(words.ConnectionString);
+            login.SslClientAuthenticationOptionsCallback = TlsSettings.DisableDownloads;
             await login.OpenAsync(limit.Token);
             return DoctorRules.Database($"{address}/{login.Database}", null);
         }

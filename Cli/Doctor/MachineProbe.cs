@@ -129,7 +129,7 @@ internal static class MachineProbe
 
     private static async Task<string?> WhoAnswers(IPAddress ip, int port, TlsIdentity? tls, CancellationToken cancel)
     {
-        using var http = new HttpClient(tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = Patience };
+        using var http = HttpClients.Create(HttpClients.Direct(tls?.ToAnyServer()), Patience);
         var host = ip.Equals(IPAddress.Any) ? "127.0.0.1" : ip.ToString();
         foreach (var (name, path) in new[] { ("silo", "master/health"), ("agent", "slave(1)/health") })
         {
@@ -153,16 +153,14 @@ internal static class MachineProbe
     private static async Task<string?> DockerVersion(CancellationToken cancel)
     {
         const string socketPath = "/var/run/docker.sock";
-        using var handler = new SocketsHttpHandler
+        using var handler = HttpClients.Direct();
+        handler.ConnectCallback = async (_, stop) =>
         {
-            ConnectCallback = async (_, stop) =>
-            {
-                var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), stop);
-                return new NetworkStream(socket, ownsSocket: true);
-            },
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), stop);
+            return new NetworkStream(socket, ownsSocket: true);
         };
-        using var http = new HttpClient(handler) { Timeout = Patience };
+        using var http = HttpClients.Create(handler, Patience);
         try
         {
             using var version = System.Text.Json.JsonDocument.Parse(await http.GetStringAsync(new Uri("http://docker/version"), cancel));

@@ -115,11 +115,11 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
 
     private static HttpClient NewClient(TlsIdentity? tls, TimeSpan connectTimeout)
     {
-        var handler = tls?.SiloHandler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false };
+        var handler = HttpClients.ForCommands(tls?.ToSilo());
         handler.ConnectTimeout = connectTimeout;
         // An event stream never ends, so an abandoned one is closed and not drained.
         handler.MaxResponseDrainSize = 0;
-        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        return HttpClients.Create(handler, Timeout.InfiniteTimeSpan);
     }
 
     private static HttpRequestMessage MessageOf(Uri silo, SiloRequest request, Credential? login)

@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MesosOrleans.Connection;
 using MesosOrleans.ExternalContainerizer.Plans;
 
 namespace MesosOrleans.ExternalContainerizer.Docker;
@@ -23,10 +24,18 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
     /// <summary>The socket that this process connected last. An upgraded stream cannot close only its sending half.</summary>
     public static Socket? LastConnection { get; private set; }
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler
+    private readonly HttpClient _http = ClientOf(socket);
+
+    private static readonly Version Oldest = new(1, 24), Newest = new(1, 48);
+
+    private Version? _version;
+
+    public void Dispose() => _http.Dispose();
+
+    private static HttpClient ClientOf(string socket)
     {
-        UseProxy = false,
-        ConnectCallback = async (_, cancellation) =>
+        var handler = HttpClients.Direct();
+        handler.ConnectCallback = async (_, cancellation) =>
         {
             var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             try
@@ -40,18 +49,14 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
                 connection.Dispose();
                 throw;
             }
-        },
-    })
-    {
-        BaseAddress = new Uri("http://docker"),
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
+        };
 
-    private static readonly Version Oldest = new(1, 24), Newest = new(1, 48);
-
-    private Version? _version;
-
-    public void Dispose() => _http.Dispose();
+        // The engine redirects a path that is not clean to the clean one, and every address leads to its socket.
+        handler.AllowAutoRedirect = true;
+        var client = HttpClients.Create(handler, Timeout.InfiniteTimeSpan);
+        client.BaseAddress = new Uri("http://docker");
+        return client;
+    }
 
     public Task<EngineInfo> Info(CancellationToken cancellation) => Get("/info", DockerJson.Default.EngineInfo, cancellation);
 

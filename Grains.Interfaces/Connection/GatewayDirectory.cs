@@ -85,7 +85,7 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     {
         (Configured, _order) = (masters, masters);
         _scheme = tls is null ? "http" : "https";
-        _http = new HttpClient(tls?.SiloHandler() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
+        _http = HttpClients.Create(HttpClients.Direct(tls?.ToSilo()), TimeSpan.FromSeconds(15));
     }
 
     /// <inheritdoc/>

@@ -53,7 +53,7 @@ internal static class JoinClient
         {
             try
             {
-                using var tls = new TlsIdentity(new(await FetchPinned(token, cancel)));
+                using var tls = new TlsIdentity(new(await FetchPinned(token, HttpClients.Direct(TlsSettings.UnverifiedClient()), cancel)));
                 return await Send(token.Masters, tls, request, cancel);
             }
             catch (MasterUnreachableException e)
@@ -65,11 +65,12 @@ internal static class JoinClient
     }
 
     /// <summary>Downloads the CAs from an unverified server, and returns only the one that the token pins.</summary>
-    public static Task<string> FetchPinned(JoinToken token, CancellationToken cancel)
+    public static Task<string> FetchPinned(JoinToken token, CancellationToken cancel) =>
+        FetchPinned(token, HttpClients.ForCommands(TlsSettings.UnverifiedClient()), cancel);
+
+    // The request holds no secret, and the pin verifies the answer.
+    private static Task<string> FetchPinned(JoinToken token, SocketsHttpHandler handler, CancellationToken cancel)
     {
-#pragma warning disable CA5359 // The request holds no secret, and the pin verifies the answer.
-        var handler = new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true } };
-#pragma warning restore CA5359
         return AskAny(token.Masters, handler, async (http, silo) =>
         {
             using var response = await http.GetAsync(new Uri(silo, "master/ca"), cancel);
@@ -81,7 +82,7 @@ internal static class JoinClient
     }
 
     public static Task<JoinAnswer> Send(string masters, TlsIdentity tls, JoinRequest request, CancellationToken cancel) =>
-        AskAny(masters, tls.SiloHandler(), async (http, silo) =>
+        AskAny(masters, HttpClients.Direct(tls.ToSilo()), async (http, silo) =>
         {
             using var response = await http.PostAsJsonAsync(new Uri(silo, "master/join"), request, ApiJson.Of<JoinRequest>(), cancel);
             return await Read<JoinAnswer>(response, cancel);
@@ -90,8 +91,9 @@ internal static class JoinClient
     private static async Task<T> AskAny<T>(
         string masters, SocketsHttpHandler handler, Func<HttpClient, Uri, Task<T>> ask, CancellationToken cancel)
     {
-        (handler.AllowAutoRedirect, handler.ConnectTimeout) = (false, ConnectTimeout);
-        using var http = new HttpClient(handler) { Timeout = RequestTimeout, MaxResponseContentBufferSize = MaxAnswerBytes };
+        handler.ConnectTimeout = ConnectTimeout;
+        using var http = HttpClients.Create(handler, RequestTimeout);
+        http.MaxResponseContentBufferSize = MaxAnswerBytes;
         var silos = MasterAddress.Parse(masters, isTls: true);
         Exception? outage = null;
         JoinException? refusal = null;

@@ -1,27 +1,28 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
+using MesosOrleans.Connection;
 using MesosOrleans.Router.Table;
 
 namespace MesosOrleans.Router.Proxy;
 
 /// <summary>Sends a request to another copy if no connection could be made, and in no other case.</summary>
-internal sealed class FailoverHandler() : DelegatingHandler(new SocketsHttpHandler
-{
-    UseProxy = false,
-    UseCookies = false,
-    AllowAutoRedirect = false,
-    ActivityHeadersPropagator = null,
-    EnableMultipleHttp2Connections = true,
-    RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-    ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-
-    // A request fails if its server closes the idle connection at that moment, and some servers do so after 2 s.
-    PooledConnectionIdleTimeout = TimeSpan.FromMilliseconds(750),
-    ConnectCallback = Connect,
-})
+internal sealed class FailoverHandler() : DelegatingHandler(CreateInner())
 {
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
+
+    private static SocketsHttpHandler CreateInner()
+    {
+        var handler = HttpClients.Direct();
+        handler.EnableMultipleHttp2Connections = true;
+        handler.RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1;
+        handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1;
+
+        // A request fails if its server closes the idle connection at that moment, and some servers do so after 2 s.
+        handler.PooledConnectionIdleTimeout = TimeSpan.FromMilliseconds(750);
+        handler.ConnectCallback = Connect;
+        return handler;
+    }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Threading.Channels;
+using MesosOrleans.Connection;
 using MesosOrleans.Router.Table;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -55,7 +56,7 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IHostLifetime, 
 
         ValueTask<SslServerAuthenticationOptions> ChooseCertificate(TlsHandshakeCallbackContext hello) =>
             table.FindCertificate(((IPEndPoint)hello.Connection.LocalEndPoint!).Port, hello.ClientHelloInfo.ServerName) is { } found
-                ? new(new SslServerAuthenticationOptions { ServerCertificateContext = found })
+                ? new(TlsSettings.Server(found))
                 : throw new AuthenticationException("no service has a certificate for this name");
     }
 

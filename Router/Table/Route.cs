@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using MesosOrleans.Connection;
 
 namespace MesosOrleans.Router.Table;
 
@@ -19,8 +20,6 @@ internal sealed class Route(PublishedRoute published, Upstream upstream)
     {
         X509Certificate2Collection chain = [];
         chain.ImportFromPem(pem);
-
-        // A certificate must not make the router fetch the addresses that it names.
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain, offline: true);
+        return TlsSettings.Context(X509Certificate2.CreateFromPem(pem, pem), chain);
     }
 }

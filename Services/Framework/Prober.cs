@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Text;
+using MesosOrleans.Connection;
 
 namespace MesosOrleans.Services;
 
@@ -30,16 +30,7 @@ internal sealed class Prober(TimeProvider time)
     /// <summary>A check that finds no slot goes back to the scheduler, which drops it if its copy has ended.</summary>
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
 
-    // Following a redirect would let a task send the silo to any address.
-    [SuppressMessage("Security", "CA5359", Justification = "A check sends no secret, and certificates do not name a task's address.")]
-    private static readonly HttpMessageInvoker Http = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        UseCookies = false,
-        PooledConnectionLifetime = TimeSpan.Zero,
-        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
-    });
+    private static readonly HttpMessageInvoker Http = new(HttpClients.ForChecks());
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _slots = new();
     private int _open;

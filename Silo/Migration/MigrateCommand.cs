@@ -52,7 +52,7 @@ internal static class MigrateCommand
     {
         using var tls = TlsFlags.IdentityOf(flags);
         // The credential goes only to the masters that the operator has named.
-        using var http = new HttpClient(tls?.Handler(followsRedirects: false) ?? new SocketsHttpHandler { AllowAutoRedirect = false });
+        using var http = HttpClients.Create(HttpClients.ForCommands(tls?.ToAnyServer()), TimeSpan.FromSeconds(100));
         if (SecurityFlags.CredentialOf(flags) is { } credential)
         {
             http.DefaultRequestHeaders.Add("Authorization", BasicHeader.Write(credential));

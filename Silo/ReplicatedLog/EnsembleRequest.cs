@@ -18,7 +18,7 @@ internal static class EnsembleRequest
     {
         using var tls = TlsFlags.IdentityOf(flags);
         // It lasts until the replica has caught up; how long that may take, --timeout says.
-        using var http = new HttpClient(tls?.SiloHandler() ?? new SocketsHttpHandler()) { Timeout = Timeout.InfiniteTimeSpan };
+        using var http = HttpClients.Create(HttpClients.ForCommands(tls?.ToSilo()), Timeout.InfiniteTimeSpan);
         if (SecurityFlags.CredentialOf(flags) is { } credential)
             http.DefaultRequestHeaders.Add("Authorization", BasicHeader.Write(credential));
 

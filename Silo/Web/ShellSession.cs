@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using MesosOrleans.Authentication;
 using MesosOrleans.Cli;
 using MesosOrleans.Cli.Exec;
+using MesosOrleans.Connection;
 using MesosOrleans.Exec;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
@@ -35,7 +36,7 @@ internal sealed class ShellSession(IGrainFactory grains, AgentPasses passes, Web
     public async Task<int> Run(SlaveInfo agent, TaskSummary task, Func<byte[], ValueTask> show, CancellationToken cancel)
     {
         if (viewer.Refusal is { } refusal) throw new CliException(refusal);
-        using var http = new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = Timeout.InfiniteTimeSpan };
+        using var http = HttpClients.Create(HttpClients.Direct(web.Tls?.ToAnyServer()), Timeout.InfiniteTimeSpan);
         var client = await Connect(http, agent, task, cancel).WaitAsync(StateTimeout, cancel);
         var command = new CommandInfo
         {

@@ -1,4 +1,5 @@
 using MesosOrleans.Authorization;
+using MesosOrleans.Connection;
 using MesosOrleans.Http;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Web.Feeds;
@@ -63,7 +64,7 @@ internal static class WebHosting
         services.AddSingleton(AgentClient<AgentTasks>);
 
         T AgentClient<T>(IServiceProvider provider) => ActivatorUtilities.CreateInstance<T>(
-            provider, new HttpClient(web.Tls?.Handler() ?? new SocketsHttpHandler()) { Timeout = AgentPatience },
+            provider, HttpClients.Create(HttpClients.Direct(web.Tls?.ToAnyServer()), AgentPatience),
             provider.GetRequiredService<SiloFacts>().Scheme);
     }
 

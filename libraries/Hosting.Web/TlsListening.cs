@@ -1,22 +1,25 @@
+using System.Security.Cryptography.X509Certificates;
 using MesosOrleans.Connection;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace MesosOrleans.Web;
 
 /// <summary>HTTP over TLS, where there are certificates.</summary>
 internal static class TlsListening
 {
+    /// <exception cref="TlsException">The certificate is not for a server.</exception>
     public static void UseTls(this ListenOptions listen, TlsIdentity? tls)
     {
-        if (tls is not null)
-        {
-            // Who asks shows who it is by a secret or a session: browsers have no certificates.
-            listen.UseHttps(https =>
-            {
-                https.ServerCertificate = tls.Own;
-                https.OnAuthenticate = (_, handshake) =>
-                    (handshake.ServerCertificate, handshake.ServerCertificateContext) = (null, tls.Files.Current.Context);
-            });
-        }
+        if (tls is null) return;
+        if (tls.Own is not { } own || !IsForServers(own))
+            throw new TlsException("--tls_cert must name a server certificate, whose extended key usage has serverAuth");
+
+        // Given a certificate instead of options, Kestrel would download its issuers and OCSP answers.
+        // Who asks shows who it is by a secret or a session: browsers have no certificates.
+        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(TlsSettings.Server(tls.Files.Current.Context)) });
     }
+
+    private static bool IsForServers(X509Certificate2 certificate) => certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()
+        .All(extension => extension.EnhancedKeyUsages[TlsIdentity.ServerAuthentication] is not null);
 }

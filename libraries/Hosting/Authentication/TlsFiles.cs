@@ -9,7 +9,7 @@ namespace MesosOrleans.Connection;
 
 internal sealed record TlsMaterial(X509Certificate2? Own, X509Certificate2Collection Authorities)
 {
-    public SslStreamCertificateContext Context => field ??= SslStreamCertificateContext.Create(Own!, Authorities, offline: true);
+    public SslStreamCertificateContext Context => field ??= TlsSettings.Context(Own!, Authorities);
 }
 
 /// <summary>

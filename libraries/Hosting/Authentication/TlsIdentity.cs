@@ -11,11 +11,13 @@ namespace MesosOrleans.Connection;
 /// </summary>
 public sealed class TlsIdentity : IDisposable
 {
-    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+    internal const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
     internal TlsIdentity(TlsFiles files) => Files = files;
 
     internal TlsFiles Files { get; }
+
+    private X509Certificate2Collection Authorities => Files.Current.Authorities;
 
     /// <summary>The certificate that is shown, with its key; null: none, which is enough to ask over HTTPS.</summary>
     public X509Certificate2? Own => Files.Current.Own;
@@ -28,33 +30,24 @@ public sealed class TlsIdentity : IDisposable
     public static TlsIdentity Load(string? certificate, string? key, string authority) => new(new(certificate, key, authority));
 
     /// <summary>A client of HTTPS that believes the cluster's authority and no other.</summary>
-    public SocketsHttpHandler Handler(bool followsRedirects = true) => Handler(followsRedirects, refusesAgents: false);
+    public SocketsHttpHandler Handler(bool followsRedirects = true) => HttpClients.ForSdkUsers(ToAnyServer(), followsRedirects);
+
+    /// <summary>For HTTPS to a silo or an agent.</summary>
+    internal SslClientAuthenticationOptions ToAnyServer() => HttpsOptions(refusesAgents: false);
 
     /// <summary>An agent on a silo's machine has a certificate for the same address, and must not receive logins.</summary>
-    internal SocketsHttpHandler SiloHandler(bool followsRedirects = true) => Handler(followsRedirects, refusesAgents: true);
+    internal SslClientAuthenticationOptions ToSilo() => HttpsOptions(refusesAgents: true);
 
     /// <summary>Shows this side to a silo at the other end, and wants to see one.</summary>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side is no silo of this cluster, or does not take this one.</exception>
     public Task AsClient(SslStream stream, CancellationToken cancel) => stream.AuthenticateAsClientAsync(
-        new SslClientAuthenticationOptions
-        {
-            // Addresses change and silos are alike: that it is one is what counts.
-            TargetHost = "",
-            ClientCertificateContext = Context(),
-            CertificateChainPolicy = Policy(),
-            RemoteCertificateValidationCallback = (_, shown, chain, errors) => IsSigned(shown, chain, errors) && IsSilo(shown),
-        },
+        // Addresses change and silos are alike: that it is one is what counts.
+        TlsSettings.Client(Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) && IsSilo(shown), Context()),
         cancel);
 
     /// <summary>Connects to a libmesos program, whose certificate the cluster's authority must have signed.</summary>
-    internal Task AsPeer(SslStream stream, CancellationToken cancel) => stream.AuthenticateAsClientAsync(
-        new SslClientAuthenticationOptions
-        {
-            TargetHost = "",
-            ClientCertificateContext = Context(),
-            RemoteCertificateValidationCallback = (_, shown, _, _) => IsSigned(shown),
-        },
-        cancel);
+    internal Task AsPeer(SslStream stream, CancellationToken cancel) =>
+        stream.AuthenticateAsClientAsync(TlsSettings.Client(Authorities, (_, shown, _, _) => IsSigned(shown), Context()), cancel);
 
     /// <summary>Takes a connection of whoever the authority has signed.</summary>
     /// <param name="stream">The connection.</param>
@@ -62,16 +55,8 @@ public sealed class TlsIdentity : IDisposable
     /// <param name="cancel">Ends the waiting.</param>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side does not show a certificate that counts here.</exception>
     public Task AsServer(SslStream stream, bool silosOnly, CancellationToken cancel) => stream.AuthenticateAsServerAsync(
-        new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = Context(),
-            ClientCertificateRequired = true,
-            // HTTPS uses the same context, and its sessions have no client certificate.
-            AllowTlsResume = false,
-            CertificateChainPolicy = Policy(),
-            RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
-                IsSigned(shown, chain, errors) && (!silosOnly || IsSilo(shown)),
-        },
+        TlsSettings.MutualServer(
+            Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) && (!silosOnly || IsSilo(shown)), Context()),
         cancel);
 
     /// <inheritdoc/>
@@ -86,25 +71,16 @@ public sealed class TlsIdentity : IDisposable
 
     private SslStreamCertificateContext? Context() => Files.Current is { Own: not null } current ? current.Context : null;
 
-    private SocketsHttpHandler Handler(bool followsRedirects, bool refusesAgents) => new()
-    {
-        AllowAutoRedirect = followsRedirects,
-        SslOptions = new SslClientAuthenticationOptions
-        {
-            // The policy only spares loading the system's CAs. The callback decides, because the cluster's CA can change.
-            CertificateChainPolicy = Policy(),
-            RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
-                ValidateServer(shown, sent, errors, refusesAgents) is not { } problem
-                || Refuse($"the server's certificate {problem}"),
-        },
-    };
+    // The callback builds its own chain, because the cluster's CA can change while a client lives.
+    private SslClientAuthenticationOptions HttpsOptions(bool refusesAgents) => TlsSettings.Client(Authorities, (_, shown, sent, errors) =>
+        ValidateServer(shown, sent, errors, refusesAgents) is not { } problem || Refuse($"the server's certificate {problem}"));
 
     private static bool Refuse(string reason) => throw new System.Security.Authentication.AuthenticationException(reason);
 
     private string? ValidateServer(X509Certificate? shown, X509Chain? sent, SslPolicyErrors errors, bool refusesAgents)
     {
         if (shown is not X509Certificate2 certificate) return "is missing";
-        using var chain = new X509Chain { ChainPolicy = Policy() };
+        using var chain = TlsSettings.Chain(Authorities);
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
         chain.ChainPolicy.ExtraStore.AddRange(sent?.ChainPolicy.ExtraStore ?? []);
         if (!chain.Build(certificate))
@@ -122,14 +98,7 @@ public sealed class TlsIdentity : IDisposable
                 : null;
     }
 
-    private X509ChainPolicy Policy()
-    {
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        policy.CustomTrustStore.AddRange(Files.Current.Authorities);
-        return policy;
-    }
-
-    /// <summary>The handshake has built a chain under <see cref="Policy"/>. If the CA itself has signed, no second one is needed.</summary>
+    /// <summary>The handshake has built a chain up to the cluster's CAs. If the CA itself has signed, no second one is needed.</summary>
     private bool IsSigned(X509Certificate? shown, X509Chain? built, SslPolicyErrors errors) =>
         ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None && built is { ChainElements.Count: 2 })
         || IsSigned(shown);
@@ -141,7 +110,7 @@ public sealed class TlsIdentity : IDisposable
             return false;
         }
 
-        using var chain = new X509Chain { ChainPolicy = Policy() };
+        using var chain = TlsSettings.Chain(Authorities);
         return chain.Build(certificate);
     }
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
 
@@ -30,11 +31,11 @@ internal sealed class ExecutorClient : IDisposable
     {
         _address = new Uri($"http://{environment.AgentEndpoint}/api/v1/executor");
         var socket = environment.SocketPath(Directory.GetCurrentDirectory());
-        // An agent neither redirects nor sets cookies, and each of these is a step for every update.
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
+        var handler = HttpClients.Direct();
+        handler.ConnectTimeout = ConnectTimeout;
         if (socket is not null)
             handler.ConnectCallback = (context, cancel) => Connect(socket, context.DnsEndPoint, cancel);
-        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _http = HttpClients.Create(handler, Timeout.InfiniteTimeSpan);
         if (environment.Secret is { } secret)
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", secret);
     }

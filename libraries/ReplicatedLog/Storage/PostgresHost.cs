@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using MesosOrleans.Connection;
 using Npgsql;
 
 namespace MesosOrleans.Storage;
@@ -117,6 +118,7 @@ internal sealed class PostgresHost : IAsyncDisposable
         (settings.Host, settings.Port) = address;
         settings.MaxAutoPrepare = preparedStatements;
         settings.AutoPrepareMinUsages = 2;
+        builder.UseSslClientAuthenticationOptionsCallback(TlsSettings.DisableDownloads);
         // Npgsql loads types under a command timeout, which blocks. We use built-in types only.
         return builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build();
     }

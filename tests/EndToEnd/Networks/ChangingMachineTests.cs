@@ -32,14 +32,18 @@ public sealed class ChangingMachineTests
         await framework.Reaches("a", TaskState.Running);
         await framework.Reaches("b", TaskState.Running);
         var rules = await Rules();
+        const string Damage = "for table in filter nat mangle; do iptables -t $table -F; iptables -t $table -X; done; ip link del mesos0";
 
         await scene.Agent.Kill9();
-        await scene.Shell("for table in filter nat mangle; do iptables -t $table -F; iptables -t $table -X; done; ip link delete mesos0");
+        await scene.Shell(Damage);
         await scene.StartAgent();
 
         // The rules name the containers' addresses, so those have stayed too.
         await Eventually.Holds("all rules are back", async () => await Rules() == rules);
         Assert.Equal(("a", "b"), (await scene.Page(31000), await scene.Page(31001)));
+
+        // A container may also end before its repair.
+        await scene.Shell(Damage);
         foreach (var task in new[] { "a", "b" }) framework.Scheduler.Kill(new(task));
         await scene.NothingIsTaken();
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using MesosOrleans.AgentHost.Fetcher;
+using MesosOrleans.Tests.Support;
+using MesosOrleans.Tests.Unit.Connection;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Fetcher;
@@ -108,6 +110,43 @@ public sealed class FetcherServerTests : FetchScene
     {
         using var ftp = new FtpFileServer("app", [1]);
         Assert.Contains("550", (await Assert.ThrowsAsync<FetchException>(() => Fetch($"ftp://{ftp.Address}/other"))).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ftp://HOST/app", "426 aborted", "426 aborted")]
+    [InlineData("ftps://HOST/app", "226 done", "502")]
+    public async Task An_aborted_transfer_and_ftps_without_TLS_fail(string uri, string lastReply, string reason)
+    {
+        using var ftp = new FtpFileServer("app", [1]) { LastReply = lastReply };
+
+        var failure = await Assert.ThrowsAsync<FetchException>(() => Fetch(uri.Replace("HOST", ftp.Address, StringComparison.Ordinal)));
+
+        Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["stderr", "stdout"], Names());
+    }
+
+    [Fact]
+    public async Task An_ftps_server_gets_the_login_only_if_the_system_trusts_it_and_nothing_is_downloaded_for_its_certificate()
+    {
+        using var certificate = new ForeignCertificate();
+        using var stranger = new FtpFileServer("app", [1]) { Certificate = certificate };
+        var failure = await Assert.ThrowsAsync<FetchException>(() => Fetch($"ftps://me:pass@{stranger.Address}/app"));
+        Assert.Contains("certificate", failure.Message, StringComparison.Ordinal);
+        Assert.Equal("", stranger.User);
+
+        using var trusted = new FtpFileServer("app", "whole"u8.ToArray()) { Certificate = certificate };
+        await File.WriteAllTextAsync($"{Folder}/ca.pem", certificate.AuthorityPem, Cancel);
+        TestProgram.Variables.Value = new Dictionary<string, string>
+        {
+            ["SSL_CERT_FILE"] = $"{Folder}/ca.pem",
+            ["MESOS_EXECUTOR_URIS"] = $"ftps://me:pass@{trusted.Address}/app+0N",
+            ["MESOS_WORK_DIRECTORY"] = Sandbox,
+        };
+        await using var fetcher = TestProgram.Start("AgentHost", FetcherProgram.Word);
+
+        Assert.True(await fetcher.Exit() == 0, fetcher.Output);
+        Assert.Equal("whole", await File.ReadAllTextAsync($"{Sandbox}/app", Cancel));
+        Assert.Empty(certificate.Downloads);
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
+using MesosOrleans.Tests.Unit.Connection;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Fetcher;
 
@@ -28,6 +30,12 @@ internal sealed class FtpFileServer : IDisposable
     /// <summary>Nothing more is sent after the first byte.</summary>
     public bool IsSilent { get; init; }
 
+    /// <summary>With it, the server takes <c>AUTH TLS</c>.</summary>
+    public ForeignCertificate? Certificate { get; init; }
+
+    /// <summary>What follows the file's content.</summary>
+    public string LastReply { get; init; } = "226 done";
+
     public void Dispose()
     {
         _end.Cancel();
@@ -46,26 +54,31 @@ internal sealed class FtpFileServer : IDisposable
                 await Talk(client.GetStream());
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException)
+        catch (Exception e) when (e is OperationCanceledException or IOException or AuthenticationException)
         {
             // The test is over.
             return;
         }
     }
 
-    private async Task Talk(NetworkStream stream)
+    private async Task Talk(Stream stream)
     {
-        using var reader = new StreamReader(stream);
+        var reader = new StreamReader(stream);
         using var data = new TcpListener(IPAddress.Loopback, 0);
         data.Start();
         var port = ((IPEndPoint)data.LocalEndpoint).Port;
         var directory = "/";
-        await Say("220 hello");
+        await Say("220-hello\r\n150 is no reply here\r\n220 ready");
         while (await reader.ReadLineAsync(_end.Token) is { } line)
         {
             var words = line.Split(' ', 2);
             switch (words[0].ToUpperInvariant())
             {
+                case "AUTH" when Certificate is not null:
+                    await Say("234 go on");
+                    stream = await Certificate.Serve(stream, _end.Token);
+                    reader = new StreamReader(stream);
+                    break;
                 case "USER":
                     User = words[1];
                     await Say("331 password?");
@@ -80,7 +93,7 @@ internal sealed class FtpFileServer : IDisposable
                     directory = words[1];
                     await Say("250 ok");
                     break;
-                case "TYPE" or "OPTS":
+                case "TYPE" or "OPTS" or "PBSZ" or "PROT":
                     await Say("200 ok");
                     break;
                 case "PASV":
@@ -95,7 +108,7 @@ internal sealed class FtpFileServer : IDisposable
                 case "RETR" when words[1].TrimStart('/') == _name:
                     await Say("150 here it comes");
                     await Send(data);
-                    await Say("226 done");
+                    await Say(LastReply);
                     break;
                 case "RETR":
                     await Say("550 no such file");
@@ -115,7 +128,8 @@ internal sealed class FtpFileServer : IDisposable
     private async Task Send(TcpListener data)
     {
         using var client = await data.AcceptTcpClientAsync(_end.Token);
-        await client.GetStream().WriteAsync(IsSilent ? _content.AsMemory(0, 1) : _content, _end.Token);
+        await using var stream = Certificate is null ? client.GetStream() : await Certificate.Serve(client.GetStream(), _end.Token);
+        await stream.WriteAsync(IsSilent ? _content.AsMemory(0, 1) : _content, _end.Token);
         if (IsSilent)
         {
             await Task.Delay(Timeout.Infinite, _end.Token);
