@@ -57,10 +57,7 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
         var master = new Uri(await silo.Line("silo ready: ")).Authority;
         var api = new MarathonClient(master);
         await api.Until("apps", _ => true);
-        foreach (var (path, expected) in JsonNode.Parse(await File.ReadAllTextAsync($"{_site.Folder}/answers.json"))!.AsObject())
-        {
-            AssertIncludes(expected, JsonNode.Parse(await MarathonClient.Http.GetStringAsync(new Uri($"http://{master}{path}"))), path);
-        }
+        await StoredAnswers.AssertKept(_site.Folder, master);
 
         await new MachinesApi(master).Shows("m1", "state", machineState);
         // After a restore, jobs wait for every agent.
@@ -98,21 +95,4 @@ public sealed class FormatVersion2Tests : IAsyncDisposable
         .. Directory.GetFiles($"{_site.Folder}/agent/volumes/roles", "writers", SearchOption.AllDirectories).Order()
             .Select(File.ReadAllLines),
     ];
-
-    /// <summary>A later version may add fields to an answer, but must keep the others.</summary>
-    private static void AssertIncludes(JsonNode? expected, JsonNode? actual, string path)
-    {
-        switch (expected, actual)
-        {
-            case (JsonObject fields, JsonObject):
-                foreach (var (name, value) in fields) AssertIncludes(value, actual[name], $"{path}.{name}");
-                break;
-            case (JsonArray items, JsonArray others) when items.Count == others.Count:
-                for (var i = 0; i < items.Count; i++) AssertIncludes(items[i], others[i], $"{path}[{i}]");
-                break;
-            default:
-                Assert.True(JsonNode.DeepEquals(expected, actual), $"{path} was {expected} and is {actual}");
-                break;
-        }
-    }
 }
