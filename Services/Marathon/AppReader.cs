@@ -97,7 +97,7 @@ internal static class AppReader
         residency.Integer("relaunchEscalationTimeoutSeconds");
 
         const string Field = "unreachableStrategy";
-        if (app.Node(Field)?.ToString() == "disabled" || (isResident && !app.Has(Field))) return null;
+        if (app.IsWord(Field, "disabled") || (isResident && !app.Has(Field))) return null;
         app.Check(!isResident, Field, "must be \"disabled\" with persistent volumes");
         var inactive = app.Object(Field).Number("inactiveAfterSeconds") ?? 0;
         var expunge = app.Object(Field).Number("expungeAfterSeconds", min: inactive) ?? inactive;

@@ -49,9 +49,16 @@ internal sealed class JsonFields
 
     public string RequiredText(string name) => NonEmptyText(name) ?? Fail<string>(name, "is required") ?? "";
 
-    public string? Choice(string name, params string[] choices) => Text(name) is not { } text ? null
-        : choices.Contains(text) ? text
-        : Fail<string>(name, $"is '{text}', but must be one of {string.Join(", ", choices)}");
+    /// <summary>Marathon ignores the case of such words. The result is spelled as in <paramref name="choices"/>.</summary>
+    public string? Choice(string name, params string[] choices)
+    {
+        if (Text(name) is not { } text) return null;
+        return Array.Find(choices, choice => choice.Equals(text, StringComparison.OrdinalIgnoreCase))
+            ?? Fail<string>(name, $"is '{text}', but must be one of {string.Join(", ", choices)}");
+    }
+
+    /// <summary>True if a field that may also be a number or an object is this word, in any case.</summary>
+    public bool IsWord(string name, string word) => word.Equals(Node(name)?.ToString(), StringComparison.OrdinalIgnoreCase);
 
     public bool? Bool(string name) => Node(name)?.GetValueKind() switch
     {

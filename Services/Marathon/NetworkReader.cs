@@ -66,7 +66,11 @@ internal static class NetworkReader
     {
         var mode = network.Choice("mode", "host", "container/bridge", "container");
         if (mode == "container" || !network.Has("mode"))
+        {
+            network.Check(network.Has("name"), "name", "is required, as there is no default network: name one, or use container/bridge");
             return (DockerNetwork.User, new() { Name = network.RequiredText("name"), Labels = TaskReader.ReadLabels(network) });
+        }
+
         network.Unsupported("labels", "only a network of the mode 'container' takes labels");
         network.Check(network.NonEmptyText("name") is null, "name", "is only for the mode 'container'");
         return (mode == "container/bridge" ? DockerNetwork.Bridge : DockerNetwork.Host, new());

@@ -7,7 +7,7 @@ internal sealed class PodCheckReader(JsonFields container, List<ServicePort> por
 {
     public ServiceHealthCheck ReadHealth()
     {
-        var (check, (info, index)) = (container.Object("healthCheck"), Read("healthCheck", minTimeout: 1));
+        var (check, (info, index)) = (container.Object("healthCheck"), Read("healthCheck"));
         var (defaults, command) = (new ServiceHealthCheck(), info.Command?.Command);
         return new()
         {
@@ -27,9 +27,9 @@ internal sealed class PodCheckReader(JsonFields container, List<ServicePort> por
         };
     }
 
-    public ServiceCheck ReadGeneral() => Read("check", minTimeout: 0);
+    public ServiceCheck ReadGeneral() => Read("check");
 
-    private ServiceCheck Read(string field, int minTimeout)
+    private ServiceCheck Read(string field)
     {
         var check = container.Object(field);
         var (isHttp, isTcp, isExec) = (check.Has("http"), check.Has("tcp"), check.Has("exec"));
@@ -43,7 +43,7 @@ internal sealed class PodCheckReader(JsonFields container, List<ServicePort> por
             Tcp = isTcp ? new() { Port = 0 } : null,
             Command = isExec ? new(CheckReader.ReadCommand(check.Object("exec"))) : null,
             IntervalSeconds = check.Integer("intervalSeconds", 1, CheckReader.MaxWaitSeconds) ?? 60,
-            TimeoutSeconds = check.Integer("timeoutSeconds", minTimeout, CheckReader.MaxWaitSeconds) ?? 20,
+            TimeoutSeconds = check.Integer("timeoutSeconds", 0, CheckReader.MaxWaitSeconds) ?? 20,
             DelaySeconds = check.Integer("delaySeconds", 0, CheckReader.MaxWaitSeconds) ?? 15,
         };
         return new(info, isHttp || isTcp ? IndexOfEndpoint(target) : null);

@@ -14,6 +14,9 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
     /// <summary>A task ID has the pod's ID, the container's name and about 60 more characters, and must fit a file name.</summary>
     private const int MaxIdAndName = 195;
 
+    /// <summary>Marathon takes any name as a protocol. Only a list keeps <c>sctp</c> or a mistyped <c>udp</c> from becoming TCP.</summary>
+    private static readonly string[] OverTcp = ["http", "https", "http2", "h2", "h2c", "grpc", "ws", "wss", "tls"];
+
     private readonly (DockerNetwork Mode, ImmutableArray<NetworkInfo> Named) _network = NetworkReader.ReadList(pod);
     private readonly List<PodContainer> _containers = [];
 
@@ -21,12 +24,14 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
 
     public List<ServiceHealthCheck> HealthChecks { get; } = [];
 
-    /// <summary>The container of the executor, whose network all containers share. It is null on the host's network.</summary>
-    public ContainerInfo? Network => _network.Mode == DockerNetwork.Host ? null : new()
+    /// <summary>All containers share the executor's network and /dev/shm. The result is null if the pod asks for neither.</summary>
+    public ContainerInfo? ReadExecutorContainer()
     {
-        Type = ContainerType.Mesos,
-        NetworkInfos = NetworkReader.ForCni(pod, _network.Mode, _network.Named),
-    };
+        var linux = PodLinuxInfo.ReadOfPod(pod);
+        if (_network.Mode == DockerNetwork.Host && linux is null) return null;
+        var networks = NetworkReader.ForCni(pod, _network.Mode, _network.Named);
+        return new() { Type = ContainerType.Mesos, NetworkInfos = networks, LinuxInfo = linux };
+    }
 
     public static string ReadName(JsonFields owner, IEnumerable<string?> taken, string kind)
     {
@@ -59,7 +64,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
         var name = ReadName(container, _containers.Select(one => one.Name), "container");
         container.Check(id.Length + name.Length <= MaxIdAndName, "name", $"and the pod's ID may have {MaxIdAndName} characters together");
         container.Unsupported("tty", "tasks have no terminal; 'mesos exec' opens one");
-        container.Unsupported("linuxInfo", "the containers use the agent's settings");
+        container.Choice("type", "MESOS");
         var role = Enum.Parse<PodRole>(container.Object("lifecycle").Choice("role", "main", "init", "sidecar") ?? "main", ignoreCase: true);
         var (task, first) = (ReadTask(container), Ports.Count);
         foreach (var endpoint in container.Objects("endpoints")) Ports.Add(ReadEndpoint(endpoint));
@@ -85,9 +90,9 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
     private TaskTemplate ReadTask(JsonFields container)
     {
         var (resources, limits) = (container.Object("resources"), container.Object("resourceLimits"));
-        resources.Check(resources.Has("cpus"), "cpus", "is required");
-        resources.Check(resources.Has("mem"), "mem", "is required, in MB");
-        var (cpus, mem) = (resources.Number("cpus", 0.001) ?? 0, resources.Number("mem", 1) ?? 0);
+        var defaults = new TaskTemplate();
+        var cpus = resources.Number("cpus", 0.001) ?? defaults.Cpus;
+        var mem = resources.Number("mem", 0.001) ?? defaults.Mem;
         container.Check(container.Node("image") is not JsonValue, "image", "must be {kind: DOCKER, id: NAME}");
         container.Check(container.Has("exec") || container.Has("image"), "exec", "is required without an image");
         var command = container.Has("exec") ? CheckReader.ReadCommand(container.Object("exec")) : null;
@@ -107,19 +112,28 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
             Gpus = resources.Integer("gpus") ?? 0,
             Limits = [.. TaskReader.ReadLimit(limits, "cpus", cpus), .. TaskReader.ReadLimit(limits, "mem", mem)],
             Fetch = [.. container.Objects("artifacts").Select(TaskReader.ReadUri)],
-            Container = container.Node("image") is { } and not JsonValue ? ReadImage(container.Object("image")) : null,
+            Container = ReadContainerInfo(container),
             KillGracePeriodSeconds = container.Object("lifecycle").Number("killGracePeriodSeconds"),
         };
     }
 
-    private ContainerInfo ReadImage(JsonFields image)
+    private ContainerInfo? ReadContainerInfo(JsonFields container)
+    {
+        var linux = PodLinuxInfo.ReadOfContainer(pod, container);
+        var image = container.Node("image") is { } and not JsonValue ? ReadImage(container.Object("image")) : null;
+        return image is null && linux is null ? null : new() { Type = ContainerType.Mesos, Mesos = image, LinuxInfo = linux };
+    }
+
+    private MesosInfo ReadImage(JsonFields image)
     {
         image.Choice("kind", "DOCKER");
+        image.Unsupported("labels", "choose the image by a tag or a digest in its id");
+        image.Unsupported("force", "use forcePull");
         var login = image.Object("pullConfig").Names.Any() ? SecretAliases.ReadUse(pod, image.Object("pullConfig")) : null;
         var docker = new DockerImage(image.RequiredText("id")) { Login = login };
         var source =
             new ContainerImage { Type = ImageType.Docker, Docker = docker, Cached = image.Bool("forcePull") is true ? false : null };
-        return new() { Type = ContainerType.Mesos, Mesos = new() { Image = source } };
+        return new() { Image = source };
     }
 
     private ServicePort ReadEndpoint(JsonFields endpoint)
@@ -130,8 +144,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
         endpoint.Check(!isHost || inside == 0, "containerPort", "needs a container network: give 'networks', or only hostPort");
         endpoint.Check(host is not null || inside > 0, "containerPort", "is required without a hostPort");
         var network = NetworkReader.ReadChoice(endpoint, _network.Named, hasHostPort: host is not null);
-        string[] protocols = [.. endpoint.Texts("protocol").DefaultIfEmpty("tcp").Distinct().OrderDescending(StringComparer.Ordinal)];
-        endpoint.Check(protocols.All(one => one is "tcp" or "udp"), "protocol", "may have only tcp and udp");
+        var protocols = ReadProtocols(endpoint);
         var rivals = Ports.FindAll(other => other.Protocol.Split(',').Intersect(protocols).Any());
         endpoint.Check(host is not > 0 || rivals.TrueForAll(other => other.HostPort != host), "hostPort", "is used by another endpoint");
         endpoint.Check(
@@ -145,6 +158,15 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
             Protocol = string.Join(',', protocols),
             Labels = TaskReader.ReadLabels(endpoint),
         };
+    }
+
+    private static string[] ReadProtocols(JsonFields endpoint)
+    {
+        var names = endpoint.Texts("protocol").DefaultIfEmpty("tcp").Select(name => name.ToLowerInvariant());
+        string[] transports = [.. names.Select(name => OverTcp.Contains(name) ? "tcp" : name).Distinct()];
+        foreach (var other in transports.Except(["tcp", "udp"]))
+            endpoint.Error("protocol", $"has '{other}', which is not known to use TCP or UDP: give tcp or udp");
+        return [.. transports.OrderDescending(StringComparer.Ordinal)];
     }
 
     private ImmutableArray<PodMount> ReadMounts(JsonFields container)

@@ -27,18 +27,15 @@ internal static class PodReader
     public static ServiceDefinition Read(JsonFields pod, string group = ServiceIds.Root)
     {
         pod.AllowReadOnly(AppReader.ReadOnlyFields);
-        pod.Unsupported("linuxInfo", "the containers use the agent's settings");
         foreach (var (field, place) in AppFields) pod.Check(!pod.Has(field), field, $"is a field of apps: in a pod, use {place}");
         var (id, scheduling, scaling) = (AppReader.ReadId(pod, group), pod.Object("scheduling"), pod.Object("scaling"));
-        scaling.Choice("kind", "fixed");
-        scaling.Unsupported("maxInstances", "a pod has a fixed number of copies");
         var (volumes, persistent) = ReadVolumes(pod);
         var reader = new PodContainerReader(pod, id, volumes);
         var task = ReadTask(pod, reader, volumes);
         var (defaults, backoff) = (new ServiceDefinition { Id = id, Task = task }, scheduling.Object("backoff"));
         var service = defaults with
         {
-            Instances = scaling.Integer("instances", 0, AppReader.MaxInstances) ?? defaults.Instances,
+            Instances = ReadInstances(scaling, defaults.Instances),
             EveryAgent = pod.Bool("everyAgent") ?? false,
             HealthChecks = [.. reader.HealthChecks],
             ReadinessCheck = CheckReader.ReadReadiness(pod, task),
@@ -47,13 +44,32 @@ internal static class PodReader
             Dependencies = ServiceIds.ReadDependencies(pod, id),
             Update = AppReader.ReadUpdatePolicy(scheduling.Object("upgrade"), pod.Object("rollout"), isResident: !persistent.IsEmpty),
             BackoffSeconds = backoff.Number("backoff") ?? defaults.BackoffSeconds,
-            BackoffFactor = backoff.Number("backoffFactor", 1) ?? defaults.BackoffFactor,
-            MaxLaunchDelaySeconds = backoff.Number("maxLaunchDelay") ?? defaults.MaxLaunchDelaySeconds,
+            BackoffFactor = backoff.Number("backoffFactor") ?? defaults.BackoffFactor,
+            MaxLaunchDelaySeconds = ReadMaxLaunchDelay(backoff) ?? defaults.MaxLaunchDelaySeconds,
             Unreachable = AppReader.ReadUnreachable(scheduling, isResident: !persistent.IsEmpty),
             KillOldestFirst = scheduling.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
         };
         AppReader.Validate(pod, service, "scaling/instances", "scheduling/upgrade");
         return AppReader.WithDeadline(pod, service);
+    }
+
+    /// <summary>As in Marathon 1.4, <c>maxInstances</c> only bounds the number beside it.</summary>
+    private static int ReadInstances(JsonFields scaling, int byDefault)
+    {
+        scaling.Choice("kind", "fixed");
+        var instances = scaling.Integer("instances", 0, AppReader.MaxInstances) ?? byDefault;
+        var most = scaling.Integer("maxInstances") ?? instances;
+        scaling.Check(instances <= most, "instances", $"is {instances}, but maxInstances is {most}");
+        return instances;
+    }
+
+    /// <summary>Marathon's guide to pods spells the field as an app does, and many files follow it.</summary>
+    private static double? ReadMaxLaunchDelay(JsonFields backoff)
+    {
+        var delay = backoff.Number("maxLaunchDelay");
+        if (backoff.Number("maxLaunchDelaySeconds") is not { } alias) return delay;
+        backoff.Check(delay is null || delay == alias, "maxLaunchDelaySeconds", "differs from maxLaunchDelay: give only that");
+        return alias;
     }
 
     private static TaskTemplate ReadTask(JsonFields pod, PodContainerReader reader, ImmutableArray<PodVolume> volumes)
@@ -91,7 +107,7 @@ internal static class PodReader
             Mem = Total(template.ExecutorMem, one => one.Mem),
             Disk = Total(template.ExecutorDisk, one => one.Disk),
             Gpus = (int)Math.Min(int.MaxValue, Total(0, one => one.Gpus)),
-            Container = reader.Network,
+            Container = reader.ReadExecutorContainer(),
             Ports = [.. reader.Ports],
             Constraints = [.. placement.Objects("constraints").Select((one, index) => ReadConstraint(placement, one, index))
                 .OfType<PlacementConstraint>()],

@@ -11,7 +11,7 @@ namespace MesosOrleans.Services.Marathon;
 internal static class TaskReader
 {
     private static readonly Dictionary<string, ConstraintOperator> Operators =
-        Enum.GetValues<ConstraintOperator>().ToDictionary(one => MarathonJson.Upper(one));
+        Enum.GetValues<ConstraintOperator>().ToDictionary(one => MarathonJson.Upper(one), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Only a service gets a port by default, and may have persistent volumes.</summary>
     public static TaskTemplate Read(JsonFields app, bool isService = false)
@@ -82,7 +82,7 @@ internal static class TaskReader
     }
 
     public static TaskLimit[] ReadLimit(JsonFields limits, string name, double request) =>
-        (limits.Node(name)?.ToString() == "unlimited" ? double.PositiveInfinity : limits.Number(name, min: request)) is { } limit
+        (limits.IsWord(name, "unlimited") ? double.PositiveInfinity : limits.Number(name, min: request)) is { } limit
             ? [new TaskLimit(name, new TaskLimitValue(limit))]
             : [];
 

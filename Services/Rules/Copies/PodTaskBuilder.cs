@@ -76,7 +76,7 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
             Container = (container.Task.Container ?? new() { Type = ContainerType.Mesos }) with
             {
                 Volumes = [.. container.Mounts.Select(Mount)],
-                LinuxInfo = _pod.SharesCgroups ? null : new() { ShareCgroups = false },
+                LinuxInfo = LinuxInfoOf(container),
             },
             Labels = [.. Labels(container)],
             Discovery = container.Endpoints.IsEmpty
@@ -85,6 +85,18 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
             HealthCheck = health is null ? null : HealthRules.AgentCheck(service, copy, health),
             Check = HealthRules.GeneralCheck(service, copy, container.Check),
         };
+    }
+
+    /// <summary>The pod's seccomp setting is the default of its containers, because the executor has no profile to pass on.</summary>
+    private LinuxInfo? LinuxInfoOf(PodContainer container)
+    {
+        var own = container.Task.Container?.LinuxInfo ?? new();
+        var info = own with
+        {
+            Seccomp = own.Seccomp ?? service.Task.Container?.LinuxInfo?.Seccomp,
+            ShareCgroups = _pod.SharesCgroups ? null : false,
+        };
+        return info == new LinuxInfo() ? null : info;
     }
 
     /// <summary>

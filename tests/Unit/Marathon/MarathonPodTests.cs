@@ -11,9 +11,12 @@ namespace MesosOrleans.Tests.Unit.Marathon;
 
 public sealed class MarathonPodTests
 {
+    private const string Imaged = "{'name':'b','image':{'kind':'DOCKER','id':'b:1'}}";
+
     private const string Whole = """
         'id':'/shop/web','user':'www','role':'shop','scaling':{'kind':'fixed','instances':3},'labels':{'tier':'front'},
         'environment':{'MODE':'fast','PASSWORD':{'secret':'db'}},'secrets':{'db':{'source':'shop-db'}},
+        'linuxInfo':{'ipcInfo':{'mode':'PRIVATE','shmSize':256},'seccomp':{'unconfined':true}},
         'executorResources':{'cpus':0.2,'mem':40,'disk':5},'networks':[{'mode':'container','name':'blue'}],
         'volumes':[{'name':'tmp'},{'name':'etc','host':'/etc'},{'name':'key','secret':'db'},
             {'name':'data','persistent':{'type':'root','size':8}}],
@@ -32,6 +35,7 @@ public sealed class MarathonPodTests
              'volumeMounts':[{'name':'data','mountPath':'/data','readOnly':false},{'name':'key','mountPath':'key','readOnly':true}],
              'artifacts':[{'uri':'http://files/a.tgz','extract':false,'destPath':'a'}],'lifecycle':{'killGracePeriodSeconds':7},
              'healthCheck':{'http':{'endpoint':'http','path':'/ok','scheme':'HTTPS'},'intervalSeconds':5,'maxConsecutiveFailures':2},
+             'linuxInfo':{'ipcInfo':{'mode':'SHARE_PARENT'},'seccomp':{'unconfined':false}},
              'check':{'tcp':{'endpoint':'http'},'delaySeconds':1}},
             {'name':'proxy','lifecycle':{'role':'sidecar'},'image':{'kind':'DOCKER','id':'proxy:2'},'resources':{'cpus':0.1,'mem':8},
              'endpoints':[{'name':'admin','containerPort':9000}],'healthCheck':{'exec':{'command':{'argv':['probe','a b']}}}}]
@@ -79,6 +83,45 @@ public sealed class MarathonPodTests
     }
 
     [Theory]
+    [InlineData("'resources':{}", "'resources':{'cpus':1,'mem':128}")]
+    [InlineData("'type':'MESOS','tty':false,'linuxInfo':{'ipcInfo':{},'seccomp':{}}", "'tty':null")]
+    [InlineData("'image':{'kind':'Docker','id':'x','labels':{}}", "'image':{'kind':'DOCKER','id':'x'}")]
+    [InlineData("'resourceLimits':{'cpus':'Unlimited'}", "'resourceLimits':{'cpus':'unlimited'}")]
+    [InlineData("'endpoints':[{'name':'e','protocol':['HTTP','tcp','UDP']}]", "'endpoints':[{'name':'e','protocol':['tcp','udp']}]")]
+    [InlineData(
+        "'endpoints':[{'name':'e','protocol':['http']}],'healthCheck':{'http':{'endpoint':'e','scheme':'https'},'timeoutSeconds':0}",
+        "'endpoints':[{'name':'e'}],'healthCheck':{'http':{'endpoint':'e','scheme':'HTTPS'},'timeoutSeconds':0}")]
+    [InlineData(
+        "'image':{'id':'x'},'linuxInfo':{'ipcInfo':{'shmSize':8}}",
+        "'image':{'id':'x'},'linuxInfo':{'ipcInfo':{'mode':'PRIVATE','shmSize':8}}")]
+    public void Another_spelling_of_a_container_means_the_same(string given, string meant) =>
+        Assert.True(DefinitionComparer.HasSameConfig(Pod($"{{'name':'a',{given}}}"), Pod($"{{'name':'a',{meant}}}")));
+
+    [Theory]
+    [InlineData("'scaling':{'kind':'FIXED','instances':1,'maxInstances':8},'networks':[{'mode':'HOST'}],'linuxInfo':{}", "")]
+    [InlineData("'scheduling':{'killSelection':'Oldest_First'}", "'scheduling':{'killSelection':'OLDEST_FIRST'}")]
+    [InlineData("'scheduling':{'unreachableStrategy':'DISABLED'}", "'scheduling':{'unreachableStrategy':'disabled'}")]
+    [InlineData("'scheduling':{'backoff':{'maxLaunchDelaySeconds':9}}", "'scheduling':{'backoff':{'maxLaunchDelay':9}}")]
+    [InlineData(
+        "'scheduling':{'placement':{'constraints':[{'fieldName':'rack','operator':'group_by'}]}}",
+        "'scheduling':{'placement':{'constraints':[{'fieldName':'rack','operator':'GROUP_BY'}]}}")]
+    public void Another_spelling_of_a_pod_means_the_same(string given, string meant) =>
+        Assert.True(DefinitionComparer.HasSameConfig(Pod(fields: given), Pod(fields: meant)));
+
+    /// <summary>Stored pods look like this, and any difference would restart them when their files are sent again.</summary>
+    [Fact]
+    public void A_pod_without_linuxInfo_stores_none()
+    {
+        var pod = Pod("{'name':'a'}," + Imaged).Task;
+        var image = new ContainerImage { Type = ImageType.Docker, Docker = new("b:1") };
+
+        Assert.Null(pod.Container);
+        Assert.Equal(
+            [null, new ContainerInfo { Type = ContainerType.Mesos, Mesos = new() { Image = image } }],
+            pod.Pod!.Containers.Select(container => container.Task.Container));
+    }
+
+    [Theory]
     [InlineData("", "", "/containers must have 1 to")]
     [InlineData("{'name':'a','lifecycle':{'role':'init'}}", "", "/containers needs a container that is neither")]
     [InlineData("{'name':'a','lifecycle':{'role':'helper'}}", "", "/containers(0)/lifecycle/role is 'helper'")]
@@ -87,7 +130,27 @@ public sealed class MarathonPodTests
     [InlineData("{'name':'a','cmd':'x'}", "", "/containers(0)/cmd is not a known field")]
     [InlineData("{'name':'a','tty':true}", "", "/containers(0)/tty is not supported")]
     [InlineData("{'name':'a','exec':null}", "", "/containers(0)/exec is required")]
-    [InlineData("{'name':'a','resources':{'cpus':1}}", "", "/containers(0)/resources/mem is required")]
+    [InlineData("{'name':'a','resources':{'mem':0}}", "", "/containers(0)/resources/mem is 0")]
+    [InlineData("{'name':'a','type':'DOCKER'}", "", "/containers(0)/type is 'DOCKER'")]
+    [InlineData("{'name':'a','image':{'id':'x','force':true}}", "", "/containers(0)/image/force is not supported: use forcePull")]
+    [InlineData("{'name':'a','image':{'id':'x','labels':{'os':'linux'}}}", "", "/containers(0)/image/labels is not supported: choose")]
+    [InlineData("{'name':'a','endpoints':[{'hostPort':80}]}", "", "/containers(0)/endpoints(0)/name is required")]
+    [InlineData("{'name':'a','endpoints':[{'name':'e','protocol':['upd']}]}", "", "/containers(0)/endpoints(0)/protocol has 'upd'")]
+    [InlineData(
+        "{'name':'a','endpoints':[{'name':'e','containerPort':80},{'name':'f','containerPort':80,'protocol':['http']}]}",
+        "'networks':[{'name':'blue'}]", "/containers(0)/endpoints(1)/containerPort is used by another")]
+    [InlineData("{'name':'a'}", "'scaling':{'instances':3,'maxInstances':2}", "/scaling/instances is 3, but maxInstances is 2")]
+    [InlineData(
+        "{'name':'a'}", "'scheduling':{'backoff':{'maxLaunchDelay':1,'maxLaunchDelaySeconds':2}}",
+        "/scheduling/backoff/maxLaunchDelaySeconds differs")]
+    [InlineData("{'name':'a'}", "'linuxInfo':{'ipcInfo':{'mode':'PRIVATE'}}", "/linuxInfo/ipcInfo needs an image")]
+    [InlineData("{'name':'a','linuxInfo':{'ipcInfo':{'shmSize':8}}}", "", "/containers(0)/linuxInfo/ipcInfo needs an image")]
+    [InlineData("{'name':'a','linuxInfo':{'ipcInfo':{'mode':'SHARE_PARENT'}}}," + Imaged, "", "/containers(0)/linuxInfo/ipcInfo needs an")]
+    [InlineData(Imaged, "'linuxInfo':{'ipcInfo':{'mode':'SHARE_PARENT','shmSize':8}}", "/linuxInfo/ipcInfo/shmSize needs the mode PRIVATE")]
+    [InlineData(Imaged, "'linuxInfo':{'ipcInfo':{'mode':'PRIVATE','shmSize':0}}", "/linuxInfo/ipcInfo/shmSize is 0")]
+    [InlineData(Imaged, "'linuxInfo':{'ipcInfo':{'shmSize':'1g'}}", "/linuxInfo/ipcInfo/shmSize must be a number, without a unit")]
+    [InlineData(Imaged, "'linuxInfo':{'seccomp':{'profileName':'mine.json'}}", "/linuxInfo/seccomp/profileName is not supported: remove")]
+    [InlineData("{'name':'a','linuxInfo':{'seccomp':{'unconfined':false}}}", "", "/containers(0)/linuxInfo/seccomp/unconfined must be")]
     [InlineData("{'name':'a','resources':{'cpus':1,'mem':8,'gpus':0.5}}", "", "/containers(0)/resources/gpus is 0.5")]
     [InlineData("{'name':'a','image':{'kind':'APPC','id':'x'}}", "", "/containers(0)/image/kind is 'APPC'")]
     [InlineData("{'name':'a','labels':{'MESOS_POD_ROLE':'init'}}", "", "/containers(0)/labels/MESOS_POD_ROLE is reserved")]

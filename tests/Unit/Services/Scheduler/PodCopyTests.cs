@@ -73,6 +73,23 @@ public sealed class PodCopyTests
     }
 
     [Fact]
+    public void The_executor_gets_the_linuxInfo_of_the_pod_and_each_container_its_own()
+    {
+        Launch(
+            "{'name':'a','image':{'id':'a'},'linuxInfo':{'ipcInfo':{'mode':'SHARE_PARENT'}}},"
+            + "{'name':'b','image':{'id':'b'},'linuxInfo':{'ipcInfo':{'mode':'PRIVATE','shmSize':8},'seccomp':{'unconfined':false}}}",
+            "'linuxInfo':{'ipcInfo':{'mode':'PRIVATE','shmSize':256},'seccomp':{'unconfined':true}}");
+        var unconfined = new SeccompInfo { Unconfined = true };
+
+        Assert.Equal(new() { IpcMode = IpcMode.Private, ShmSize = 256, Seccomp = unconfined }, Task("a").Executor!.Container!.LinuxInfo);
+        Assert.Empty(Task("a").Executor!.Container!.NetworkInfos);
+        Assert.Equal(new() { IpcMode = IpcMode.ShareParent, Seccomp = unconfined, ShareCgroups = false }, Task("a").Container!.LinuxInfo);
+        Assert.Equal(
+            new() { IpcMode = IpcMode.Private, ShmSize = 8, Seccomp = new() { Unconfined = false }, ShareCgroups = false },
+            Task("b").Container!.LinuxInfo);
+    }
+
+    [Fact]
     public void A_copy_runs_when_its_init_container_has_finished_and_all_others_run()
     {
         Launch(Three);
