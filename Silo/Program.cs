@@ -82,7 +82,6 @@ try
     Console.WriteLine($"silo starting: {address}");
 
     var builder = ProgramHosting.CreateBuilder(Path.Combine(AppContext.BaseDirectory, "wwwroot"));
-    builder.UseWebFiles();
     builder.Logging.AddProcessLog(flags, "silo");
     builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
     {

@@ -23,9 +23,6 @@ internal static class WebHosting
 
     private static readonly TimeSpan AgentPatience = TimeSpan.FromSeconds(10);
 
-    /// <summary>The files of the UI lie beside the program, wherever it is started; a build leaves those of its libraries where they are and says where.</summary>
-    public static void UseWebFiles(this WebApplicationBuilder builder) => builder.WebHost.UseStaticWebAssets();
-
     public static void AddWebUi(this WebApplicationBuilder builder, WebOptions web)
     {
         if (web.HasDashboard)

@@ -7,10 +7,15 @@ set -meuo pipefail
 layers="$1/layers"
 mkdir "$layers"
 mount -t tmpfs layers "$layers"
+checkout="$(realpath "$(dirname "$0")/../../..")"
+exec 3< "$checkout"
 for place in /etc /opt /usr/local /var/lib /tmp; do
     mkdir -p "$layers$place/new" "$layers$place/work"
     mount -t overlay layers -o "lowerdir=$place,upperdir=$layers$place/new,workdir=$layers$place/work" "$place"
 done
+# A layer hides the mounts below its place, and the checkout may lie in one.
+[ -e "$checkout/MesosOrleans.sln" ] || { mkdir -p "$checkout"; mount --no-canonicalize --bind /proc/self/fd/3 "$checkout"; }
+exec 3<&-
 # A layer cannot be laid upon these, which containers want to do.
 mkdir "$1/tmp"
 mount -t tmpfs tmp "$1/tmp"

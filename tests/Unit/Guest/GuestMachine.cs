@@ -14,20 +14,23 @@ internal static class GuestMachine
         using var folder = new TemporaryFolder();
         var dotnet = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
 
-        // The guest's own /tmp would hide a checkout or a runtime that lies there. AVX is not reliable in the guest.
+        // The guest's own /tmp and /run would hide a checkout or a runtime that lies there, so it opens both first and mounts them
+        // again. The checkout keeps its path, because tests find files by the paths of their sources. AVX is not reliable in the guest.
         var init = folder.File("init", $"""
             #!/bin/sh
             export PATH=/run/dotnet:/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DOTNET_ROOT=/run/dotnet TESTINGPLATFORM_TELEMETRY_OPTOUT=1
             export DOTNET_EnableAVX=0 DOTNET_GCHeapHardLimit=20000000 DOTNET_gcServer=0 DOTNET_EnableWriteXorExecute=0
             export DOTNET_TC_CallCountThreshold=2000 GLIBC_TUNABLES=glibc.cpu.hwcaps=-AVX,-AVX2,-AVX512F,-AVX512VL,-AVX_Fast_Unaligned_Load
+            exec 3< "{dotnet}" 4< "{Repository.Root}"
             mount -t proc proc /proc; mount -t sysfs sysfs /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run
-            mkdir /run/dotnet /run/repository /dev/pts /dev/shm; mount -t devpts devpts /dev/pts; ip link set lo up
-            mount --bind "{dotnet}" /run/dotnet; mount --bind "{Repository.Root}" /run/repository
             mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /var/tmp
+            mkdir -p /run/dotnet "{Repository.Root}" /dev/pts /dev/shm; mount -t devpts devpts /dev/pts; ip link set lo up
+            mount --no-canonicalize --bind /proc/self/fd/3 /run/dotnet; mount --no-canonicalize --bind /proc/self/fd/4 "{Repository.Root}"
+            exec 3<&- 4<&-
             busybox insmod /usr/lib/uml/modules/*/kernel/fs/overlayfs/overlay.ko
             echo "guest: $(stat -fc %T /sys/fs/cgroup)"
             set -f; cd /tmp
-            dotnet exec /run/repository/artifacts/bin/{suite}/release/MesosOrleans.Tests.{suite}.dll \
+            dotnet exec "{Repository.Root}/artifacts/bin/{suite}/release/MesosOrleans.Tests.{suite}.dll" \
                 --progress off --no-ansi --results-directory /tmp {arguments}
             echo "guest: the tests ended with $?"
             echo o > /proc/sysrq-trigger
