@@ -2,6 +2,7 @@ using System.Net;
 using MesosOrleans.AgentHost.Adoption;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Detection;
@@ -67,6 +68,9 @@ internal static class AgentHosting
             if (flags.Folder is { } folder) await new AgentEnrollment(flags, folder).JoinIfNeeded();
             using var tls = TlsFlags.IdentityOf(flags);
             adoption.Run(ResourcesOf(flags, work.Path, gpus));
+            using var limits = DefaultLimits.Apply(flags, work.Path, AgentEnrollment.ClusterEnforcesLimits(flags.Folder));
+            flags = limits.Flags;
+            foreach (var warning in limits.Warnings) await Console.Error.WriteLineAsync($"{flags.Set.Name}: {warning}");
             using var log = new EarlyLog();
             await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end, gpus);
             UmaskRepair.Run(work.Path, app.Logger);

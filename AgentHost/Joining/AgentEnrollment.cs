@@ -14,6 +14,10 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
 {
     private string[] Names => field ??= NamesOf(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)));
 
+    /// <summary>What a silo last said. The agent reads it only when it starts.</summary>
+    public static bool ClusterEnforcesLimits(SecurityFolder? folder) =>
+        folder is not null && PrivateFile.ReadOrNull(folder.EnforceLimits)?.Trim() == "true";
+
     /// <summary>Only the first start waits for a silo. A later one must recover its tasks even while the silos are down.</summary>
     public async Task JoinIfNeeded()
     {
@@ -56,6 +60,7 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         PrivateFile.Write(folder.Authority, answer.Trust.Authorities);
         if (answer.Login is { } login) folder.WriteCredential(login);
         if (answer.Certificate is { } certificate) PrivateFile.Write(folder.Certificate, certificate);
+        if (answer.EnforceLimits is { } enforces) PrivateFile.Write(folder.EnforceLimits, enforces ? "true\n" : "false\n");
         var settings = folder.ReadSettings();
         var next = settings.SetItem("master", answer.Trust.Masters).SetItem("ip", $"{flags.Get(AgentFlags.Ip)}");
         if (next != settings) folder.WriteSettings(next);

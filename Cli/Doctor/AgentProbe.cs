@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Connection;
 
@@ -21,15 +23,17 @@ internal static class AgentProbe
         }
 
         using var http = new SlaveHttp(master, TimeSpan.FromSeconds(5));
+        var states = new ConcurrentQueue<(string Address, JsonElement State)>();
         var tried = await Task.WhenAll(agents.Shuffle().Take(MaxAgents).Select(Try));
-        return tried.OfType<Finding>()
-            .DefaultIfEmpty(new("agents", Verdict.Good, $"{tried.Length} of {agents.Length} were tried, and answer")).ToArray();
+        var paths = tried.OfType<Finding>()
+            .DefaultIfEmpty(new("agents", Verdict.Good, $"{tried.Length} of {agents.Length} were tried, and answer"));
+        return [.. paths, .. LimitChecks.OfAgents(states)];
 
         async Task<Finding?> Try(SlaveEntry agent)
         {
             try
             {
-                await http.Statistics(agent.Id, agent.Address, cancel);
+                states.Enqueue((agent.Address, await http.State(agent.Id, agent.Address, cancel)));
                 return null;
             }
             catch (Exception e) when (e is IOException or CliException or MasterUnreachableException)

@@ -87,6 +87,8 @@ internal static class DoctorCommand
         if (values.Folder is { } folder && File.Exists(folder.ClusterKey) && !File.Exists(folder.SecretsKey))
             findings.Add(new("secrets", Verdict.Warning, $"{folder.SecretsKey} is missing", "put back your copy of that file"));
 
+        if (values.Folder is { } node && File.Exists(node.Certificate) && LimitChecks.OfFolder(node) is { } limits) findings.Add(limits);
+
         string?[] databases = [values.Get(SiloFlags.ClusterDatabase), .. values.Get(SiloFlags.LogReplicas) ?? []];
         foreach (var database in databases.OfType<string>())
         {

@@ -10,10 +10,13 @@ internal sealed record TrustAnswer([property: JsonRequired] string Authorities, 
 internal sealed record JoinRequest(
     string Kind, Credential Login, string SigningRequest, string[] Names, string? Certificate = null, string[]? Trusts = null);
 
-/// <summary>An agent gets a certificate and a login. A silo gets the cluster's key, access records and shared flags.</summary>
+/// <summary>
+/// An agent gets a certificate and a login. A silo gets the cluster's key, access records and shared flags. Both get
+/// <c>EnforceLimits</c> if the answering silo has that flag. It is not among the settings, because an older silo refuses unknown ones.
+/// </summary>
 internal sealed record JoinAnswer(
     [property: JsonRequired] TrustAnswer Trust, string? Certificate = null, Credential? Login = null, double CheckSeconds = 0,
-    string? ClusterKey = null, string? Access = null, Dictionary<string, string>? Settings = null);
+    string? ClusterKey = null, string? Access = null, Dictionary<string, string>? Settings = null, bool? EnforceLimits = null);
 
 internal sealed record TokenRequest(string Kind = JoinToken.Agent, double? TtlSeconds = null, int? Uses = null);
 

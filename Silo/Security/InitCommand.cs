@@ -58,7 +58,8 @@ internal static class InitCommand
         }));
         if (!File.Exists(folder.SecretsKey)) PrivateFile.Write(folder.SecretsKey, SealingKey.Create().Format() + "\n");
         PrivateFile.Write(folder.ClusterKey, key.Format() + "\n");
-        var settings = SiloSetup.SettingsOf(flags, new() { [SiloFlags.OfferTimeout.Name] = "1mins" });
+        var settings = SiloSetup.SettingsOf(
+            flags, new() { [SiloFlags.OfferTimeout.Name] = "1mins", [JoinFlags.AgentsEnforceLimits.Name] = "true" });
         folder.WriteSettings(settings);
         var view = new SiloIdentity(folder, self, flags.Get(JoinFlags.CertificateLifetime)).View;
         await GiveToOwner(workDir, folder, cancel);

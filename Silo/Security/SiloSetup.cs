@@ -15,7 +15,10 @@ internal static class SiloSetup
     ];
 
     public static readonly Flag[] Own =
-        [SiloFlags.Ip, SiloFlags.Port, SiloFlags.Hostname, ProcessFlags.AdvertiseIp, SiloFlags.SiloPort, SiloFlags.GatewayPort];
+    [
+        SiloFlags.Ip, SiloFlags.Port, SiloFlags.Hostname, ProcessFlags.AdvertiseIp, SiloFlags.SiloPort, SiloFlags.GatewayPort,
+        JoinFlags.AgentsEnforceLimits,
+    ];
 
     public static Dictionary<string, string> Given(FlagValues values, IEnumerable<Flag> flags) =>
         flags.Where(values.IsGiven).ToDictionary(flag => flag.Name, flag => values.GivenText(flag.Name)!);
@@ -48,7 +51,9 @@ internal static class SiloSetup
 
         PrivateFile.Write(folder.ClusterKey, answer.ClusterKey + "\n");
         PrivateFile.Write(folder.In(SiloIdentity.AccessFile), answer.Access!);
-        folder.WriteSettings(SettingsOf(flags, answer.Settings!));
+        var defaults = answer.Settings!;
+        if (answer.EnforceLimits is { } enforces) defaults[JoinFlags.AgentsEnforceLimits.Name] = enforces ? "true" : "false";
+        folder.WriteSettings(SettingsOf(flags, defaults));
         JoinClient.Remember(folder, token);
         return true;
     }

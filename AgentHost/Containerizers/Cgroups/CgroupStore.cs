@@ -56,6 +56,9 @@ internal static partial class CgroupStore
     /// <summary>Within the same parent, and in version 1 alone. False: the kernel refuses.</summary>
     public static bool Rename(string cgroup, string to) => RenameDirectory(cgroup, to) == 0;
 
+    /// <summary>The kernel keeps a cgroup that has processes or children.</summary>
+    public static void RemoveIfEmpty(string cgroup) => _ = RemoveDirectory(cgroup);
+
     /// <summary>Of a cgroup's direct children.</summary>
     public static IEnumerable<string> NamesIn(string cgroup) =>
         Directory.Exists(cgroup) ? Directory.EnumerateDirectories(cgroup).Select(path => Path.GetFileName(path)!) : [];

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.Flags;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
@@ -23,13 +24,23 @@ internal static class IsolatorHosting
         var processes = new ProcessForestService(time);
         var isolators = ImmutableArray.CreateBuilder<IIsolator>();
         // First, so that it has ended all processes when the others remove what is theirs.
-        if (hasFreezer) isolators.Add(new CgroupFreezerIsolator(layout!));
+        if (hasFreezer)
+            isolators.Add(new TolerantIsolator(new CgroupFreezerIsolator(layout!), id => layout!.Of(CgroupFreezerIsolator.Controller, id)));
         foreach (var name in names)
             isolators.Add(name == GpuFlags.Isolator ? new Gpus.GpuIsolator(layout!, gpus!) : Open(name, flags, layout, processes, time));
         var others = subsystems.Except(isolators.Count == 0 ? [] : names.SelectMany(ControllersOf)).ToImmutableArray();
         if (others.Length > 0) isolators.Add(new SlaveSubsystemsIsolator(layout!, others));
         return new IsolatorSet(isolators.ToImmutable());
     }
+
+    public static bool UsesCgroups(FlagValues flags) =>
+        flags.Get(IsolationFlags.Launcher) == "linux"
+        || flags.Get(IsolationFlags.SlaveSubsystems) is { IsEmpty: false }
+        || IsolatorSet.NamesOf(flags.Get(IsolationFlags.Isolation)).SelectMany(ControllersOf).Any();
+
+    /// <summary>A task without cpus or mem runs where no limits are enforced, so <c>--enforce_limits</c> must not refuse it.</summary>
+    private static Resources? Minimum(FlagValues flags, string text) =>
+        flags.GetOrDefault(IsolationFlags.EnforceLimits) ? Resources.Parse(text) : null;
 
     private static IReadOnlyList<string> ControllersOf(string isolator) => isolator switch
     {
@@ -55,9 +66,12 @@ internal static class IsolatorHosting
         "posix/disk" => new PosixDiskIsolator(
             flags.Get(IsolationFlags.ContainerDiskWatchInterval), flags.Get(IsolationFlags.EnforceContainerDiskQuota), time,
             new Volumes.VolumeLayout(Path.GetFullPath(flags.Get(AgentFlags.WorkDir)))),
-        "cgroups/cpu" => new CgroupCpuIsolator(layout!, flags.Get(IsolationFlags.CgroupsEnableCfs)),
-        "cgroups/mem" => new CgroupMemIsolator(
-            layout!, new OomWatchService(), new SpareCgroupsService(layout!, time), LimitsSwap(flags, layout!)),
+        "cgroups/cpu" => new TolerantIsolator(
+            new CgroupCpuIsolator(layout!, flags.Get(IsolationFlags.CgroupsEnableCfs)),
+            id => layout!.Of("cpu", id), new PosixCpuIsolator(processes), Minimum(flags, "cpus:0.01")),
+        "cgroups/mem" => new TolerantIsolator(
+            new CgroupMemIsolator(layout!, new OomWatchService(), new SpareCgroupsService(layout!, time), LimitsSwap(flags, layout!)),
+            id => layout!.Of("memory", id), new PosixMemIsolator(processes), Minimum(flags, "mem:32")),
         "namespaces/pid" => new PidNamespaceIsolator(),
         "filesystem/shared" => new SharedFilesystemIsolator(),
         _ => throw new IsolatorException($"there is no isolator '{name}'"),

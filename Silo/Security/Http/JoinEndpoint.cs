@@ -26,7 +26,9 @@ internal sealed partial class JoinEndpoint(
         var source = AccessRules.Normalize($"{http.Connection.RemoteIpAddress}")[0];
         try
         {
-            return ApiRequest.Json(await Join(await http.ReadBody<JoinRequest>(), source));
+            var answer = await Join(await http.ReadBody<JoinRequest>(), source);
+            bool? enforces = flags.IsGiven(JoinFlags.AgentsEnforceLimits) ? flags.Get(JoinFlags.AgentsEnforceLimits) : null;
+            return ApiRequest.Json(answer with { EnforceLimits = enforces });
         }
         catch (ApiException e)
         {

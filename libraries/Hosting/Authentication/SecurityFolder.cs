@@ -23,6 +23,9 @@ internal sealed record SecurityFolder(string Root)
 
     public string Settings => In("settings.json");
 
+    /// <summary>An agent's copy of its cluster's default. It is apart from the settings, which belong to the machine's operator.</summary>
+    public string EnforceLimits => In("enforce_limits");
+
     public bool IsComplete => File.Exists(Settings);
 
     public static SecurityFolder OfWorkDir(string workDir) => new(Path.Combine(Path.GetFullPath(workDir), "security"));

@@ -82,6 +82,14 @@ public sealed class FlagValues
     internal FlagValues WithWarnings(IEnumerable<string> more) =>
         new(Set, _values, Positional) { Environment = Environment, Warnings = Warnings.AddRange(more), Folder = Folder };
 
+    /// <summary>The same values, with one that the program has worked out for itself. No rule of the set checks it.</summary>
+    internal FlagValues With(Flag flag, string text)
+    {
+        var values = new Dictionary<string, FlagValue>(_values);
+        values[flag.Key] = Find(flag) with { Raw = text, Text = text, Value = flag.Convert(text) };
+        return new(Set, values, Positional) { Environment = Environment, Warnings = Warnings, Folder = Folder };
+    }
+
     /// <summary>The text that somebody gave for the flag of this name, or null.</summary>
     internal string? GivenText(string name) =>
         _values.GetValueOrDefault(name) is { Source: not FlagSource.Default } value ? value.Text : null;

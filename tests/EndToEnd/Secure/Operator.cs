@@ -49,9 +49,12 @@ internal sealed class Operator : IAsyncDisposable
     }
 
     /// <summary>Starts a silo or an agent, and waits until it is ready.</summary>
-    public async Task<TestProgram> Start(string line, TestMachine? on = null)
+    public Task<TestProgram> Start(string line, TestMachine? on = null) => StartThrough(on?.Enter ?? [], line);
+
+    /// <summary>As <see cref="Start"/>, through a command such as <c>unshare</c> that runs its arguments.</summary>
+    public async Task<TestProgram> StartThrough(IReadOnlyList<string> wrapper, string line)
     {
-        var program = Begin(line, "admin", on);
+        var program = BeginThrough(wrapper, line, "admin");
         _programs.Add(program);
         await program.Says(" ready: ");
         return program;
@@ -74,11 +77,26 @@ internal sealed class Operator : IAsyncDisposable
             await program.DisposeAsync();
         }
 
+        await RemoveCgroups();
         Directory.Delete(_memory, recursive: true);
         _folder.Dispose();
     }
 
-    public TestProgram Begin(string line, string user, TestMachine? on = null)
+    public TestProgram Begin(string line, string user, TestMachine? on = null) => BeginThrough(on?.Enter ?? [], line, user);
+
+    /// <summary>An agent that was killed, or whose launchers were still ending, leaves the root cgroup that it chose.</summary>
+    private async Task RemoveCgroups()
+    {
+        const string Script = """
+            for file in "$1"/*/cgroups_root; do
+                root=$(grep ^mesos_agent_ "$file") && find /sys/fs/cgroup/$root /sys/fs/cgroup/*/$root -depth -type d -delete
+            done
+            """;
+        await using var removal = TestShell.Start(Script, Folder);
+        await removal.Exit();
+    }
+
+    private TestProgram BeginThrough(IReadOnlyList<string> wrapper, string line, string user)
     {
         string[] settings = line.Split(' ')[0] switch
         {
@@ -92,7 +110,7 @@ internal sealed class Operator : IAsyncDisposable
         };
         return TestProgram.StartCommand(
         [
-            .. on?.Enter ?? [], "env", $"--chdir={Folder}", $"XDG_CONFIG_HOME={Folder}/{user}", .. settings,
+            .. wrapper, "env", $"--chdir={Folder}", $"XDG_CONFIG_HOME={Folder}/{user}", .. settings,
             "sh", "-c", $"umask 077; exec dotnet {TestProgram.PathOf("Cli")} {line}",
         ]);
     }

@@ -24,7 +24,7 @@ public static class IsolationFlags
 
     /// <summary>The agent's cgroup in each hierarchy.</summary>
     public static readonly Flag<string> CgroupsRoot = Flag.Of("cgroups_root", FlagKinds.Word, "mesos",
-        "Parent cgroup of all containers. Each agent on a machine needs its own.");
+        "Parent cgroup of all containers. Each agent on a machine needs its own, which --enforce_limits chooses by default.");
 
     /// <summary>Whether cpus are a limit too.</summary>
     public static readonly Flag<bool> CgroupsEnableCfs = Flag.Bool("cgroups_enable_cfs", false,
@@ -50,6 +50,10 @@ public static class IsolationFlags
     public static readonly Flag<TimeSpan> ResourceMonitoringInterval = Flag.Duration("resource_monitoring_interval", "1secs",
         "Minimum time between samples of container usage. Samples are taken only on request.");
 
+    internal static readonly Flag<bool> EnforceLimits = Flag.Bool("enforce_limits", false,
+        "Adds cgroups/cpu and cgroups/mem where the agent can use them, unless --isolation names their posix twins. "
+        + "An agent that has joined takes the default from its cluster.");
+
     internal static readonly Flag<bool> CgroupsLimitSwap = Flag.Bool("cgroups_limit_swap", false,
         "Makes the limit of cgroups/mem cover memory and swap together.");
 
@@ -61,6 +65,6 @@ public static class IsolationFlags
     public static readonly ImmutableArray<Flag> All =
     [
         Isolation, CgroupsHierarchy, CgroupsRoot, CgroupsEnableCfs, CgroupsSubsystems, SlaveSubsystems, ContainerDiskWatchInterval,
-        EnforceContainerDiskQuota, ResourceMonitoringInterval, CgroupsLimitSwap, Launcher,
+        EnforceContainerDiskQuota, ResourceMonitoringInterval, CgroupsLimitSwap, Launcher, EnforceLimits,
     ];
 }

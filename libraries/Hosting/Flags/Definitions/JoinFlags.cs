@@ -13,7 +13,11 @@ internal static class JoinFlags
         "Lifetime of the certificates that a cluster from 'mesos init' issues. They are renewed after half of it.",
         min: TimeSpan.FromSeconds(10), max: TimeSpan.FromDays(825));
 
-    public static string? Validate(FlagValues values) => values.IsGiven(CertificateLifetime) && values.Folder is null
-        ? "--certificate_lifetime has no effect, because 'mesos init' has not set up this work directory"
-        : null;
+    public static readonly Flag<bool> AgentsEnforceLimits = Flag.Bool("agents_enforce_limits", false,
+        "The default of --enforce_limits for agents that join with a token, from their next start. 'mesos init' turns it on.");
+
+    public static string? Validate(FlagValues values) =>
+        values.Folder is null && Array.Find<Flag>([CertificateLifetime, AgentsEnforceLimits], values.IsGiven) is { } flag
+            ? $"--{flag.Name} has no effect, because 'mesos init' has not set up this work directory"
+            : null;
 }
