@@ -56,6 +56,21 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
     public static Resources? ShareOf(PodContainer container, Resources all, string role) =>
         all.Where(entry => entry.Disk is null).Find(OfferMatcher.Amounts(container.Task with { Gpus = 0 }, []), role);
 
+    /// <summary>
+    /// A container as it is launched, without its volumes. The pod's seccomp setting is its default, because the executor has no
+    /// profile to pass on.
+    /// </summary>
+    public static ContainerInfo ContainerInfoOf(TaskTemplate pod, PodContainer container)
+    {
+        var declared = container.Task.Container ?? new() { Type = ContainerType.Mesos };
+        var linux = (declared.LinuxInfo ?? new()) with
+        {
+            Seccomp = declared.LinuxInfo?.Seccomp ?? pod.Container?.LinuxInfo?.Seccomp,
+            ShareCgroups = pod.Pod!.SharesCgroups ? null : false,
+        };
+        return declared with { LinuxInfo = linux == new LinuxInfo() ? null : linux };
+    }
+
     private TaskInfo Build(PodContainer container, string id, Resources resources)
     {
         ImmutableArray<Label> labels = [.. container.Task.Labels.Concat(service.Task.Labels).DistinctBy(label => label.Key)];
@@ -73,11 +88,7 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
             Command = container is { OverridesEntrypoint: true, Task.Args: [var program, ..] }
                 ? task.Command! with { Value = program }
                 : task.Command,
-            Container = (container.Task.Container ?? new() { Type = ContainerType.Mesos }) with
-            {
-                Volumes = [.. container.Mounts.Select(Mount)],
-                LinuxInfo = LinuxInfoOf(container),
-            },
+            Container = ContainerInfoOf(service.Task, container) with { Volumes = [.. container.Mounts.Select(Mount)] },
             Labels = [.. Labels(container)],
             Discovery = container.Endpoints.IsEmpty
                 ? null
@@ -85,18 +96,6 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
             HealthCheck = health is null ? null : HealthRules.AgentCheck(service, copy, health),
             Check = HealthRules.GeneralCheck(service, copy, container.Check),
         };
-    }
-
-    /// <summary>The pod's seccomp setting is the default of its containers, because the executor has no profile to pass on.</summary>
-    private LinuxInfo? LinuxInfoOf(PodContainer container)
-    {
-        var own = container.Task.Container?.LinuxInfo ?? new();
-        var info = own with
-        {
-            Seccomp = own.Seccomp ?? service.Task.Container?.LinuxInfo?.Seccomp,
-            ShareCgroups = _pod.SharesCgroups ? null : false,
-        };
-        return info == new LinuxInfo() ? null : info;
     }
 
     /// <summary>

@@ -21,7 +21,8 @@ internal static class TemplateRequests
 
         foreach (var container in task.Pod?.Containers ?? [])
         {
-            var request = Describe(container.Task, container.Task.User ?? task.User ?? defaultUser, task.Role);
+            var launched = container.Task with { Container = PodTaskBuilder.ContainerInfoOf(task, container) };
+            var request = Describe(launched, container.Task.User ?? task.User ?? defaultUser, task.Role);
 
             // Every kind of a pod's volume is open to all, so only the paths matter.
             var mounts = container.Mounts.Select(mount => new MountRequest(MountKind.Empty, "", mount.Path, mount.IsReadOnly));

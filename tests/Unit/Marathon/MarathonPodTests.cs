@@ -108,6 +108,16 @@ public sealed class MarathonPodTests
     public void Another_spelling_of_a_pod_means_the_same(string given, string meant) =>
         Assert.True(DefinitionComparer.HasSameConfig(Pod(fields: given), Pod(fields: meant)));
 
+    [Fact]
+    public void The_gate_sees_the_seccomp_setting_that_a_container_takes_from_its_pod()
+    {
+        var pod = Pod(Imaged, "'linuxInfo':{'seccomp':{'unconfined':true}}");
+
+        var requests = TemplateRequests.Of(pod.Task, "www", _ => false);
+
+        Assert.Equal(new("security-opt", "seccomp=unconfined"), Assert.Single(requests.SelectMany(request => request.Parameters)));
+    }
+
     /// <summary>Stored pods look like this, and any difference would restart them when their files are sent again.</summary>
     [Fact]
     public void A_pod_without_linuxInfo_stores_none()
