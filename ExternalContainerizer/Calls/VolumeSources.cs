@@ -144,7 +144,8 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
     private ImageName OpenImage(PathHandle sandbox)
     {
         var isOperators = plan.Image.Text == settings.DefaultImage;
-        if (plan.Image.Path is not { } path || user.IsRoot || isOperators || settings.ChosenBackend == BackendKind.Docker) return plan.Image;
+        if (plan.Image.Path is not { } path || settings.ChosenBackend == BackendKind.Docker) return plan.Image;
+        if (user.IsRoot || isOperators) return plan.Image;
 
         return About($"image {path}", () =>
         {

@@ -31,7 +31,8 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var checksGroups = plan.GainsNoPrivileges && !(plan.Groups.IsEmpty && plan.Devices.Groups.IsEmpty);
         if (checksGroups && !await HasTrustworthyGroups(plan, image, cancellation))
         {
-            await log.WriteLineAsync("the task gets no supplementary groups: the image's /etc/group is not root's alone, or has a number as a name");
+            await log.WriteLineAsync(
+                "the task gets no supplementary groups: the image's /etc/group is not root's alone, or has a number as a name");
             plan = plan with { Groups = [], Devices = plan.Devices with { Groups = [] } };
         }
 

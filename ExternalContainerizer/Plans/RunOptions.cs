@@ -44,7 +44,8 @@ internal static class RunOptions
         new("add-host", (plan, value) => plan with { Docker = plan.Docker with { ExtraHosts = plan.Docker.ExtraHosts.Add(value) } }),
         new("link", (plan, value) => plan with { Docker = plan.Docker with { Links = plan.Docker.Links.Add(value) } }),
         new("volumes-from", (plan, value) => plan with { Docker = plan.Docker with { VolumesFrom = plan.Docker.VolumesFrom.Add(value) } }),
-        new("security-opt", (plan, value) => plan with { Docker = plan.Docker with { SecurityOptions = plan.Docker.SecurityOptions.Add(value) } }),
+        new("security-opt", (plan, value) =>
+            plan with { Docker = plan.Docker with { SecurityOptions = plan.Docker.SecurityOptions.Add(value) } }),
         new("label", (plan, value) => plan with { Labels = WithLabel(plan.Labels, value) }),
     ];
 

@@ -11,7 +11,8 @@ internal static class ProfilerEndpoint
     public static void MapProfiler(this WebApplication app)
     {
         app.Map("/profiler/start", IResult (Profiler profiler) =>
-            profiler.Start() is { } problem ? Bad(problem) : TypedResults.Text("Profiler started.\n")).WithAccess(HttpAccess.Change).WithHelp(
+            profiler.Start() is { } problem ? Bad(problem) : TypedResults.Text("Profiler started.\n"))
+            .WithAccess(HttpAccess.Change).WithHelp(
             "/profiler/start", "Starts the profiler.", "Answers 400 if it already runs, or without LIBPROCESS_ENABLE_PROFILER=1.");
         app.Map("/profiler/stop", async Task<IResult> (Profiler profiler, CancellationToken cancelled) =>
             await profiler.Stop(cancelled) is { } samples

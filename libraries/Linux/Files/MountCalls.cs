@@ -3,7 +3,7 @@ using MesosOrleans.Launcher;
 
 namespace MesosOrleans.FileTrees;
 
-/// <summary>Mounts by descriptor. A failed system call throws an <see cref="IOException"/> whose <c>HResult</c> is the error number.</summary>
+/// <summary>Mounts by descriptor. A failure is an <see cref="IOException"/> whose <c>HResult</c> is the error number.</summary>
 internal static unsafe partial class MountCalls
 {
     /// <summary>Attributes for <see cref="TryRestrict"/>.</summary>

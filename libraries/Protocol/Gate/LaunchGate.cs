@@ -62,7 +62,8 @@ internal static class LaunchGate
         {
             var target = MountPaths.Normalize(mount.Target, Sandbox);
             if (target == "/") return $"the volume at '{mount.Target}' would cover the root: choose another path";
-            if (target == Sandbox && request.HasImage) return $"the volume at '{mount.Target}' would cover the sandbox: choose another path";
+            if (target == Sandbox && request.HasImage)
+                return $"the volume at '{mount.Target}' would cover the sandbox: choose another path";
             if (!taken.Add(target)) return $"two volumes are at '{mount.Target}': give each a path of its own";
         }
 

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Walls;
 
-/// <summary>Runs the same random definition without an image, with runc and with Docker, and compares what the task sees and leaves.</summary>
+/// <summary>Runs one random definition without an image, with runc and with Docker, and compares what it sees and leaves.</summary>
 [Collection(SharedTeamsCluster.Name)]
 public sealed class BackendAgreementTests(TeamsCluster cluster)
 {
@@ -51,7 +51,8 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
     {
         var id = $"below-{name}-{backend}";
         var home = $"{cluster.Folder}/{id}";
-        await TeamsCluster.Shell($"mkdir -p {home}/place {home}/source/disk; mount -t tmpfs tmpfs {home}/source/disk; touch {home}/source/disk/old");
+        await TeamsCluster.Shell($"mkdir -p {home}/place {home}/source/disk");
+        await TeamsCluster.Shell($"mount -t tmpfs tmpfs {home}/source/disk; touch {home}/source/disk/old");
         try
         {
             var volume = Mount($"{home}/source", $"{home}/place") with { Mode = VolumeMode.Ro };
@@ -96,9 +97,10 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
             Resources = TeamsCluster.ShareOf(team),
             Container = Pods.PodCluster.Member(id, "", "'linux_info':{'shm_size':3}").Container,
         };
+        const string Writer = "echo shared > /dev/shm/word && ! head -c 4000000 /dev/zero > /dev/shm/large";
         TaskInfo[] tasks =
         [
-            Pods.PodCluster.Member(id, "echo shared > /dev/shm/word && ! head -c 4000000 /dev/zero > /dev/shm/large", image, "init", team.User),
+            Pods.PodCluster.Member(id, Writer, image, "init", team.User),
             Pods.PodCluster.Member($"{id}-reader", "cat /dev/shm/word || echo alone", image + fields, "main", team.User),
         ];
 
@@ -114,7 +116,8 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
 
     private static string ScriptFor(IEnumerable<Volume> volumes)
     {
-        var script = new StringBuilder("cd $MESOS_SANDBOX; exec 2> /dev/null; id -u; id -g; echo \"$COLOUR|$EMPTY|$MESOS_ALLOCATION_ROLE\"");
+        var script = new StringBuilder(
+            "cd $MESOS_SANDBOX; exec 2> /dev/null; id -u; id -g; echo \"$COLOUR|$EMPTY|$MESOS_ALLOCATION_ROLE\"");
         foreach (var (index, volume) in volumes.Index())
         {
             var at = volume.ContainerPath;
@@ -146,7 +149,8 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         var team = cluster[seed % 3 == 0 ? "ops" : "ada"];
         var id = $"seed-{seed}-{backend}";
         var home = $"{cluster.Folder}/{id}";
-        var setup = new StringBuilder($"mkdir -p {home}/sources {home}/places; cd {home}/places; mkdir -p {string.Join(' ', Places)}; cd ../sources");
+        var setup = new StringBuilder(
+            $"mkdir -p {home}/sources {home}/places; cd {home}/places; mkdir -p {string.Join(' ', Places)}; cd ../sources");
 
         string[] targets = [.. Places.Select(place => $"{home}/places/{place}"), .. RelativePlaces];
         random.Shuffle(targets);

@@ -57,7 +57,8 @@ public sealed class GrantTests(TeamsCluster cluster)
     {
         const string Plan = "/v2/services?dryRun=true";
         const string Fixed = "{'id':'/port','cmd':'true','requirePorts':true,'portDefinitions':[{'port':31777}],";
-        const string Published = "{'id':'/port','cmd':'true','container':{'docker':{'image':'b','parameters':[{'key':'p','value':'31777:80'}]}},";
+        const string Published =
+            "{'id':'/port','cmd':'true','container':{'docker':{'image':'b','parameters':[{'key':'p','value':'31777:80'}]}},";
         const string OfBob = "'user':'nobody','role':'bob'}";
         Assert.Equal(HttpStatusCode.OK, (await cluster.Ask("bob", HttpMethod.Post, Plan, Fixed + OfBob)).Status);
 
@@ -73,8 +74,10 @@ public sealed class GrantTests(TeamsCluster cluster)
     private Task<Protocol.TaskStatus> RunWithCapability(string id, string name)
     {
         var team = cluster[name];
-        var container = new CommandContainerInfo { Image = cluster.ImageOf(Backend.Docker)!, Options = ["--cap-add=SYS_PTRACE", "--net=none"] };
+        var image = cluster.ImageOf(Backend.Docker)!;
+        var container = new CommandContainerInfo { Image = image, Options = ["--cap-add=SYS_PTRACE", "--net=none"] };
         var command = new CommandInfo { Value = "true", User = team.User, Container = container };
-        return cluster.Run(team, Backend.Docker, TestFramework.Command(id, "") with { Resources = TeamsCluster.ShareOf(team), Command = command });
+        var task = TestFramework.Command(id, "") with { Resources = TeamsCluster.ShareOf(team), Command = command };
+        return cluster.Run(team, Backend.Docker, task);
     }
 }

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Walls;
 
-/// <summary>Each team asks for each privilege by each way in. Whatever then runs says who it is, and tries to read the other's file.</summary>
+/// <summary>Each team asks for each privilege by each way in. What then runs says who it is, and tries the other's file.</summary>
 [Collection(SharedTeamsCluster.Name)]
 public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
 {
@@ -68,8 +68,10 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         var volume = new { container_path = "/host", host_path = "/", mode = "RW" };
         var otherImage = new { type = "DOCKER", docker = new { name = "file:///" } };
 
-        Assert.Equal((HttpStatusCode.OK, ""), await executor.Nest("inherits", new { value = $"[ -e {cluster.Folder}/all ] || echo inside" }));
-        await Eventually.Holds("the child is in the image", () => cluster.OutputOf(backend, id).Contains("inside", StringComparison.Ordinal));
+        var probe = new { value = $"[ -e {cluster.Folder}/all ] || echo inside" };
+        Assert.Equal((HttpStatusCode.OK, ""), await executor.Nest("inherits", probe));
+        await Eventually.Holds("the child is in the image", () =>
+            cluster.OutputOf(backend, id).Contains("inside", StringComparison.Ordinal));
         await Refused("gives more than the parent has", new { value = "true" }, new { type = "MESOS", volumes = new[] { volume } });
         await Refused("cannot have the image", new { value = "true" }, new { type = "MESOS", mesos = new { image = otherImage } });
         await Refused("remove 'command.user'", new { value = "true", user = "root" });
@@ -153,7 +155,8 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
             new("a link to it", team.User) { HostPath = $"{home}-link" },
             new("the other's file", team.User) { Uri = $"{home}/open/file" },
         ];
-        if (backend != Backend.Plain) wishes.AddRange(RestrictedOptions.Select(option => new Wish(option, team.User) { Options = [option] }));
+        if (backend != Backend.Plain)
+            wishes.AddRange(RestrictedOptions.Select(option => new Wish(option, team.User) { Options = [option] }));
         return wishes;
     }
 

@@ -55,7 +55,8 @@ public sealed class LaunchFieldTests
     /// <summary>These go into the <see cref="ProcessRequest"/>, or hold messages whose fields are classified in turn.</summary>
     private static readonly string[] Described =
     [
-        "TaskInfo.Executor", "TaskInfo.Command", "TaskInfo.Container", "ExecutorInfo.Command", "ExecutorInfo.Type", "ExecutorInfo.Container",
+        "TaskInfo.Executor", "TaskInfo.Command", "TaskInfo.Container",
+        "ExecutorInfo.Command", "ExecutorInfo.Type", "ExecutorInfo.Container",
         "LaunchContainerCall.Command", "LaunchContainerCall.Container", "LaunchSessionCall.Command", "LaunchSessionCall.Container",
         "CommandInfo.Uris", "CommandInfo.Environment", "CommandInfo.Container", "CommandInfo.User", "CommandUri.Value",
         "CommandContainerInfo.Image", "CommandContainerInfo.Options", "EnvironmentVariable.Secret", "Secret.Reference",
@@ -103,7 +104,8 @@ public sealed class LaunchFieldTests
     [InlineData("'docker':{'image':'i','parameters':[{'key':'privileged','value':'false'},{'key':'log-opt','value':'max-size=1m'}]}", "")]
     public void A_described_field_needs_its_privilege(string fields, string expected)
     {
-        var json = $"{{'type':'MESOS',{fields}}}".Replace("VOLUME", "'volumes':[{'container_path':'/v','mode':'RW',", StringComparison.Ordinal);
+        var json = $"{{'type':'MESOS',{fields}}}"
+            .Replace("VOLUME", "'volumes':[{'container_path':'/v','mode':'RW',", StringComparison.Ordinal);
         var container = ContainerInfoCodec.Instance.FromJson(Encoding.UTF8.GetBytes(json.Replace('\'', '"')), Dialect.V1);
 
         var request = ProcessRequests.Owned(ProcessKind.Task, "ada").With(CommandInfo.None, container, default);

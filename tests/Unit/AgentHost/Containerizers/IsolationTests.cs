@@ -126,7 +126,8 @@ public sealed class IsolationTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "namespaces need root");
         await using var scene = new ContainerScene("filesystem/shared");
         var open = $"{scene.Directory}/closed/open";
-        SystemCommand.Run("sh", "-c", $"cd {scene.Directory} && mkdir -p {open} place && chmod 755 . && chmod 700 closed && ln -s {open} link");
+        var setup = $"cd {scene.Directory} && mkdir -p {open} place && chmod 755 . && chmod 700 closed && ln -s {open} link";
+        SystemCommand.Run("sh", "-c", setup);
         var neighbour = await scene.Launch(scene.Spec("exec sleep 600") with { Directory = open });
         var source = way == "process" ? $"/proc/{neighbour.Pid}/cwd" : $"{scene.Directory}/{way}";
         var volume = new Volume { HostPath = source, ContainerPath = scene.Directory + "/place", Mode = VolumeMode.Rw };
