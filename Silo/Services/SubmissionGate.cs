@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using MesosOrleans.Authorization;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
-using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Services;
 

@@ -38,7 +38,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         await TeamsCluster.Shell($"mkdir -p {home}/place {home}/outer {home}/inner; chown -R {team.User} {home}");
         Volume[] volumes = [Mount($"{home}/inner", $"{home}/place/data"), Mount($"{home}/outer", $"{home}/place")];
 
-        var end = await cluster.Run(team, backend, TaskOf(id, team, backend, $"echo rows > {home}/place/data/table", volumes));
+        var end = await TeamsCluster.Run(team, backend, TaskOf(id, team, backend, $"echo rows > {home}/place/data/table", volumes));
 
         Assert.True(end.State == TaskState.Finished, end.Message);
         Assert.Equal("rows\n", await File.ReadAllTextAsync($"{home}/inner/table"));
@@ -58,7 +58,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
             var volume = Mount($"{home}/source", $"{home}/place") with { Mode = VolumeMode.Ro };
             var script = $"[ -e {home}/place/disk/old ] && ! touch {home}/place/disk/new";
 
-            var end = await cluster.Run(cluster[name], backend, TaskOf(id, cluster[name], backend, script, [volume]));
+            var end = await TeamsCluster.Run(cluster[name], backend, TaskOf(id, cluster[name], backend, script, [volume]));
 
             Assert.True(end.State == TaskState.Finished, end.Message);
             Assert.True(File.Exists($"{home}/source/disk/old"), "the machine keeps its own mount");
@@ -77,7 +77,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         await TeamsCluster.Shell($"mkdir -p {home}/place {home}/roots");
         Volume[] volumes = [Mount($"{home}/roots", $"{home}/place"), Mount("own", $"{home}/place/nologin")];
 
-        var end = await cluster.Run(cluster["ada"], backend, TaskOf(id, cluster["ada"], backend, "true", volumes));
+        var end = await TeamsCluster.Run(cluster["ada"], backend, TaskOf(id, cluster["ada"], backend, "true", volumes));
 
         Assert.Contains($"cannot create {home}/", end.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries($"{home}/roots"));
@@ -104,7 +104,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
             Pods.PodCluster.Member($"{id}-reader", "cat /dev/shm/word || echo alone", image + fields, "main", team.User),
         ];
 
-        await cluster.Launch(
+        await TeamsCluster.Launch(
             team, backend, [.. tasks.Select(task => task with { Resources = executor.Resources, Executor = executor, Group = new(id) })]);
         var end = await team.Framework.Reaches($"{id}-reader", TaskState.Finished);
 
@@ -168,7 +168,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         }
 
         await TeamsCluster.Shell($"{setup}; chown -R {team.User}: .");
-        var end = await cluster.Run(team, backend, TaskOf(id, team, backend, ScriptFor(volumes), [.. volumes]));
+        var end = await TeamsCluster.Run(team, backend, TaskOf(id, team, backend, ScriptFor(volumes), [.. volumes]));
         if (end.State != TaskState.Finished)
         {
             Assert.Contains("read-only file system", end.Message, StringComparison.OrdinalIgnoreCase);

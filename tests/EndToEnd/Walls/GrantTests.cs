@@ -78,6 +78,6 @@ public sealed class GrantTests(TeamsCluster cluster)
         var container = new CommandContainerInfo { Image = image, Options = ["--cap-add=SYS_PTRACE", "--net=none"] };
         var command = new CommandInfo { Value = "true", User = team.User, Container = container };
         var task = TestFramework.Command(id, "") with { Resources = TeamsCluster.ShareOf(team), Command = command };
-        return cluster.Run(team, Backend.Docker, task);
+        return TeamsCluster.Run(team, Backend.Docker, task);
     }
 }

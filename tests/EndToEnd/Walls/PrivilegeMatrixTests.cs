@@ -39,7 +39,7 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
             foreach (var (index, wish) in wishes.Index().Where(one => way != "check" || one.Item.Options is []))
             {
                 var id = $"{name}-{backend}-{way}-{index}";
-                await cluster.Launch(team, backend, TaskOf(id, way, team, backend, wish));
+                await TeamsCluster.Launch(team, backend, TaskOf(id, way, team, backend, wish));
                 attempts.Add((id, way, wish));
             }
         }
@@ -90,11 +90,11 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         var ada = cluster["ada"];
         var bob = cluster["bob"];
         var waiting = $"echo waiting; until [ -e go ]; do sleep 0.1; done; {Ask}";
-        await cluster.Launch(bob, Backend.Plain, ExecutorTask("patient", bob, new() { Value = waiting, User = bob.User }, null));
+        await TeamsCluster.Launch(bob, Backend.Plain, ExecutorTask("patient", bob, new() { Value = waiting, User = bob.User }, null));
         await Eventually.Holds("the first executor runs", () => cluster.OutputOf(Backend.Plain, "patient") != "");
 
         var spoiling = new CommandInfo { Value = "chmod 0 executor.sock && echo spoiled", User = ada.User };
-        await cluster.Run(ada, Backend.Oci, ExecutorTask("spoiler", ada, spoiling with { Container = ImageOf(Backend.Oci, []) }, null));
+        await TeamsCluster.Run(ada, Backend.Oci, ExecutorTask("spoiler", ada, spoiling with { Container = ImageOf(Backend.Oci, []) }, null));
         await File.WriteAllTextAsync($"{cluster.SandboxesOf(Backend.Plain, "patient").Single()}/go", "");
         await bob.Framework.End(["patient"]);
 
@@ -117,7 +117,7 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
             HealthCheck = new() { DelaySeconds = 0, IntervalSeconds = 600, GracePeriodSeconds = 600, Command = check },
         };
 
-        await cluster.Run(team, Backend.Plain, task);
+        await TeamsCluster.Run(team, Backend.Plain, task);
 
         var lines = cluster.OutputOf(Backend.Plain, "setuid").Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(["check=65534", "task=65534"], lines.Order());
@@ -234,7 +234,8 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
             Container = hasImage ? ImageOf(backend, []) : null,
         };
         var task = ExecutorTask(id, team, command, null);
-        await cluster.Launch(team, backend, task with { Resources = task.Resources + task.Resources + task.Resources + task.Resources });
+        var room = task.Resources + task.Resources + task.Resources + task.Resources;
+        await TeamsCluster.Launch(team, backend, task with { Resources = room });
         await Eventually.Holds("the executor has a token", () => cluster.OutputOf(backend, id).Contains('\n', StringComparison.Ordinal));
         return new(cluster, backend, Path.GetFileName(cluster.SandboxesOf(backend, id).Single()), cluster.OutputOf(backend, id).Trim());
     }

@@ -98,14 +98,14 @@ public sealed class TeamsCluster : IAsyncLifetime
     };
 
     /// <summary>Launches one task, or one group, with the team's next offer of the backend's agent.</summary>
-    public async Task Launch(Team team, Backend backend, params TaskInfo[] tasks)
+    public static async Task Launch(Team team, Backend backend, params TaskInfo[] tasks)
     {
         var offer = await team.Framework.Offer(one => one.Hostname == AgentOf(backend) && one.Resources.Cpus >= 1);
         team.Framework.Scheduler.Accept(offer, [.. tasks.Select(task => task with { SlaveId = offer.SlaveId })], Filters.None);
     }
 
     /// <summary>Runs a task to its end.</summary>
-    public async Task<Protocol.TaskStatus> Run(Team team, Backend backend, TaskInfo task)
+    public static async Task<Protocol.TaskStatus> Run(Team team, Backend backend, TaskInfo task)
     {
         await Launch(team, backend, task);
         return await team.Framework.Reaches(task.TaskId.Value, TaskState.Finished);
