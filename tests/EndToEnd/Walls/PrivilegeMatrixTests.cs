@@ -94,7 +94,8 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         await Eventually.Holds("the first executor runs", () => cluster.OutputOf(Backend.Plain, "patient") != "");
 
         var spoiling = new CommandInfo { Value = "chmod 0 executor.sock && echo spoiled", User = ada.User };
-        await TeamsCluster.Run(ada, Backend.Oci, ExecutorTask("spoiler", ada, spoiling with { Container = ImageOf(Backend.Oci, []) }, null));
+        var spoiler = ExecutorTask("spoiler", ada, spoiling with { Container = ImageOf(Backend.Oci, []) }, null);
+        await TeamsCluster.Run(ada, Backend.Oci, spoiler);
         await File.WriteAllTextAsync($"{cluster.SandboxesOf(Backend.Plain, "patient").Single()}/go", "");
         await bob.Framework.End(["patient"]);
 
