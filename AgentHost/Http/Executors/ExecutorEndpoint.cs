@@ -119,6 +119,9 @@ internal sealed partial class ExecutorEndpoint(
         try
         {
             LogSubscribed(call.ExecutorId, call.FrameworkId);
+            // The web server stops first. An open stream would use up the time that the agent has to end and release its containers.
+            var lifetime = context.RequestServices.GetRequiredService<IHostApplicationLifetime>();
+            await using var stopping = lifetime.ApplicationStopping.Register(stream.Close);
             await stream.Events.Answer(context, ExecutorEventMessage.Heartbeat, HeartbeatInterval, time);
             if (stream.Events.IsOverrun)
                 LogOverrun(call.ExecutorId, call.FrameworkId);
