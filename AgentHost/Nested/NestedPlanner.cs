@@ -50,6 +50,8 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
         // The launch asks the gate too, but only after the shared volumes have been made.
         if (LaunchGate.Validate(spec.Request!, spec.Granted) is { } refusal) throw new ContainerizerException(refusal);
 
+        if (task != own && ofParent.HasImage) spec = WithoutNewPrivileges(spec);
+
         var hasImage = containerizers.Choose(spec.CommandContainer, spec.Container, out _) == ContainerizerPlan.External;
         var canShare = !hasImage && parent is MesosContainer && task.Container?.LinuxInfo?.ShareCgroups != false;
         var share = own is null ? ShareOf(executor, call, canShare)
@@ -73,6 +75,13 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
             ParentUser = settings.UserOf(executor),
             HasImage = hasImage,
         };
+    }
+
+    /// <summary>The parent chooses its child's mounts, and could give <c>su</c> its own <c>/etc</c>, even if its owner is root.</summary>
+    private static ContainerSpec WithoutNewPrivileges(ContainerSpec spec)
+    {
+        var variables = spec.External!.Environment.SetItem(ContainerSupport.NoNewPrivilegesVariable, "1");
+        return spec with { External = spec.External with { Environment = variables } };
     }
 
     /// <summary>A child that names no image stays in its parent's.</summary>

@@ -159,6 +159,7 @@ internal sealed class AgentMachine
         }
 
         var framework = Table.FrameworkOf(info, effects);
+        if (framework.Info.User != info.User) task = TaskUser.NameIn(task, info);
         Counters.Record(TaskState.Staging);
         var id = task.Executor?.ExecutorId ?? new ExecutorId(task.TaskId.Value);
         if (!framework.Executors.TryGetValue(id, out var executor))

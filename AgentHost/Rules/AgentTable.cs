@@ -55,12 +55,15 @@ internal sealed class AgentTable(AgentRules rules, Func<ContainerId> newContaine
             _frameworks.Add(id, framework);
         }
 
-        if ((!known || framework!.Info != info) && rules.Checkpoint && info.Checkpoint)
+        // Checks, sessions and children of running work get their user from here, so it must not change under them.
+        if (framework!.Executors.Count > 0 && framework.Info.User != info.User) info = info with { User = framework.Info.User };
+
+        if ((!known || framework.Info != info) && rules.Checkpoint && info.Checkpoint)
         {
             effects.Checkpoints.Add(new CheckpointChange.Framework(info));
         }
 
-        framework!.Info = info;
+        framework.Info = info;
         return framework;
     }
 

@@ -1,3 +1,4 @@
+using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Tasks;
@@ -13,4 +14,18 @@ internal static class TaskUser
         var wanted = string.IsNullOrEmpty(command.User) ? framework.User : command.User;
         return !switchUser || wanted.Length == 0 || wanted == agentUser ? null : wanted;
     }
+
+    /// <summary>Writes the framework's user into the commands that name none.</summary>
+    public static TaskInfo NameIn(TaskInfo task, FrameworkInfo framework)
+    {
+        if (task.Command is { } command) task = task with { Command = NameIn(command, framework) };
+
+        // The default executor has no command, and gets its first task's user.
+        if (task.Executor is not { Type: not ExecutorType.Default } executor) return task;
+
+        return task with { Executor = executor with { Command = NameIn(executor.Command, framework) } };
+    }
+
+    private static CommandInfo NameIn(CommandInfo command, FrameworkInfo framework) =>
+        command with { User = WorkOwner.Of(framework, command.User, null).User };
 }

@@ -42,7 +42,10 @@ internal sealed class MountStaging(string workDirectory, string containerId) : I
         var path = Path.Combine(_folder, name);
         MountCalls.StopPropagation(path);
         using var mounted = folder.Resolve(name);
-        if (attributes != 0) _ = MountCalls.TryRestrict(mounted, attributes);
+        var isRestricted = attributes == 0 || MountCalls.TryRestrict(mounted, attributes);
+        if (!isRestricted && attributes == MountCalls.NoLinks)
+            throw new IOException("this kernel cannot keep root from following links in it: put it into --images, or use Linux 5.14");
+
         return path;
     }
 

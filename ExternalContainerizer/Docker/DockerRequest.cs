@@ -92,7 +92,7 @@ internal static class DockerRequest
                 ExtraHosts = Given(plan.Docker.ExtraHosts),
                 Links = Given(plan.Docker.Links),
                 VolumesFrom = Given(plan.Docker.VolumesFrom),
-                SecurityOpt = plan.GainsNoPrivileges
+                SecurityOpt = plan.GainsNoPrivileges || plan.IsConfined
                     ? [.. plan.Docker.SecurityOptions, "no-new-privileges"]
                     : Given(plan.Docker.SecurityOptions),
             },

@@ -23,7 +23,8 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
     {
         var folder = image.Path ?? Named(image);
         if (!Directory.Exists(folder)) throw new ContainerizerException($"image '{image.Text}': the folder {folder} is not there");
-        return File.Exists(Path.Combine(folder, Index)) ? FromLayout(folder, image) : (folder, new OciImageConfig());
+        var isLayout = !image.IsRootFilesystem && File.Exists(Path.Combine(folder, Index));
+        return isLayout ? FromLayout(folder, image) : (folder, new OciImageConfig());
     }
 
     /// <summary>False for a name that is not in the images directory, and must come from a registry.</summary>

@@ -80,7 +80,7 @@ internal static class OciSpecRules
         {
             Root = new OciRoot(around.Root),
             Hostname = HostnameOf(plan),
-            Annotations = plan.Labels,
+            Annotations = plan.Request.IsPrivileged ? plan.Labels : ContainerLabels.AsAnnotations(plan.Labels),
             Hooks = plan.Devices.Hooks,
             Process = new OciProcess
             {
@@ -90,7 +90,7 @@ internal static class OciSpecRules
                 Cwd = directory,
                 Rlimits = plan.Rlimits,
                 OomScoreAdj = plan.OomScore,
-                NoNewPrivileges = plan.GainsNoPrivileges,
+                NoNewPrivileges = plan.GainsNoPrivileges || plan.IsConfined,
                 Capabilities = new OciCapabilities(Capabilities, around.User.Uid == 0 ? Capabilities : [], around.User.Uid == 0 ? Capabilities : []),
             },
             Mounts =

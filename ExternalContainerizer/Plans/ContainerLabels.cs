@@ -17,6 +17,12 @@ internal static class ContainerLabels
 
     private const string FrameworkId = "mesos.framework_id", ExecutorId = "mesos.executor_id", TaskId = "mesos.task_id", SlaveId = "mesos.slave_id";
 
+    /// <summary>Puts a task's own labels below <c>mesos.label.</c>, because a runtime takes some annotations as its options.</summary>
+    public static ImmutableSortedDictionary<string, string> AsAnnotations(ImmutableSortedDictionary<string, string> labels) =>
+        labels.ToImmutableSortedDictionary(
+            label => label.Key.StartsWith("mesos.", StringComparison.Ordinal) ? label.Key : $"mesos.label.{label.Key}",
+            label => label.Value, StringComparer.Ordinal);
+
     public static ImmutableSortedDictionary<string, string> Of(ContainerizerLaunch launch, string workDirectory)
     {
         var labels = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);

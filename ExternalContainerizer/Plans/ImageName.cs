@@ -19,6 +19,9 @@ internal sealed record ImageName
     /// <summary>A folder of this machine; null for a name.</summary>
     public string? Path { get; init; }
 
+    /// <summary>The folder was admitted as a root filesystem. It stays one if its owner adds an <c>index.json</c> afterwards.</summary>
+    public bool IsRootFilesystem { get; init; }
+
     /// <summary>A tag, or a digest such as <c>sha256:…</c>; null for a path that says none.</summary>
     public string? Tag { get; }
 

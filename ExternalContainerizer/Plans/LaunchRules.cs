@@ -42,6 +42,7 @@ internal static class LaunchRules
             Directory = launch.Directory,
             Request = RequestOf(launch).With(command, container, resources),
             Groups = launch.Groups,
+            IsConfined = variable(ContainerSupport.NoNewPrivilegesVariable) is not null,
             Image = ImageOf(command, container, settings),
             Environment = Environment(launch, command, variable),
             // That of the agent's message is another matter: see TaskUserRules.

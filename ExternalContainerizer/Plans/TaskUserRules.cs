@@ -21,7 +21,7 @@ internal static class TaskUserRules
     /// <exception cref="ContainerizerException">The gate refuses.</exception>
     public static AdmittedPlan Admit(ContainerPlan plan, FileOwner owner, params ImmutableArray<string> granted)
     {
-        var request = plan.Request with { IsPrivileged = owner.IsRoot };
+        var request = AsPlanned(plan) with { IsPrivileged = owner.IsRoot };
         var admission = Admission.Demand(request, granted, refusal => new ContainerizerException(refusal));
         if (owner.IsRoot) return new(plan, admission);
 
@@ -30,5 +30,32 @@ internal static class TaskUserRules
 
         var ids = string.Create(CultureInfo.InvariantCulture, $"{owner.Uid}:{owner.Gid}");
         return new(plan with { User = ids, GainsNoPrivileges = true }, admission);
+    }
+
+    /// <summary>Adds what the backend will really be told, in case the planner has read more out of the launch than the gate.</summary>
+    private static ProcessRequest AsPlanned(ContainerPlan plan)
+    {
+        var request = plan.Request;
+        var joinsContainer = plan.Network is not null && ProcessRequests.IsOfContainer(plan.Network);
+        return request with
+        {
+            Parameters = [.. request.Parameters, .. ParametersOf(plan)],
+            Capabilities = [.. request.Capabilities, .. plan.Docker.CapAdd],
+            Devices = [.. request.Devices, .. plan.Docker.Devices],
+            Namespaces = joinsContainer ? request.Namespaces.Add(plan.Network!) : request.Namespaces,
+        };
+    }
+
+    private static IEnumerable<Parameter> ParametersOf(ContainerPlan plan)
+    {
+        var docker = plan.Docker;
+        if (plan.Privileged) yield return new("privileged", "true");
+        if (docker.LogDriver is { } driver) yield return new("log-driver", driver);
+        foreach (var (name, value) in docker.LogOptions) yield return new("log-opt", $"{name}={value}");
+        foreach (var file in plan.EnvironmentFiles) yield return new("env-file", file);
+        foreach (var option in docker.SecurityOptions) yield return new("security-opt", option);
+        foreach (var link in docker.Links) yield return new("link", link);
+        foreach (var other in docker.VolumesFrom) yield return new("volumes-from", other);
+        foreach (var volume in docker.Volumes) yield return new("volume-driver", volume.Driver ?? "");
     }
 }

@@ -49,7 +49,7 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
     public string? Forbids(SchedulerSubscription subscription, string? principal, string? owner) =>
         HostedFramework.IsClaimedBy(subscription) ? null
         : new[] { principal, owner, subscription.Info.Principal }.Contains(HostedFramework.Principal) ? HostedFramework.Refusal
-        : Forbids(subscription.Info, principal, owner);
+        : Forbids(subscription.Info, principal, owner) ?? ForbidsChangeOfUser(subscription.Info);
 
     public string? Forbids(FrameworkInfo info, string? principal, string? owner) =>
         FrameworkValidation.JudgePrincipal(info, principal, owner)
@@ -72,6 +72,15 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
         }
 
         return ForbidsUser(TaskValidation.UserOf(task, framework)) ?? ForbidsUser(TaskValidation.ExecutorUserOf(task, framework));
+    }
+
+    /// <summary>Tasks that were authorized under the former user may still be on their way, and would start as the new one.</summary>
+    private string? ForbidsChangeOfUser(FrameworkInfo next)
+    {
+        if (store.State.Info is not { } former || former.User == next.User) return null;
+
+        var refusal = ForbidsUser(WorkOwner.Of(next, null, null).User);
+        return refusal is null ? null : $"{refusal}: subscribe with the framework's former user '{former.User}'";
     }
 
     private string? ForbidsUser(string user)

@@ -100,6 +100,9 @@ internal static class LaunchGate
         if (parent.IsPrivileged && child.NamedUser != parent.NamedUser)
             return "A nested container runs as the user of its parent's image: remove 'command.user'";
 
+        if (!child.Parameters.IsEmpty || !child.Capabilities.IsEmpty || !child.Devices.IsEmpty)
+            return "A nested container in an image keeps the default capabilities and seccomp profile: remove them from 'linux_info'";
+
         if (child.Image != parent.Image && (parent.IsPrivileged || !IsInRegistry(child.Image)))
             return $"A nested container cannot have the image '{child.Image}' here: name no image, and it gets its parent's";
 

@@ -36,10 +36,10 @@ internal static class ProcessRequests
     {
         if (container is null && command is { Container: null, Uris.IsEmpty: true, Environment.IsEmpty: true, User: null }) return owner;
 
-        ImmutableArray<Parameter> parameters = [.. ParametersOf(command, container)];
+        ImmutableArray<Parameter> parameters = [.. ParametersOf(command, container, owner.HasImage)];
         string?[] images = [command.Container?.Image, container?.Docker?.Image, container?.Mesos?.Image?.Docker?.Name];
         var image = Array.Find(images, name => !string.IsNullOrEmpty(name));
-        var networks = ValuesOf(parameters, "network").ToList();
+        List<string> networks = [.. ValuesOf(parameters, "network"), .. UserNetworksOf(container)];
         var ownPorts = resources.RangesOf("ports");
         return owner with
         {
@@ -49,7 +49,7 @@ internal static class ProcessRequests
             Mounts = [.. MountsOf(container), .. parameters.Select(MountOf).OfType<MountRequest>()],
             Devices = [.. ValuesOf(parameters, "device")],
             Capabilities = [.. ValuesOf(parameters, "cap-add"), .. CapabilitiesOf(container?.LinuxInfo)],
-            Namespaces = [.. networks.Where(network => network.StartsWith("container:", StringComparison.Ordinal))],
+            Namespaces = [.. networks.Where(IsOfContainer)],
             Networks = [.. ContainerNetworks.Named(container).Select(network => network.Name!)],
             EngineNetwork = networks.Find(network => network != "host") ?? EngineNetworkOf(container?.Docker),
             HostPorts = [.. ValuesOf(parameters, "publish").Select(HostPortOf).Where(port => ownPorts?.Contains((uint)port) != true)],
@@ -59,7 +59,13 @@ internal static class ProcessRequests
         };
     }
 
-    private static IEnumerable<Parameter> ParametersOf(CommandInfo command, ContainerInfo? container)
+    /// <summary>Whether this name of a Docker network stands for the namespace of another container.</summary>
+    public static bool IsOfContainer(string network) => network.StartsWith("container:", StringComparison.Ordinal);
+
+    private static IEnumerable<string> UserNetworksOf(ContainerInfo? container) =>
+        container is { Docker.Network: DockerNetwork.User } ? container.NetworkInfos.Select(network => network.Name ?? "") : [];
+
+    private static IEnumerable<Parameter> ParametersOf(CommandInfo command, ContainerInfo? container, bool hasImage)
     {
         foreach (var option in ContainerParameters.Read(command.Container?.Options ?? []))
             yield return new(option.Name, option.Value ?? "");
@@ -71,7 +77,7 @@ internal static class ProcessRequests
         if (container?.Docker?.VolumeDriver is { Length: > 0 } driver) yield return new("volume-driver", driver);
 
         // A task without an image has no seccomp profile to lift.
-        var hasImage = command.Container is not null || container is { Docker: not null } or { Mesos.Image: not null };
+        hasImage |= command.Container is not null || container is { Docker: not null } or { Mesos.Image: not null };
         var seccomp = container?.LinuxInfo?.Seccomp;
         if (hasImage && seccomp is { Unconfined: true }) yield return new("security-opt", "seccomp=unconfined");
         if (seccomp is { ProfileName.Length: > 0 }) yield return new("security-opt", "seccomp=" + seccomp.ProfileName);

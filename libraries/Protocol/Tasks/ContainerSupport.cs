@@ -12,6 +12,9 @@ internal static class ContainerSupport
     /// <summary>Tells a containerizer program the directory that is the <c>/dev/shm</c> of all containers of a pod.</summary>
     public const string SharedMemoryVariable = "MESOS_CONTAINER_SHARED_MEMORY";
 
+    /// <summary>Tells a containerizer program that set-user-ID programs must gain nothing, whoever the container's user is.</summary>
+    public const string NoNewPrivilegesVariable = "MESOS_CONTAINER_NO_NEW_PRIVILEGES";
+
     private const string UsePath = "mount a directory with host_path";
     private const string UseCapOptions = "use the Docker parameters cap-add and cap-drop";
     private const string UseReference = "store it with 'mesos secret set', and give a secret of type REFERENCE";

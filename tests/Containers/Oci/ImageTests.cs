@@ -35,6 +35,15 @@ public sealed class ImageTests : IDisposable
     }
 
     [Fact]
+    public void A_folder_that_was_admitted_as_a_root_filesystem_is_never_read_as_a_layout()
+    {
+        var layout = Layout(Layer(("private", "1")));
+        var image = ImageName.Parse($"oci://{layout}")! with { IsRootFilesystem = true };
+
+        Assert.Equal(layout, new ImageStore(_folder.Path, Unpacked, TextWriter.Null).Find(image).Root);
+    }
+
+    [Fact]
     public void A_link_in_a_layer_leads_nowhere_out_of_the_image()
     {
         var outside = Path.Combine(_folder.Path, "outside");

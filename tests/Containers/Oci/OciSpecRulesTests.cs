@@ -32,6 +32,14 @@ public sealed class OciSpecRulesTests
         Assert.Equal("/var/lib/mesos", json.RootElement.GetProperty("annotations").GetProperty("mesos.work_directory").GetString());
     }
 
+    [Theory, InlineData(null, "run.oci.keep_original_groups"), InlineData("ada", "mesos.label.run.oci.keep_original_groups")]
+    public void Only_a_label_of_root_can_be_an_option_of_the_runtime(string? user, string annotation)
+    {
+        var launch = Launches.OfTask(Launches.Command("true", "--label=run.oci.keep_original_groups=1")) with { User = user };
+
+        Assert.Equal(annotation, Assert.Single(Spec(launch).Annotations.Keys, key => key.Contains("run.oci", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [InlineData("cpus:2;mem:64", "--cpuset-cpus=0")]
     [InlineData("disk:1", "--net=none")]

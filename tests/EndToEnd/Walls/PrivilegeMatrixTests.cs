@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using MesosOrleans.Protocol;
+using MesosOrleans.Scheduling;
 using MesosOrleans.Tests.Support;
 using Xunit;
 
@@ -68,7 +69,7 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         var volume = new { container_path = "/host", host_path = "/", mode = "RW" };
         var otherImage = new { type = "DOCKER", docker = new { name = "file:///" } };
 
-        var probe = new { value = $"[ -e {cluster.Folder}/all ] || echo inside" };
+        var probe = new { value = $"[ ! -e {cluster.Folder}/all ] && grep -q NoNewPrivs:.1 /proc/self/status && echo inside" };
         Assert.Equal((HttpStatusCode.OK, ""), await executor.Nest("inherits", probe));
         await Eventually.Holds("the child is in the image", () =>
             cluster.OutputOf(backend, id).Contains("inside", StringComparison.Ordinal));
@@ -76,11 +77,43 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         await Refused("cannot have the image", new { value = "true" }, new { type = "MESOS", mesos = new { image = otherImage } });
         await Refused("remove 'command.user'", new { value = "true", user = "root" });
         await Refused("remove 'command.user'", new { value = "true", user = "daemon" });
+        var unconfined = new { seccomp = new { unconfined = true } };
+        await Refused("keeps the default capabilities", new { value = "true" }, new { type = "MESOS", linux_info = unconfined });
         await Refused("The fetcher would read", new { value = "true", uris = new[] { new { value = "/etc/shadow" } } });
         cluster["ops"].Framework.Scheduler.Kill(new(id));
 
         async Task Refused(string reason, object command, object? container = null) =>
             Assert.Matches($"BadRequest.*{reason}", $"{await executor.Nest("refused", command, container)}");
+    }
+
+    [Fact]
+    public async Task A_member_cannot_give_its_framework_a_user_that_it_may_not_run_as()
+    {
+        var info = new FrameworkInfo { Name = "turncoat", User = "daemon", Role = "ada" };
+        await using var first = await Subscribe("ada", info);
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() =>
+            Subscribe("ada", info with { Id = first.Scheduler.FrameworkId, User = "root" }));
+
+        Assert.Contains("subscribe with the framework's former user 'daemon'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_running_executor_keeps_its_user_when_its_framework_gets_another()
+    {
+        var info = new FrameworkInfo { Name = "heir", User = "daemon", Role = TeamsCluster.SpareRole, FailoverTimeout = 600 };
+        await using var first = await Subscribe("ops", info);
+        var team = new Team(TeamsCluster.SpareRole, "", 1, first);
+        var executor = await StartExecutor(team, Backend.Plain, "elder", hasImage: false);
+
+        await using var second = await Subscribe("ops", info with { Id = first.Scheduler.FrameworkId, User = "root" });
+        var newcomer = TestFramework.Command("newcomer", "id -u") with { Resources = TeamsCluster.ShareOf(team) };
+        await TeamsCluster.Run(team with { Framework = second }, Backend.Plain, newcomer);
+        await executor.Nest("child", new { value = "echo uid=$(id -u)" });
+        await executor.Call("WAIT_CONTAINER", "child");
+
+        Assert.Equal("0\n", cluster.OutputOf(Backend.Plain, "newcomer"));
+        Assert.Contains("uid=1\n", cluster.OutputOf(Backend.Plain, "elder"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -141,6 +174,9 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         Resources = TeamsCluster.ShareOf(team),
         Executor = new() { ExecutorId = new(id), Type = ExecutorType.Custom, Command = command, Container = container },
     };
+
+    private Task<TestFramework> Subscribe(string who, FrameworkInfo info) => TestFramework.Subscribe(
+        cluster.Master, info, new SchedulerOptions { Credential = TeamsCluster.CredentialOf(who), TeardownOnDispose = true });
 
     /// <summary>The other team's file is open to all, but lies below a directory that only its user may enter.</summary>
     private async Task<List<Wish>> WishesAgainst(Team team, Team other, Backend backend)

@@ -26,6 +26,9 @@ public sealed record Team(string Name, string User, int UserId, TestFramework Fr
 /// </summary>
 public sealed class TeamsCluster : IAsyncLifetime
 {
+    /// <summary>A role with resources and no framework, which <c>ops</c> may use.</summary>
+    public const string SpareRole = "spare";
+
     private const string Acls = """
         {
           "run_tasks": [
@@ -62,6 +65,8 @@ public sealed class TeamsCluster : IAsyncLifetime
     public static string AgentOf(Backend backend) => backend == Backend.Docker ? "engine" : "runtime";
 
     public static Resources ShareOf(Team team) => Resources.Parse($"cpus({team.Name}):0.1;mem({team.Name}):64");
+
+    public static Credential CredentialOf(string who) => new(who, $"secret-of-{who}");
 
     public static async Task Shell(string script)
     {
@@ -160,8 +165,6 @@ public sealed class TeamsCluster : IAsyncLifetime
         }
     }
 
-    private static Credential CredentialOf(string who) => new(who, $"secret-of-{who}");
-
     private async Task<(HttpStatusCode Status, string Text)> Send(HttpMethod method, string url, string authorization, string? body)
     {
         using var request = new HttpRequestMessage(method, url) { Headers = { { "Authorization", authorization } } };
@@ -173,7 +176,7 @@ public sealed class TeamsCluster : IAsyncLifetime
     private async Task StartAgent(string name, params string[] flags)
     {
         var port = FreePorts.Next();
-        var resources = string.Join(';', Roles.Select(role => $"cpus({role}):100;mem({role}):100000"));
+        var resources = string.Join(';', Roles.Append(SpareRole).Select(role => $"cpus({role}):100;mem({role}):100000"));
         var agent = TestProgram.Start("AgentHost",
         [
             $"--master={Master}", $"--port={port}", $"--hostname={name}", $"--work_dir={Folder}/{name}", $"--resources={resources}",

@@ -100,6 +100,8 @@ public sealed class LaunchFieldTests
     [InlineData("VOLUME'source':{'csi_volume':{}}}]", "unlisted")]
     [InlineData("VOLUME'source':{'type':'UNKNOWN'}}]", "unlisted")]
     [InlineData("VOLUME'image':{'type':'DOCKER'}}]", "unlisted")]
+    [InlineData("'docker':{'image':'i','network':'USER'},'network_infos':[{'name':'container:a'}]", "network")]
+    [InlineData("'docker':{'image':'i','network':'USER'},'network_infos':[{'name':'backend'}]", "")]
     [InlineData("VOLUME'host_path':'/srv'}]", "")]
     [InlineData("'docker':{'image':'i','parameters':[{'key':'privileged','value':'false'},{'key':'log-opt','value':'max-size=1m'}]}", "")]
     public void A_described_field_needs_its_privilege(string fields, string expected)
