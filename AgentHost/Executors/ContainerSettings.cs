@@ -116,7 +116,7 @@ internal sealed record ContainerSettings
             Parent = executor.Container,
             Request = RequestOf(ProcessKind.Task, framework, task.Role, command, task.Container, task.Resources),
             Granted = GrantedTo(task),
-            SharedMemoryMegabytes = HasImage(command, task.Container) ? PodSharedMemory.SizeFor(executor.Info, task) : null,
+            SharedMemoryMegabytes = HasImage(command, task.Container) ? PodSharedMemory.SizeFor(executor, task) : null,
             FrameworkId = executor.Framework.Id,
             ExecutorId = executor.Id,
             Command = command.Value,

@@ -24,12 +24,17 @@ internal sealed partial class PodSharedMemory(ContainerSettings settings, ILogge
     private readonly Lock _gate = new();
 
     /// <summary>Returns null if the task asks for a <c>/dev/shm</c> of its own.</summary>
-    public static uint? SizeFor(ExecutorInfo executor, TaskInfo task)
+    public static uint? SizeFor(AgentExecutor executor, TaskInfo task)
     {
         var own = task.Container?.LinuxInfo;
         if (own is { IpcMode: IpcMode.Private } or { IpcMode: not IpcMode.ShareParent, ShmSize: > 0 }) return null;
 
-        return executor.Container?.LinuxInfo?.ShmSize is > 0 and var size ? size : DefaultMegabytes;
+        if (executor.Info.Container?.LinuxInfo?.ShmSize is not (> 0 and var wanted)) return DefaultMegabytes;
+
+        // What an init task writes stays in memory after that task has given its share back.
+        var tasks = executor.Launched.Values.Concat(executor.Queued.Values).Select(one => one.Info);
+        var lasting = executor.Info.Resources.Mem + tasks.Where(one => PodLabels.RoleOf(one) != PodRole.Init).Sum(one => one.Resources.Mem);
+        return (uint)Math.Min(wanted, Math.Max(lasting, DefaultMegabytes));
     }
 
     public bool Concerns(ContainerSpec spec) => spec.SharedMemoryMegabytes is not null && Environment.IsPrivilegedProcess;

@@ -14,11 +14,14 @@ internal static class PrivilegeCommands
         Flag.Text("privileges", $"Some of {string.Join(", ", Protocol.Privileges.Names)}. Most amount to root on the machine.")
             .FromCommandLineOnly();
 
+    private static readonly Flag<bool> Replace =
+        Flag.Bool("replace", false, "Removes the role's other privileges.").FromCommandLineOnly();
+
     public static readonly Command[] All =
     [
         SessionCalls.Verb("privilege", "list", "Lists the privileges of each role.", session => session.List<PrivilegeGrant>(
             "privileges", ["ROLE", "PRIVILEGES"], one => [one.Role, string.Join(',', one.Privileges)])),
-        SessionCalls.Verb("privilege", "allow ROLE", "Replaces the privileges of a role and the roles below it.", Allow, Names),
+        SessionCalls.Verb("privilege", "allow ROLE", "Adds privileges to a role, and so to the roles below it.", Allow, Names, Replace),
         SessionCalls.Verb("privilege", "revoke ROLE", "Removes a role's privileges. Tasks that run keep theirs.",
             session => session.Change(HttpMethod.Delete, $"privileges/{session.Name}")),
     ];
@@ -26,7 +29,14 @@ internal static class PrivilegeCommands
     private static async Task Allow(ServiceSession session)
     {
         var names = session.Values.Get(Names)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
-        var answer = await session.Submit(HttpMethod.Put, "privileges", new PrivilegeGrant(session.Values.Positional[0], names));
+        var role = session.Values.Positional[0];
+        if (names.Length > 0 && !session.Values.Get(Replace))
+        {
+            var grants = await session.Read<PrivilegeGrant[]>("privileges");
+            names = [.. grants.Where(grant => grant.Role == role).SelectMany(grant => grant.Privileges), .. names];
+        }
+
+        var answer = await session.Submit(HttpMethod.Put, "privileges", new PrivilegeGrant(role, names));
         session.Print(TerminalText.Escape(answer.Read<MessageAnswer>().Message) + "\n", answer.Text);
     }
 }

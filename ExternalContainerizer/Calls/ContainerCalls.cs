@@ -119,7 +119,15 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
     {
         using var staging = new MountStaging(settings.WorkDirectory, admitted.Plan.Id);
         using var sources = new VolumeSources(admitted.Plan, user, staging, settings);
-        await backend.Launch(admitted with { Plan = sources.Open() }, agentGone);
+        var opened = sources.Open();
+        try
+        {
+            await backend.Launch(admitted with { Plan = opened }, agentGone);
+        }
+        catch (ContainerizerException e) when (MountErrors.Explain(e.Message, admitted.Plan, opened) is { } explanation)
+        {
+            throw new ContainerizerException(explanation, e);
+        }
     }
 
     private async Task End(string id, TimeSpan grace)

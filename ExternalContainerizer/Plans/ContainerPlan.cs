@@ -51,7 +51,7 @@ internal sealed record ContainerPlan
     /// <summary>True if no program in it may become somebody else, as those may that belong to root and say so.</summary>
     public bool GainsNoPrivileges { get; init; }
 
-    /// <summary>The agent asks for the kernel's no-new-privileges, although the image may choose the user.</summary>
+    /// <summary>The agent or a parameter asks for the kernel's no-new-privileges, although the image may choose the user.</summary>
     public bool IsConfined { get; init; }
 
     /// <summary>Null leaves the choice to <see cref="ImageCommand"/>.</summary>

@@ -44,8 +44,7 @@ internal static class RunOptions
         new("add-host", (plan, value) => plan with { Docker = plan.Docker with { ExtraHosts = plan.Docker.ExtraHosts.Add(value) } }),
         new("link", (plan, value) => plan with { Docker = plan.Docker with { Links = plan.Docker.Links.Add(value) } }),
         new("volumes-from", (plan, value) => plan with { Docker = plan.Docker with { VolumesFrom = plan.Docker.VolumesFrom.Add(value) } }),
-        new("security-opt", (plan, value) =>
-            plan with { Docker = plan.Docker with { SecurityOptions = plan.Docker.SecurityOptions.Add(value) } }),
+        new("security-opt", WithSecurityOption),
         new("label", (plan, value) => plan with { Labels = WithLabel(plan.Labels, value) }),
     ];
 
@@ -116,6 +115,11 @@ internal static class RunOptions
         text.Split(':') is [var name, ['/', ..] target, .. var mode] && NamedVolume.IsName(name) && mode is [] or ["rw" or "ro"]
             ? plan with { Docker = plan.Docker with { Volumes = plan.Docker.Volumes.Add(new NamedVolume(name, target, mode is ["ro"])) } }
             : plan with { Volumes = plan.Volumes.Add(VolumeOf(text)) };
+
+    private static ContainerPlan WithSecurityOption(ContainerPlan plan, string option) =>
+        option is "no-new-privileges" or "no-new-privileges:true" or "no-new-privileges=true"
+            ? plan with { IsConfined = true }
+            : plan with { Docker = plan.Docker with { SecurityOptions = plan.Docker.SecurityOptions.Add(option) } };
 
     private static ContainerPlan WithTmpfs(ContainerPlan plan, string text)
     {

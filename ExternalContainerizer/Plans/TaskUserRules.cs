@@ -29,7 +29,17 @@ internal static class TaskUserRules
         if (plan.User is not null) return new(plan with { Groups = [] }, admission);
 
         var ids = string.Create(CultureInfo.InvariantCulture, $"{owner.Uid}:{owner.Gid}");
-        return new(plan with { User = ids, GainsNoPrivileges = true }, admission);
+        var tmpfs = plan.Tmpfs.SetItems(plan.Tmpfs.Select(mount => KeyValuePair.Create(mount.Key, OwnedBy(owner, mount.Value))));
+        return new(plan with { User = ids, GainsNoPrivileges = true, Tmpfs = tmpfs }, admission);
+    }
+
+    /// <summary>A runtime gives a tmpfs the mode of the image's directory, so one that belongs to root may be of no use.</summary>
+    private static string OwnedBy(FileOwner owner, string options)
+    {
+        var given = options.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        if (given.Any(option => option.Split('=')[0] is "uid" or "gid")) return options;
+
+        return string.Join(',', [.. given, $"uid={owner.Uid}", $"gid={owner.Gid}"]);
     }
 
     /// <summary>Adds what the backend will really be told, in case the planner has read more out of the launch than the gate.</summary>

@@ -24,6 +24,7 @@ internal static class RestoreCommand
         await Console.Out.WriteLineAsync($"Restored {BackupCommand.Describe(registry)}.\n"
             + "Start the silos without --registry_strict until all agents are back, or agents that joined after the backup are shut down.");
         await BackupKeys.Report(registry, flags);
+        await ReportPrivileges(registry);
         return ExitCodes.Ok;
     }
 
@@ -103,6 +104,19 @@ internal static class RestoreCommand
 
         void Rewrite<T>(RecordKind<T> kind, Func<T, T> change) => draft.Write(
             [.. codec.GetAll(saved.Records, kind).SelectMany(pair => codec.Put(saved.Records, kind, change(pair.Value), pair.Key))]);
+    }
+
+    /// <summary>Nothing remembers a revocation that came after the backup, and most privileges amount to root.</summary>
+    private static async Task ReportPrivileges(Registry registry)
+    {
+        var grants = OfflineRegistry.Records.GetAll(registry.Records, RecordKinds.Privileges).Values.ToList();
+        if (grants.Count == 0) return;
+
+        await Console.Out.WriteLineAsync("These privileges apply again. Repeat each 'mesos privilege revoke' that came after the backup:");
+        foreach (var grant in grants.OrderBy(grant => grant.Role, StringComparer.Ordinal))
+        {
+            await Console.Out.WriteLineAsync(TerminalText.Escape($"  {grant.Role}: {string.Join(',', grant.Privileges)}"));
+        }
     }
 
     private static async Task CheckEmpty(OpenLog log, CancellationToken cancellation)

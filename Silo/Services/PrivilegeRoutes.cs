@@ -6,7 +6,8 @@ using MesosOrleans.Silo.Http.Api;
 namespace MesosOrleans.Silo.Services;
 
 /// <summary>Serves <c>/v2/privileges</c>: what the tasks of each role may ask for although they do not run as root.</summary>
-internal sealed class PrivilegeRoutes(ApiRequest request, RoleGrantStore store, AuthorizationService acls, ServiceAccess access)
+internal sealed partial class PrivilegeRoutes(
+    ApiRequest request, RoleGrantStore store, AuthorizationService acls, ServiceAccess access, ILogger<PrivilegeRoutes> log)
 {
     public static Task<IResult> Answer(ApiRequest request) =>
         ActivatorUtilities.CreateInstance<PrivilegeRoutes>(request.Http.RequestServices, request).Route();
@@ -34,14 +35,28 @@ internal sealed class PrivilegeRoutes(ApiRequest request, RoleGrantStore store, 
     {
         if ((access.ValidateRole(grant.Role) ?? grant.Validate()) is { } problem) throw new ApiException(422, problem);
 
+        grant = grant with { Privileges = [.. grant.Privileges.Distinct()] };
         await store.Set(grant.Role, grant);
-        return ApiRequest.Json(new MessageAnswer($"Role {grant.Role} has the privileges {string.Join(',', grant.Privileges)}."));
+        return Changed($"Role {grant.Role} has the privileges {string.Join(',', grant.Privileges)}.");
     }
 
     private async Task<IResult> Revoke(string role)
     {
-        if (!await store.Set(role, null)) throw new ApiException(404, $"Role '{role}' has no privileges");
+        var isRemoved = await store.Set(role, null);
+        var grants = await store.Read();
+        var inherited = string.Concat(grants.OfPrivileges.Where(grant => grant.AppliesTo(role))
+            .Select(grant => $" It still inherits {string.Join(',', grant.Privileges)} from role {grant.Role}."));
+        if (!isRemoved) throw new ApiException(404, $"Role '{role}' has no privileges of its own.{inherited}");
 
-        return ApiRequest.Json(new MessageAnswer($"Removed the privileges of role {role}. Its running tasks keep theirs."));
+        return Changed($"Removed the privileges of role {role}. Its running tasks keep theirs.{inherited}");
     }
+
+    private IResult Changed(string change)
+    {
+        LogChange(log, request.Principal ?? "(nobody)", change);
+        return ApiRequest.Json(new MessageAnswer(change));
+    }
+
+    [LoggerMessage(7325, LogLevel.Information, "Principal {Principal}: {Change}")]
+    private static partial void LogChange(ILogger log, string principal, string change);
 }

@@ -39,7 +39,8 @@ internal static class LaunchGate
             {
                 return $"{need.Subject}: the task runs as '{request.User}', and only root may ask for that, unless an operator runs "
                     + $"'mesos privilege allow {request.Role} --privileges={need.Privilege}', "
-                    + $"or the agent has --docker_allowed_parameters={need.Privilege}";
+                    + $"or the agent has --docker_allowed_parameters={need.Privilege}"
+                    + (need.Privilege == Privileges.Unlisted ? ". The bundled containerizer does not support it in any case" : "");
             }
 
             if (!granted.Contains(Privileges.AnyHostPort))

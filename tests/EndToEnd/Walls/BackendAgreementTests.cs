@@ -26,6 +26,25 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         Assert.True(seen.Distinct().Count() == 1, string.Join("\n--------\n", seen));
     }
 
+    [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
+    public async Task A_member_can_write_to_a_tmpfs_over_a_directory_of_the_image(Backend backend)
+    {
+        var task = InImage($"tmpfs-{backend}", backend, "touch /etc/note", "--tmpfs=/etc", "--security-opt=no-new-privileges");
+
+        Assert.Equal(TaskState.Finished, (await TeamsCluster.Run(cluster["bob"], backend, task)).State);
+    }
+
+    [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
+    public async Task A_file_on_a_directory_fails_with_both_paths(Backend backend)
+    {
+        var id = $"mismatch-{backend}";
+
+        await TeamsCluster.Launch(cluster["bob"], backend, InImage(id, backend, "true", "--volume=/etc/passwd:/etc:ro"));
+
+        var status = await cluster["bob"].Framework.Reaches(id, TaskState.Failed);
+        Assert.Contains("volume /etc/passwd cannot be mounted at /etc: one is a file", status.Message, StringComparison.Ordinal);
+    }
+
     [Theory, MemberData(nameof(MoreSeeds)), Trait("Category", "Long")]
     public Task A_task_sees_the_same_with_further_seeds(int seed) => A_task_sees_the_same_under_every_backend(seed);
 
@@ -179,4 +198,15 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         var seen = $"{cluster.OutputOf(backend, id)}{Tree($"{home}/sources")}\n{(Directory.Exists(made) ? Tree(made) : "")}";
         return seen.Replace(home, "HOME", StringComparison.Ordinal);
     }
+
+    private TaskInfo InImage(string id, Backend backend, string command, params string[] options) => TestFramework.Command(id, "") with
+    {
+        Resources = TeamsCluster.ShareOf(cluster["bob"]),
+        Command = new()
+        {
+            Value = command,
+            User = cluster["bob"].User,
+            Container = new() { Image = cluster.ImageOf(backend)!, Options = [.. options] },
+        },
+    };
 }

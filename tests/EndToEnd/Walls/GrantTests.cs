@@ -37,7 +37,13 @@ public sealed class GrantTests(TeamsCluster cluster)
         Assert.Equal(0, (await cluster.Mesos("ops", "privilege", "allow", "ada", "--privileges=cap-add")).Code);
         try
         {
-            Assert.Matches("ada +cap-add", (await cluster.Mesos("ops", "privilege", "list")).Output);
+            Assert.Contains("cap-add,link.", (await cluster.Mesos("ops", "privilege", "allow", "ada", "--privileges=link,link")).Output);
+            Assert.Contains("inherits cap-add,link from role ada", (await cluster.Mesos("ops", "privilege", "revoke", "ada/web")).Output);
+            await cluster.Mesos("ops", "privilege", "allow", "ada", "--privileges=cap-add", "--replace");
+            Assert.Matches("(?m)ada +cap-add$", (await cluster.Mesos("ops", "privilege", "list")).Output);
+            var mesos = $"dotnet {TestProgram.PathOf("Cli")}";
+            await TeamsCluster.Shell(
+                $"cd {cluster.Folder}; {mesos} backup saved --work_dir=silo; {mesos} restore saved --work_dir=new | grep 'ada: cap-add'");
             Assert.Equal(HttpStatusCode.Created, (await cluster.Ask("ada", HttpMethod.Post, "/v2/apps", Definition)).Status);
             Assert.Equal(TaskState.Finished, (await RunWithCapability("granted", "ada")).State);
             Assert.Contains("mesos privilege allow bob --privileges=cap-add", (await RunWithCapability("other", "bob")).Message);
