@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Tests.Support;
@@ -91,10 +92,11 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
     {
         var info = new FrameworkInfo { Name = "turncoat", User = "daemon", Role = "ada" };
         await using var first = await Subscribe("ada", info);
+        await first.Sees<SchedulerEvent.Subscribed>();
 
-        var refusal = await Assert.ThrowsAnyAsync<Exception>(() =>
-            Subscribe("ada", info with { Id = first.Scheduler.FrameworkId, User = "root" }));
+        await using var second = await Subscribe("ada", info with { Id = first.Scheduler.FrameworkId, User = "root" });
 
+        var refusal = await second.Sees<SchedulerEvent.Error>();
         Assert.Contains("subscribe with the framework's former user 'daemon'", refusal.Message, StringComparison.Ordinal);
     }
 

@@ -118,7 +118,8 @@ public sealed class TeamsCluster : IAsyncLifetime
 
     /// <summary>The sandboxes of an executor and of its nested containers.</summary>
     public IEnumerable<string> SandboxesOf(Backend backend, string executor) =>
-        from agent in Directory.GetDirectories($"{Folder}/{AgentOf(backend)}/slaves")
+        from agents in Directory.GetDirectories($"{Folder}/{AgentOf(backend)}", "slaves")
+        from agent in Directory.GetDirectories(agents)
         where Directory.Exists($"{agent}/frameworks")
         from framework in Directory.GetDirectories($"{agent}/frameworks")
         let runs = $"{framework}/executors/{executor}/runs"
