@@ -13,7 +13,7 @@ internal static class MountErrors
     {
         if (!error.Contains("not a directory", StringComparison.OrdinalIgnoreCase)) return null;
 
-        var words = error.Split(['"', '\\', '`', ' ']);
+        var words = error.Split(['"', '\\', '`', ' ', ':']);
         var index = opened.Volumes.ToList().FindIndex(volume => volume.IsStaged && words.Contains(volume.Source));
         if (index < 0) return null;
 

@@ -154,7 +154,8 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
             // Root reads the files of a layout, so they must not be links to another user's.
             var isLayout = Path.Exists(folder.ProcPath + "/index.json");
-            return plan.Image with { Path = staging.Add(folder, isLayout ? MountCalls.NoLinks : 0), IsRootFilesystem = !isLayout };
+            var staged = staging.Add(folder, isLayout ? MountCalls.NoLinks : 0);
+            return plan.Image with { Path = staged, IsRootFilesystem = !isLayout, Supplier = user.UserId };
         });
     }
 

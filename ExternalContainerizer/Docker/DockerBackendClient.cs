@@ -45,6 +45,8 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
         try
         {
+            if (plan.GainsNoPrivileges) await RefuseForgedGroups(plan, cancellation);
+
             // Who runs as the task's user owns the sandbox.
             if (!plan.GainsNoPrivileges && (plan.User ?? image.Config?.User) is { Length: > 0 } user)
             {
@@ -115,14 +117,37 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
         try
         {
-            return await Asked(
-                () => _engine.ReadArchive(name, "/etc", etc => ImageGroups.AreTrustworthy(etc, cancellation), cancellation),
-                $"the /etc of image '{plan.Image.Text}' cannot be read");
+            return await SeesTrustworthyGroups(plan, cancellation);
         }
         finally
         {
             await Delete(name, CancellationToken.None);
         }
+    }
+
+    /// <summary>The engine adds the primary group to the supplementary ones, so it is not enough to leave the others out.</summary>
+    private async Task RefuseForgedGroups(ContainerPlan plan, CancellationToken cancellation)
+    {
+        var coversGroups = plan.Tmpfs.Keys.Any(path => MountPaths.Normalize(path, "/") is "/etc" or "/etc/group");
+        if (!coversGroups && await SeesTrustworthyGroups(plan, cancellation)) return;
+
+        var versions = await Asked(() => _engine.Versions(cancellation), "the engine's version cannot be read");
+        if (versions.Components?.FirstOrDefault(one => one.Name == "runc") is not { } runc) return;
+        if (!RuncVersion.LooksGroupsUp(runc.Version)) return;
+
+        throw new ContainerizerException($"the container's /etc/group could give the task another group under runc {runc.Version}: "
+            + "/etc and /etc/group must not be links or writable for the task, and no group may have a number as its name. "
+            + "Change the image or its volumes, or install runc 1.3");
+    }
+
+    /// <summary>Reads the <c>/etc</c> of the container, which has been created, with its volumes.</summary>
+    private Task<bool> SeesTrustworthyGroups(ContainerPlan plan, CancellationToken cancellation)
+    {
+        var name = DockerRequest.NameOf(plan.Id);
+        var uid = uint.Parse(plan.User!.Split(':')[0], CultureInfo.InvariantCulture);
+        return Asked(
+            () => _engine.ReadArchive(name, "/etc", etc => ImageGroups.AreTrustworthy(etc, uid, cancellation), cancellation),
+            $"the /etc of image '{plan.Image.Text}' cannot be read");
     }
 
     private async Task<bool> IsOom(string name, ContainerDocument ended, CancellationToken cancellation)

@@ -131,6 +131,9 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         return await read(await response.Content.ReadAsStreamAsync(cancellation));
     }
 
+    public Task<EngineVersions> Versions(CancellationToken cancellation) =>
+        Get("/version", DockerJson.Default.EngineVersions, cancellation);
+
     /// <summary>Ends when the container does not run, at once if it does not now.</summary>
     public async Task AwaitEnd(string name, CancellationToken cancellation)
     {

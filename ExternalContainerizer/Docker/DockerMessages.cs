@@ -244,6 +244,10 @@ internal sealed record MemoryStats
     public Dictionary<string, JsonElement>? Stats { get; init; }
 }
 
+internal sealed record EngineVersions(EngineComponent[]? Components);
+
+internal sealed record EngineComponent(string? Name, string? Version);
+
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(CreateRequest))]
 [JsonSerializable(typeof(HostConfig))]
@@ -253,6 +257,7 @@ internal sealed record MemoryStats
 [JsonSerializable(typeof(WaitAnswer))]
 [JsonSerializable(typeof(ErrorAnswer))]
 [JsonSerializable(typeof(EngineInfo))]
+[JsonSerializable(typeof(EngineVersions))]
 [JsonSerializable(typeof(PullLine))]
 [JsonSerializable(typeof(StatsDocument))]
 [JsonSerializable(typeof(Dictionary<string, string[]>))]

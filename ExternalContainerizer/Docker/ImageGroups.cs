@@ -8,21 +8,20 @@ namespace MesosOrleans.ExternalContainerizer.Docker;
 /// </summary>
 internal static class ImageGroups
 {
-    private const UnixFileMode WritableByOthers = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
-
-    /// <summary>Whether numbers mean themselves in this image, and only root can change that.</summary>
+    /// <summary>Whether numbers mean themselves in this image, and the task cannot change that.</summary>
     /// <param name="etc">The archive of the image's <c>/etc</c>.</param>
+    /// <param name="uid">The task's user.</param>
     /// <param name="cancellation">Ends the read.</param>
-    public static async Task<bool> AreTrustworthy(Stream etc, CancellationToken cancellation)
+    public static async Task<bool> AreTrustworthy(Stream etc, uint uid, CancellationToken cancellation)
     {
         await using var archive = new TarReader(etc);
         var directory = await archive.GetNextEntryAsync(copyData: false, cancellation);
-        if (directory is not { EntryType: TarEntryType.Directory } || !IsRoots(directory)) return false;
+        if (directory is not { EntryType: TarEntryType.Directory } || IsWritable(directory, uid)) return false;
 
         while (await archive.GetNextEntryAsync(copyData: false, cancellation) is { } entry)
         {
             if (entry.Name.TrimEnd('/') != "etc/group") continue;
-            if (entry.EntryType != TarEntryType.RegularFile || !IsRoots(entry)) return false;
+            if (entry.EntryType != TarEntryType.RegularFile || IsWritable(entry, uid)) return false;
             if (entry.DataStream is null) return true;
 
             using var text = new StreamReader(entry.DataStream);
@@ -32,7 +31,8 @@ internal static class ImageGroups
         return true;
     }
 
-    private static bool IsRoots(TarEntry entry) => entry.Uid == 0 && (entry.Mode & WritableByOthers) == 0;
+    private static bool IsWritable(TarEntry entry, uint uid) =>
+        entry.Uid == uid || entry.Mode.HasFlag(UnixFileMode.OtherWrite) || (entry.Mode.HasFlag(UnixFileMode.GroupWrite) && entry.Gid != 0);
 
-    private static bool HasNumberAsName(string line) => line.Trim().Split(':')[0] is [_, ..] name && name.All(char.IsAsciiDigit);
+    public static bool HasNumberAsName(string line) => line.Trim().Split(':')[0] is [_, ..] name && name.All(char.IsAsciiDigit);
 }

@@ -30,6 +30,23 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
     /// <summary>False for a name that is not in the images directory, and must come from a registry.</summary>
     public bool IsLocal(ImageName image) => image.Path is not null || Candidates(image).Any(Directory.Exists);
 
+    /// <summary>A name could lead into a root filesystem, and by one of its links to any directory of the machine.</summary>
+    /// <exception cref="ContainerizerException">Below the top of the images directory, it meets a link or a public directory.</exception>
+    public void RefuseDetours(ImageName image)
+    {
+        if (image.Path is not null || !IsLocal(image)) return;
+
+        var names = Path.GetRelativePath(images, Named(image)).Split('/', StringSplitOptions.RemoveEmptyEntries);
+        var place = new DirectoryInfo(Path.Combine(images, names[0]));
+        foreach (var name in names.Skip(1))
+        {
+            var isPublic = File.GetUnixFileMode(place.FullName).HasFlag(UnixFileMode.OtherWrite);
+            place = new DirectoryInfo(Path.Combine(place.FullName, name));
+            if (isPublic || place.LinkTarget is not null)
+                throw new ContainerizerException($"image '{image.Text}': only the top of --images may have links; give the image's path");
+        }
+    }
+
     // A digest has a colon too, and names the layout's own blob.
     private string[] Candidates(ImageName image) => [Path.Combine(images, $"{image.Name}:{image.Tag}"), Path.Combine(images, image.Name!)];
 
@@ -45,7 +62,7 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
         var descriptor = Manifest(layout, Read(Path.Combine(layout, Index), OciJson.Default.OciIndex).Manifests, image);
         var manifest = Read(Blob(layout, descriptor), OciJson.Default.OciManifest);
         var config = Read(Blob(layout, manifest.Config), OciJson.Default.OciImageDocument).Config ?? new OciImageConfig();
-        var root = Path.Combine(unpacked, descriptor.Digest[Sha256.Length..]);
+        var root = Path.Combine(unpacked, descriptor.Digest[Sha256.Length..] + (image.Supplier is { } uid ? $"-{uid}" : ""));
 
         // An image may hold setuid programs and devices, which the machine's users must not reach.
         Directory.CreateDirectory(unpacked).UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

@@ -30,8 +30,9 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             // A plan that cannot run must not cost a download.
             OciSpecRules.Refuse(plan);
             var local = new ImageStore(settings.Images, _layout.Images, log);
+            if (!plan.Request.IsPrivileged && plan.Image.Text != settings.DefaultImage) local.RefuseDetours(plan.Image);
             var (root, image) = local.IsLocal(plan.Image) ? local.Find(plan.Image) : _puller.Get(plan, bundle, cancellation);
-            BundleStore.Make(bundle, plan, root, image, CgroupStore.CountsSwap);
+            BundleStore.Make(bundle, WithSafeGroups(plan, root), root, image, CgroupStore.CountsSwap);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
             if (new FileInfo(bundle.Spec).LinkTarget is not null) EraseCopiedVariables(Path.Combine(_layout.State, plan.Id, "config.json"));
@@ -45,6 +46,19 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             Remove(plan.Id);
             throw;
         }
+    }
+
+    /// <summary>The task chooses its <c>/etc/group</c>, and so what an old runc makes of the groups' numbers.</summary>
+    private ContainerPlan WithSafeGroups(ContainerPlan plan, string root)
+    {
+        if (!plan.GainsNoPrivileges || (plan.Groups.IsEmpty && plan.Devices.Groups.IsEmpty)) return plan;
+        if (_runtime.Version().Split(' ') is not ["runc", "version", var version] || !RuncVersion.LooksGroupsUp(version)) return plan;
+
+        if (!plan.Groups.IsEmpty) log.WriteLine($"the task does not get its user's supplementary groups under runc {version}: install 1.3");
+
+        // A GPU may be of no use without its group.
+        var isForged = BundleStore.TextOf(root, "etc/group").Split('\n').Any(Docker.ImageGroups.HasNumberAsName);
+        return plan with { Groups = [], Devices = isForged ? plan.Devices with { Groups = [] } : plan.Devices };
     }
 
     public async Task<Ending> AwaitEnd(string containerId, CancellationToken cancellation)

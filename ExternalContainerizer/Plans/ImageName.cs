@@ -22,6 +22,9 @@ internal sealed record ImageName
     /// <summary>The folder was admitted as a root filesystem. It stays one if its owner adds an <c>index.json</c> afterwards.</summary>
     public bool IsRootFilesystem { get; init; }
 
+    /// <summary>The user who names this folder. It can change a blob after its check, so nobody else gets what was unpacked.</summary>
+    public uint? Supplier { get; init; }
+
     /// <summary>A tag, or a digest such as <c>sha256:…</c>; null for a path that says none.</summary>
     public string? Tag { get; }
 

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Text;
 using MesosOrleans.ExternalContainerizer.Docker;
+using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Oci;
 using Xunit;
 
@@ -25,8 +26,12 @@ public sealed class ImageGroupsTests
 
         archive.Position = 0;
 
-        Assert.Equal(expected, await ImageGroups.AreTrustworthy(archive, CancellationToken.None));
+        Assert.Equal(expected, await ImageGroups.AreTrustworthy(archive, 1000, CancellationToken.None));
     }
+
+    [Theory, InlineData("1.1.5+ds1", true), InlineData("1.2.9", true), InlineData(null, true), InlineData("1.3.0-rc.1", false)]
+    public void Only_an_old_runc_looks_groups_up(string? version, bool expected) =>
+        Assert.Equal(expected, RuncVersion.LooksGroupsUp(version));
 
     [Fact]
     public void A_number_means_itself_under_the_OCI_backend()

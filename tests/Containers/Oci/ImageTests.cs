@@ -44,6 +44,30 @@ public sealed class ImageTests : IDisposable
     }
 
     [Fact]
+    public void What_was_unpacked_from_a_users_layout_serves_only_that_user()
+    {
+        var image = ImageName.Parse($"oci://{Layout(Layer(("file", "1")))}")!;
+        var store = new ImageStore(_folder.Path, Unpacked, TextWriter.Null);
+
+        ImageName[] names = [image, image with { Supplier = 1 }, image with { Supplier = 2 }];
+
+        Assert.Distinct(names.Select(name => store.Find(name).Root));
+    }
+
+    [Fact]
+    public void A_name_follows_no_link_inside_an_image()
+    {
+        Directory.CreateDirectory($"{_folder.Path}/debian/var");
+        Directory.CreateSymbolicLink($"{_folder.Path}/debian/var/lock", "/");
+        Directory.CreateSymbolicLink($"{_folder.Path}/stable", "debian");
+        var store = new ImageStore(_folder.Path, Unpacked, TextWriter.Null);
+
+        store.RefuseDetours(ImageName.Parse("stable")!);
+
+        Assert.Throws<ContainerizerException>(() => store.RefuseDetours(ImageName.Parse("stable/var/lock/etc")!));
+    }
+
+    [Fact]
     public void A_link_in_a_layer_leads_nowhere_out_of_the_image()
     {
         var outside = Path.Combine(_folder.Path, "outside");

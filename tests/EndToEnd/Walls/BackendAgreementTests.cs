@@ -29,9 +29,23 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
     [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
     public async Task A_member_can_write_to_a_tmpfs_over_a_directory_of_the_image(Backend backend)
     {
-        var task = InImage($"tmpfs-{backend}", backend, "touch /etc/note", "--tmpfs=/etc", "--security-opt=no-new-privileges");
+        var task = InImage($"tmpfs-{backend}", backend, "touch /tmp/note", "--tmpfs=/tmp", "--security-opt=no-new-privileges");
 
         Assert.Equal(TaskState.Finished, (await TeamsCluster.Run(cluster["bob"], backend, task)).State);
+    }
+
+    [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
+    public async Task A_members_own_group_file_gives_it_no_group(Backend backend)
+    {
+        var id = $"groups-{backend}";
+        await TeamsCluster.Shell($"cd {cluster.Folder}; echo 65534:x:0: > {id}; chmod 644 {id}");
+        var task = InImage(id, backend, "grep Groups /proc/self/status", $"--volume={cluster.Folder}/{id}:/etc/group:ro");
+
+        await TeamsCluster.Launch(cluster["bob"], backend, task);
+        await cluster["bob"].Framework.End([id]);
+
+        var outcome = cluster.OutputOf(backend, id) + cluster["bob"].Framework.StatusesOf(id)[^1].Message;
+        Assert.Matches(@"Groups:\s*(65534 )?\n|could give the task another group", outcome);
     }
 
     [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
@@ -39,10 +53,10 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
     {
         var id = $"mismatch-{backend}";
 
-        await TeamsCluster.Launch(cluster["bob"], backend, InImage(id, backend, "true", "--volume=/etc/passwd:/etc:ro"));
+        await TeamsCluster.Launch(cluster["bob"], backend, InImage(id, backend, "true", "--volume=/etc/passwd:/tmp:ro"));
 
         var status = await cluster["bob"].Framework.Reaches(id, TaskState.Failed);
-        Assert.Contains("volume /etc/passwd cannot be mounted at /etc: one is a file", status.Message, StringComparison.Ordinal);
+        Assert.Contains("volume /etc/passwd cannot be mounted at /tmp: one is a file", status.Message, StringComparison.Ordinal);
     }
 
     [Theory, MemberData(nameof(MoreSeeds)), Trait("Category", "Long")]

@@ -6,6 +6,17 @@ namespace MesosOrleans.Tests.Unit.AgentHost.Fetcher;
 public sealed class ReclaimedSandboxTests : FetchScene
 {
     [Fact]
+    public async Task The_fetcher_writes_through_no_link_in_place_of_an_output_file()
+    {
+        File.CreateSymbolicLink($"{Sandbox}/stderr", $"{Folder}/profile");
+
+        var refusal = await Assert.ThrowsAsync<FetchException>(() => Fetch(new FetchSettings(), Nobody, "x'; id #"));
+
+        Assert.Contains("not a regular file", refusal.Message, StringComparison.Ordinal);
+        Assert.False(File.Exists($"{Folder}/profile"));
+    }
+
+    [Fact]
     public async Task A_user_who_owns_the_sandbox_already_cannot_change_it_during_a_download()
     {
         Directory.CreateDirectory($"{Folder}/bin");
