@@ -29,11 +29,17 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var plan = admitted.Plan;
         var image = await Image(plan, cancellation);
         var checksGroups = plan.GainsNoPrivileges && !(plan.Groups.IsEmpty && plan.Devices.Groups.IsEmpty);
-        if (checksGroups && !await HasTrustworthyGroups(plan, image, cancellation))
+        if (checksGroups && !await Examine(plan, image, () => SeesTrustworthyGroups(plan, cancellation), cancellation))
         {
             await log.WriteLineAsync(
                 "the task gets no supplementary groups: the image's /etc/group is not root's alone, or has a number as a name");
             plan = plan with { Groups = [], Devices = plan.Devices with { Groups = [] } };
+        }
+
+        if (HiddenVolumes.Concerns(plan)
+            && await Examine(plan, image, () => ValidateVolumes(plan, cancellation), cancellation) is { } hidden)
+        {
+            throw new ContainerizerException(hidden);
         }
 
         var name = DockerRequest.NameOf(plan.Id);
@@ -98,8 +104,8 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         }
     }
 
-    /// <summary>Reads the image through a container without volumes, which never starts.</summary>
-    private async Task<bool> HasTrustworthyGroups(ContainerPlan plan, ImageDocument image, CancellationToken cancellation)
+    /// <summary>The engine shows an image's files only in a container, so this creates one without volumes, which never starts.</summary>
+    private async Task<T> Examine<T>(ContainerPlan plan, ImageDocument image, Func<Task<T>> read, CancellationToken cancellation)
     {
         var name = DockerRequest.NameOf(plan.Id);
         var bare = new ContainerPlan
@@ -117,11 +123,30 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
         try
         {
-            return await SeesTrustworthyGroups(plan, cancellation);
+            return await read();
         }
         finally
         {
             await Delete(name, CancellationToken.None);
+        }
+    }
+
+    /// <summary>The rule cannot wait for the engine, so it runs again with each link that it has asked for.</summary>
+    private async Task<string?> ValidateVolumes(ContainerPlan plan, CancellationToken cancellation)
+    {
+        var name = DockerRequest.NameOf(plan.Id);
+        Dictionary<string, string?> links = [];
+        while (true)
+        {
+            List<string> asked = [];
+            var refusal = HiddenVolumes.Validate(plan, path =>
+            {
+                asked.Add(path);
+                return links.GetValueOrDefault(path);
+            });
+            if (asked.Find(path => !links.ContainsKey(path)) is not { } unknown) return refusal;
+
+            links[unknown] = await Asked(() => _engine.ReadLink(name, unknown, cancellation), $"the image's {unknown} cannot be read");
         }
     }
 

@@ -131,6 +131,27 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         return await read(await response.Content.ReadAsStreamAsync(cancellation));
     }
 
+    /// <summary>Returns where a link in a container leads, or null if the engine shows none there.</summary>
+    public async Task<string?> ReadLink(string name, string path, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Head, $"/containers/{name}/archive?path={Uri.EscapeDataString(path)}");
+        try
+        {
+            using var response = await Send(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+            if (!response.Headers.TryGetValues("X-Docker-Container-Path-Stat", out var values)) return null;
+
+            using var status = JsonDocument.Parse(Convert.FromBase64String(values.First()));
+            return status.RootElement.TryGetProperty("linkTarget", out var link) && link.GetString() is { Length: > 0 } target
+                ? target
+                : null;
+        }
+        catch (DockerRefusalException)
+        {
+            // The path is missing, or lies below a file.
+            return null;
+        }
+    }
+
     public Task<EngineVersions> Versions(CancellationToken cancellation) =>
         Get("/version", DockerJson.Default.EngineVersions, cancellation);
 

@@ -70,7 +70,8 @@ public abstract partial class ContainerContract
         var task = await LaunchedBy("4242", Command("cat /data/file", "-v", Folder + "/team/data:/data"), groups: 777);
         await Program.Termination(task);
 
-        Assert.Equal(["ours"], await Lines(task, "stdout"));
+        string[] expected = GivesSupplementaryGroups ? ["ours"] : [];
+        Assert.Equal(expected, await Lines(task, "stdout"));
     }
 
     [Fact]
@@ -83,6 +84,8 @@ public abstract partial class ContainerContract
 
         Assert.Contains("'left' is a link that leaves the sandbox", (await Program.Launch(launch)).Errors, StringComparison.Ordinal);
     }
+
+    protected virtual bool GivesSupplementaryGroups => true;
 
     /// <summary>As an agent launches for somebody who is not its own user: the sandbox is his.</summary>
     private async Task<ContainerizerLaunch> LaunchedBy(string uid, CommandInfo command, params uint[] groups)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.ExternalContainerizer.Oci;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using Xunit;
@@ -12,6 +13,9 @@ public sealed class OciContainerTests : ContainerContract
     protected override string Image => "docker:///busybox";
 
     protected override string[] Flags => ["--backend=oci", "--images=" + Folder + "/images"];
+
+    protected override bool GivesSupplementaryGroups =>
+        !RuncVersion.LooksGroupsUp(ToolClient.Run([RuntimeClient.Find(null)!, "--version"]).Output.Split(" ")[2]);
 
     protected override void Prepare() => RootFilesystem.Make(Folder + "/images/busybox");
 

@@ -49,6 +49,18 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
     }
 
     [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
+    public async Task A_volume_that_would_hide_another_through_a_link_of_the_image_is_refused(Backend backend)
+    {
+        var id = $"hidden-{backend}";
+        var task = InImage(id, backend, "true", "--volume=/usr/share:/tmp/db:ro", "--volume=/usr/lib:/etc/scratch:ro");
+
+        await TeamsCluster.Launch(cluster["bob"], backend, task);
+
+        var status = await cluster["bob"].Framework.Reaches(id, TaskState.Failed);
+        Assert.Contains("/etc/scratch would hide the one at /tmp/db", status.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(Backend.Oci), InlineData(Backend.Docker)]
     public async Task A_file_on_a_directory_fails_with_both_paths(Backend backend)
     {
         var id = $"mismatch-{backend}";

@@ -16,6 +16,7 @@ internal static class RootFilesystem
         if (!File.Exists(busybox)) throw new FileNotFoundException("busybox is missing: install busybox-static");
         File.Copy(busybox, Path.Combine(folder, "bin/busybox"));
         foreach (var applet in Applets) File.CreateSymbolicLink(Path.Combine(folder, "bin", applet), "busybox");
+        Directory.CreateSymbolicLink(Path.Combine(folder, "etc/scratch"), "/tmp");
         File.WriteAllText(Path.Combine(folder, "etc/passwd"), "root:x:0:0:root:/root:/bin/sh\nalice:x:1234:1234::/home/alice:/bin/sh\n");
         File.WriteAllText(Path.Combine(folder, "etc/group"), "root:x:0:\nalice:x:1234:\n");
     }
