@@ -17,6 +17,9 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
 
     private readonly HttpDownloadClient _http = new(settings.StallTimeout);
     private readonly ProgramClient _programs = new(launcher, settings.Environment);
+
+    // What runs as a task's user can read its own environment.
+    private readonly ProgramClient _programsOfUsers = new(launcher, settings.Environment.Where(one => one.Key == "PATH").ToDictionary());
     private readonly FetcherCache? _cache = FetcherCache.Of(settings, time);
 
     public async Task Fetch(FetchRequest request, CancellationToken cancel)
@@ -139,7 +142,7 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
         switch (source)
         {
             case FetchSource.LocalFile local:
-                await new LocalFileClient(_programs).Copy(local, target, request.Account, request.Directory, budget, cancel);
+                await new LocalFileClient(_programsOfUsers).Copy(local, target, request.Account, request.Directory, budget, cancel);
                 return;
             case FetchSource.Hadoop hadoop:
                 await new HadoopClient(_programs, settings).Copy(hadoop, target, request.Directory, budget, cancel);

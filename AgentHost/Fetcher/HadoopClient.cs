@@ -16,8 +16,10 @@ internal sealed class HadoopClient(ProgramClient programs, FetchSettings setting
         // The kernel stops it at the size that is left, and one byte more shows that it was stopped.
         var limit = (budget.Bytes + 1).ToString(CultureInfo.InvariantCulture);
         var said = Path.Combine(directory, SandboxPath.ErrorsName);
+
+        // Java may look for classes in its working directory, and the sandbox has the task's files.
         var failure = await programs.Run(
-            ["prlimit", $"--fsize={limit}", "--", hadoop, "fs", "-copyToLocal", source.Uri, target], directory, said, said, cancel);
+            ["prlimit", $"--fsize={limit}", "--", hadoop, "fs", "-copyToLocal", source.Uri, target], "/", said, said, cancel);
         if (File.Exists(target))
         {
             budget.Take(new FileInfo(target).Length);

@@ -94,14 +94,22 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
 
     private static DirectoryHandle Open(string parentSandbox, string path, VolumeUse? persistent, UserAccount? owner)
     {
-        var current = DirectoryHandle.Open(persistent?.Directory ?? parentSandbox);
+        var top = DirectoryHandle.Open(persistent?.Directory ?? parentSandbox);
+        var user = owner is null ? FileCredentials.Root : new FileCredentials(owner.UserId, owner.GroupId, [.. owner.Groups]);
+        return user.Run(() => Descend(top, path, persistent));
+    }
+
+    private static DirectoryHandle Descend(DirectoryHandle current, string path, VolumeUse? persistent)
+    {
         foreach (var name in path[(persistent?.Place.Length ?? 0)..].Split('/', StringSplitOptions.RemoveEmptyEntries).Select(RawName.Of))
         {
             using var above = current;
-            var isNew = above.TryCreateDirectory(name);
+            if (persistent?.IsReadOnly == true && !above.Contains(name))
+                throw new ContainerizerException($"the PARENT volume '{path}' is missing in a read-only volume: create it first");
+
+            var isNew = persistent?.IsReadOnly != true && above.TryCreateDirectory(name);
             current = above.OpenDirectory(name) ?? throw new ContainerizerException(
                 $"the PARENT volume '{path}' leads through '{name}', which is a link or a file: choose another path");
-            if (isNew && owner is not null) current.SetOwner(RawName.Of("."), owner.UserId, owner.GroupId);
             if (isNew && persistent is null) current.SetMode(ForAll);
         }
 

@@ -149,8 +149,26 @@ internal static partial class BundleStore
     public static string TextOf(string root, string name) =>
         RootPath.Of(root, name, path => new FileInfo(path).LinkTarget, followsLast: true) is { } path
         && new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and <= TextBytesMax }
-            ? File.ReadAllText(path)
+            ? ReadWithoutLinks(root, Path.GetRelativePath(root, path))
             : "";
+
+    /// <summary>The root filesystem may be a user's, who can put a link into a path after it was checked.</summary>
+    private static string ReadWithoutLinks(string root, string path)
+    {
+        var names = path.Split('/').Select(RawName.Of).ToList();
+        var directory = DirectoryHandle.Open(root);
+        foreach (var name in names.SkipLast(1))
+        {
+            using var above = directory;
+            directory = above.OpenDirectory(name) ?? throw new IOException($"{path} in the image has changed");
+        }
+
+        using var parent = directory;
+        using var file = new FileStream(parent.OpenFile(names[^1]), FileAccess.Read);
+        var bytes = new byte[file.CanSeek ? Math.Min(file.Length, TextBytesMax) : 0];
+        file.ReadExactly(bytes);
+        return System.Text.Encoding.UTF8.GetString(bytes);
+    }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int mount(string source, string target, string type, nuint flags, string data);

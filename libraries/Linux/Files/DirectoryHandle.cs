@@ -17,7 +17,10 @@ internal readonly record struct RawName(string Bytes)
 
     public static RawName Of(string text) => Of(Encoding.UTF8.GetBytes(text));
 
-    public byte[] ToCString() => Encoding.Latin1.GetBytes(Bytes + '\0');
+    /// <exception cref="IOException">It has a NUL, at which the kernel would end it, so that it means another name.</exception>
+    public byte[] ToCString() => Bytes.Contains('\0', StringComparison.Ordinal)
+        ? throw new IOException($"the name '{this}' has a NUL character")
+        : Encoding.Latin1.GetBytes(Bytes + '\0');
 
     /// <summary>The name for messages, without control characters.</summary>
     public override string ToString() =>

@@ -59,6 +59,8 @@ internal sealed partial class PathHandle : IDisposable
     /// </summary>
     public PathHandle Resolve(string path, MissingPath missing = MissingPath.Fail)
     {
+        if (path.Contains('\0', StringComparison.Ordinal)) throw new IOException("a path cannot have a NUL character");
+
         var names = new Stack<string>();
         Push(names, path);
         var current = OpenDirectory(path.StartsWith('/') ? "/" : ProcPath);

@@ -25,15 +25,15 @@ internal static class TreeEraser
     /// <summary>Deletes a tree, also if it has names that System.IO cannot address because they are not UTF-8.</summary>
     public static void Delete(string directory)
     {
-        try
+        // System.IO deletes by full paths, and so follows a link that somebody puts in place of a directory meanwhile.
+        if (new DirectoryInfo(directory) is { Exists: true, LinkTarget: null })
         {
-            Directory.Delete(directory, recursive: true);
+            Unlock(directory);
+            using var top = DirectoryHandle.Open(directory);
+            Empty(top);
         }
-        catch (IOException) when (Directory.Exists(directory))
-        {
-            Empty(directory);
-            Directory.Delete(directory);
-        }
+
+        Directory.Delete(directory);
     }
 
     /// <summary>Returns false if the directory was empty already.</summary>

@@ -61,6 +61,10 @@ internal static class LaunchGate
         HashSet<string> taken = [];
         foreach (var mount in request.Mounts)
         {
+            // The kernel ends a name there, so "..\0" would pass every check and then lead up.
+            if ((mount.Source + mount.Target).Contains('\0', StringComparison.Ordinal))
+                return "the path of a volume has a NUL character: remove it";
+
             var target = MountPaths.Normalize(mount.Target, Sandbox);
             if (target == "/") return $"the volume at '{mount.Target}' would cover the root: choose another path";
             if (target == Sandbox && request.HasImage)

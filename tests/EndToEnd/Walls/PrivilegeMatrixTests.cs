@@ -80,6 +80,9 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
         await Refused("remove 'command.user'", new { value = "true", user = "daemon" });
         var unconfined = new { seccomp = new { unconfined = true } };
         await Refused("keeps the default capabilities", new { value = "true" }, new { type = "MESOS", linux_info = unconfined });
+        var upwards = new { type = "SANDBOX_PATH", sandbox_path = new { type = "PARENT", path = "..\0/..\0/made" } };
+        var escape = new { container_path = "x", mode = "RO", source = upwards };
+        await Refused("NUL", new { value = "true" }, new { type = "MESOS", volumes = new[] { escape } });
         await Refused("The fetcher would read", new { value = "true", uris = new[] { new { value = "/etc/shadow" } } });
         cluster["ops"].Framework.Scheduler.Kill(new(id));
 
