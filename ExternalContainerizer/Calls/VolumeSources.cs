@@ -154,23 +154,9 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
             // Root reads the files of a layout, so they must not be links to another user's.
             var isLayout = Path.Exists(folder.ProcPath + "/index.json");
-            if (isLayout) user.Run(() => DemandReadable(folder));
             var staged = staging.Add(folder, isLayout ? MountCalls.NoLinks : 0);
             return plan.Image with { Path = staged, IsRootFilesystem = !isLayout, Supplier = user.UserId };
         });
-    }
-
-    /// <summary>Root unpacks a layout, and would ignore the modes of its files. Returns how many blobs it has.</summary>
-    private static int DemandReadable(PathHandle layout)
-    {
-        using var top = DirectoryHandle.Open(layout.ProcPath);
-        top.OpenFile(RawName.Of("index.json")).Dispose();
-
-        using var place = layout.Resolve("blobs/sha256");
-        using var blobs = DirectoryHandle.Open(place.ProcPath);
-        var names = blobs.List();
-        foreach (var name in names) blobs.OpenFile(name).Dispose();
-        return names.Count;
     }
 
     private sealed record Opened(VolumeMount Volume, PathHandle? Source)
