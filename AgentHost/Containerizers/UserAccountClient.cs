@@ -23,6 +23,9 @@ internal static unsafe partial class UserAccountClient
     /// <summary>Null if there is no such user.</summary>
     public static UserAccount? Find(string name)
     {
+        // The C library ends a name there, and would find a user whom the masters have not authorized.
+        if (name.Contains('\0', StringComparison.Ordinal)) return null;
+
         var buffer = new byte[NameBytes];
         fixed (byte* names = buffer)
         {
