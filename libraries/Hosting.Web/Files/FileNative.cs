@@ -8,6 +8,9 @@ internal static partial class FileNative
 {
     public const int ReadOnly = 0, WriteOnly = 1, Create = 0x40, Append = 0x400, NonBlocking = 0x800, CloseOnExec = 0x80000;
 
+    /// <summary>Holds the file without opening it for reading or writing.</summary>
+    public const int PathOnly = 0x200000;
+
     /// <summary>Fails if the last name is a link. The number depends on the processor.</summary>
     public static int NoFollow { get; } = IsArm ? 0x8000 : 0x20000;
 

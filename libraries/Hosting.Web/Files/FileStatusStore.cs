@@ -61,11 +61,15 @@ internal static unsafe partial class FileStatusStore
         return new FileStatus(
             KindOf(mode), (UnixFileMode)(mode & 0xFFF), MemoryMarshal.Read<uint>(fields[16..]), MemoryMarshal.Read<uint>(fields[20..]),
             MemoryMarshal.Read<uint>(fields[24..]), MemoryMarshal.Read<long>(fields[40..]),
-            DateTimeOffset.FromUnixTimeSeconds(MemoryMarshal.Read<long>(fields[112..])))
+            TimeOf(MemoryMarshal.Read<long>(fields[112..])))
         {
             Identity = (MemoryMarshal.Read<long>(fields[32..]), born),
         };
     }
+
+    /// <summary>A file's owner can set times that .NET cannot hold.</summary>
+    private static DateTimeOffset TimeOf(long seconds) => DateTimeOffset.FromUnixTimeSeconds(
+        Math.Clamp(seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
 
     private static FileKind KindOf(int mode) => (mode & 0xF000) switch
     {

@@ -5,8 +5,8 @@ namespace MesosOrleans.AgentHost.Http;
 /// <summary>
 /// A file as the files endpoints name it. A file of a sandbox is named by its full path (as Mesos attaches
 /// sandboxes, 0.19 <c>src/files/files.cpp</c>) or, ours, by the part of it from <c>/slaves/</c> on, so that a client need not know the agent's work
-/// directory. The run may be <c>latest</c>. Nothing outside of the runs of one executor has an address; whether links inside lead out of them is for
-/// the opened file to show.
+/// directory. The run may be <c>latest</c>. Nothing outside of the runs of one executor has an address; links inside are followed only
+/// while they stay there.
 /// </summary>
 /// <param name="Runs">Full path of the directory that the file's real path must lie below: that of the executor's sandboxes, or of the log.</param>
 /// <param name="File">Full path of the file.</param>

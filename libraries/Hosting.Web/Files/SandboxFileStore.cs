@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Http;
 using Microsoft.Win32.SafeHandles;
 
@@ -21,14 +20,11 @@ internal enum FileRefusal
 }
 
 /// <summary>
-/// Opens files of sandboxes for people elsewhere. Tasks own their sandboxes and may put links and pipes there, also between a check and an opening; so the check is of what was opened: its real path,
-/// as the kernel knows it, must lie in the executor's own runs. Pipes are opened without waiting for a writer, and refused.
+/// Opens files of sandboxes for people elsewhere. Tasks own their sandboxes and may put links, pipes and devices there at any moment. So a
+/// path must stay in the executor's own runs at every step, and only a regular file or a directory is opened for reading.
 /// </summary>
 internal static class SandboxFileStore
 {
-    private const int NoEntry = 2;
-    private const int NotADirectory = 20;
-
     /// <summary>Opens a regular file.</summary>
     public static OpenedFile Open(SandboxAddress address)
     {
@@ -53,31 +49,19 @@ internal static class SandboxFileStore
     /// <summary>Opens whatever is there, a directory too; null, and why, if it is not inside or cannot be opened.</summary>
     public static SafeFileHandle? OpenAny(SandboxAddress address, out FileRefusal refusal)
     {
-        using var runs = Open(address.Runs);
-        var file = Open(address.File);
-        if (runs.IsInvalid || file.IsInvalid)
-        {
-            refusal = Marshal.GetLastPInvokeError() is NoEntry or NotADirectory ? FileRefusal.Absent : FileRefusal.Unreadable;
-            file.Dispose();
-            return null;
-        }
+        using var lookup = new ConfinedLookup(address.Runs);
+        refusal = lookup.Walk(address.File);
+        if (refusal != FileRefusal.None) return null;
 
-        refusal = FileRefusal.None;
-        if (RealPath(file).StartsWith(RealPath(runs) + "/", StringComparison.Ordinal))
-        {
-            return file;
-        }
+        var isPlain = FileStatusStore.Of(lookup.Found)?.Kind is FileKind.File or FileKind.Directory;
+        var access = isPlain ? FileNative.ReadOnly | FileNative.NonBlocking : FileNative.PathOnly;
+        var file = FileNative.Open(FileNative.PathOf(lookup.Found), access | FileNative.CloseOnExec, 0);
+        if (!file.IsInvalid) return file;
 
-        refusal = FileRefusal.Outside;
+        refusal = ConfinedLookup.LastFailure();
         file.Dispose();
         return null;
     }
 
     private static OpenedFile Refuse(FileRefusal refusal) => new(null, 0, refusal);
-
-    private static SafeFileHandle Open(string path) => FileNative.Open(path, FileNative.ReadOnly | FileNative.NonBlocking | FileNative.CloseOnExec, 0);
-
-    // For a file that was removed meanwhile the kernel adds " (deleted)", which does no harm here.
-    private static string RealPath(SafeFileHandle handle) =>
-        File.ResolveLinkTarget(FileNative.PathOf(handle), returnFinalTarget: false)!.FullName;
 }

@@ -44,10 +44,42 @@ public sealed class SandboxFileStoreTests : IDisposable
     [InlineData("link", "../../../../../../../../secret", "")]
     [InlineData("link", "/etc", "/passwd")]
     [InlineData("link", "/dev/zero", "")]
+    [InlineData("link", "/etc/no-such-name", "")]
+    [InlineData("link", "../../no-such-name", "")]
     public void A_link_that_leads_out_is_refused(string name, string target, string rest)
     {
         File.CreateSymbolicLink($"{_run}/{name}", target);
         Assert.Equal(FileRefusal.Outside, Open("R1", name + rest).Refusal);
+    }
+
+    [Fact]
+    public void A_link_with_a_full_path_or_into_a_sibling_run_is_followed()
+    {
+        var sibling = Directory.CreateDirectory($"{_run}/../R2/tasks").FullName;
+        File.CreateSymbolicLink($"{sibling}/main", "../../R1");
+        File.CreateSymbolicLink($"{_run}/link", $"{_run}/stdout");
+
+        var opened = Open("R2", "tasks/main/link");
+
+        using var file = opened.File;
+        Assert.Equal((5L, FileRefusal.None), (opened.Length, opened.Refusal));
+    }
+
+    [Fact]
+    public async Task A_link_into_the_mounts_of_a_task_is_refused_although_its_target_seems_to_lie_in_the_sandbox()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "mounts need root");
+        var script = $"cd {_run}; mkdir x; mount --bind {_work} x; ln -s /proc/$$/cwd/x link; echo ready; read line";
+        var start = new ProcessStartInfo("unshare", ["--mount", "sh", "-ec", script]);
+        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        using var task = Process.Start(start)!;
+        Assert.Equal("ready", await task.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
+
+        var refusal = Open("R1", "link/secret").Refusal;
+
+        task.StandardInput.Close();
+        await task.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(FileRefusal.Outside, refusal);
     }
 
     [Fact]
