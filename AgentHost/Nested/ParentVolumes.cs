@@ -33,6 +33,7 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
 
         List<Volume> volumes = [.. isShared[false]];
         var folder = Path.Combine(_root, spec.Id.Value);
+        var hasFolder = false;
         foreach (var (index, volume) in isShared[true].Index())
         {
             var path = string.Join('/', ContainerSupport.ParentPathOf(volume)!.Split('/').Where(name => name is not ("" or ".")));
@@ -45,8 +46,8 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
             var target = Path.Combine(parentSandbox, path);
             if (!isLink || isReadOnly || spec.User != plan.ParentUser)
             {
-                Directory.CreateDirectory(_root);
-                Directory.CreateDirectory(folder, SecretVault.Private);
+                if (!hasFolder) CreateFolder(folder, user);
+                hasFolder = true;
                 var takesOwnership = persistent is { IsShared: false } && !isReadOnly && plan.ParentUser is null;
                 Mounts.BindAt(source.ProcPath, target = $"{folder}/{index}{(takesOwnership ? VolumeLink.OwnerSuffix : "")}", isReadOnly);
             }
@@ -56,7 +57,6 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
             else volumes.Add(new Volume { ContainerPath = volume.ContainerPath, HostPath = target, Mode = mode });
         }
 
-        if (user is not null && Directory.Exists(folder)) UserAccountClient.Give(folder, user);
         return container with { Volumes = [.. volumes], Raw = [] };
     }
 
@@ -66,6 +66,9 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
         try
         {
             if (!Directory.Exists(folder)) return;
+            MountCalls.Unmount(folder);
+
+            // An earlier release has mounted the volumes without a tmpfs.
             foreach (var path in Directory.GetFileSystemEntries(folder).OrderByDescending(path => Mounts.IsMountPoint(path)))
                 Mounts.Remove(path);
             Directory.Delete(folder);
@@ -92,7 +95,21 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
         if (links?.TryUnlink(name) == true) links.CreateLink(name, RawName.Of($"../../{child.Container}"));
     }
 
-    private static DirectoryHandle Open(string parentSandbox, string path, VolumeUse? persistent, UserAccount? owner)
+    /// <summary>
+    /// Root mounts below this folder, so the user may only pass through it. A new tmpfs has nothing of an earlier container of the same
+    /// name in it, and takes an access control list whatever the disk's file system is.
+    /// </summary>
+    private void CreateFolder(string folder, UserAccount? user)
+    {
+        if (!Environment.IsPrivilegedProcess) throw new IOException("this volume needs an agent that may mount; run it as root");
+
+        Directory.CreateDirectory(_root);
+        Directory.CreateDirectory(folder, SecretVault.Private);
+        MountCalls.MountTmpfs(folder, "mode=700,size=64k");
+        if (user is not null) AccessControlList.Admit(folder, user.UserId, AccessControlList.Search);
+    }
+
+    internal static DirectoryHandle Open(string parentSandbox, string path, VolumeUse? persistent, UserAccount? owner)
     {
         var top = DirectoryHandle.Open(persistent?.Directory ?? parentSandbox);
         var user = owner is null ? FileCredentials.Root : new FileCredentials(owner.UserId, owner.GroupId, [.. owner.Groups]);

@@ -1,0 +1,37 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+
+namespace MesosOrleans.FileTrees;
+
+/// <summary>Writes POSIX access control lists.</summary>
+internal static partial class AccessControlList
+{
+    public const ushort Search = 1, All = 7;
+
+    private const uint Version = 2, Nobody = uint.MaxValue;
+    private const ushort Owner = 1, User = 2, Group = 4, Mask = 16, Others = 32;
+    private const int HeaderBytes = 4, EntryBytes = 8;
+
+    /// <summary>Leaves a directory to its owner and one further user.</summary>
+    /// <exception cref="IOException">The file system has no such lists.</exception>
+    public static void Admit(string directory, uint uid, ushort rights)
+    {
+        (ushort Tag, ushort Rights, uint Id)[] entries =
+            [(Owner, All, Nobody), (User, rights, uid), (Group, 0, Nobody), (Mask, rights, Nobody), (Others, 0, Nobody)];
+        var list = new byte[HeaderBytes + (EntryBytes * entries.Length)];
+        BinaryPrimitives.WriteUInt32LittleEndian(list, Version);
+        for (var i = 0; i < entries.Length; i++)
+        {
+            var entry = list.AsSpan(HeaderBytes + (EntryBytes * i));
+            BinaryPrimitives.WriteUInt16LittleEndian(entry, entries[i].Tag);
+            BinaryPrimitives.WriteUInt16LittleEndian(entry[2..], entries[i].Rights);
+            BinaryPrimitives.WriteUInt32LittleEndian(entry[4..], entries[i].Id);
+        }
+
+        if (setxattr(directory, "system.posix_acl_access", list, (nuint)list.Length, 0) != 0)
+            throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+    }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int setxattr(string path, string name, byte[] value, nuint size, int flags);
+}
