@@ -62,6 +62,7 @@ internal static class ContainerizerHosting
         }
 
         return services.AddSingleton<IContainerizer>(given => new ContainerizerSetClient(
-            plan, given.GetService<MesosContainerizerClient>(), given.GetService<ExternalContainerizerClient>()));
+            plan, given.GetService<MesosContainerizerClient>(), given.GetService<ExternalContainerizerClient>(),
+            given.GetRequiredService<TimeProvider>()));
     }
 }

@@ -7,7 +7,10 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="plan">Chooses.</param>
 /// <param name="mesos">Null if it is not among them.</param>
 /// <param name="external">Null if it is not among them.</param>
-internal sealed class ContainerizerSetClient(ContainerizerPlan plan, MesosContainerizerClient? mesos, ExternalContainerizerClient? external) : IContainerizer, IDisposable
+/// <param name="time">Limits the turns.</param>
+internal sealed class ContainerizerSetClient(
+    ContainerizerPlan plan, MesosContainerizerClient? mesos, ExternalContainerizerClient? external, TimeProvider time)
+    : IContainerizer, IDisposable
 {
     /// <summary>So many of <c>mesos</c> may be on their way to a process at a time: more would only take each other's processors.</summary>
     private const int MesosAtATime = 16;
@@ -35,14 +38,10 @@ internal sealed class ContainerizerSetClient(ContainerizerPlan plan, MesosContai
                 return await external!.Launch(spec, cancel);
             case ContainerizerPlan.Mesos:
                 await _mesos.WaitAsync(cancel);
-                try
-                {
-                    return await mesos!.Launch(spec, cancel);
-                }
-                finally
-                {
-                    _mesos.Release();
-                }
+                var launch = mesos!.Launch(spec, cancel);
+                await LaunchTurn.Hold(launch, time);
+                _mesos.Release();
+                return await launch;
             default:
                 throw new ContainerizerException(refusal!);
         }

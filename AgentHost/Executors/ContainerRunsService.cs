@@ -38,7 +38,7 @@ internal interface IContainerEvents
 /// </summary>
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
-    VolumeAttachments volumes, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null,
+    VolumeAttachments volumes, TimeProvider time, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null,
     Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null, Nested.NestedTable? nested = null)
     : IDisposable
 {
@@ -218,10 +218,16 @@ internal sealed partial class ContainerRunsService(
 
     private async Task Work()
     {
+        List<Task> slow = [];
         await foreach (var run in _starts.Reader.ReadAllAsync())
         {
-            await Start(run);
+            var start = Start(run);
+            await LaunchTurn.Hold(start, time);
+            slow.Add(start);
+            slow.RemoveAll(one => one.IsCompleted);
         }
+
+        await Task.WhenAll(slow);
     }
 
     private async Task Start(Run run)

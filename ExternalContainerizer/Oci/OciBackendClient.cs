@@ -125,7 +125,8 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     public Task Recover(CancellationToken cancellation)
     {
         // In this order: what a monitor that is gone has started, the runtime lists.
-        var left = Bundles().Union(_runtime.List().Select(state => state.Id)).Where(id => MonitorSocket.FindProcess(settings.WorkDirectory, id) is null).ToArray();
+        var known = Bundles().Union(_runtime.List().Select(state => state.Id)).Union(MonitorSocket.Containers(settings.WorkDirectory));
+        var left = known.Where(id => MonitorSocket.FindProcess(settings.WorkDirectory, id) is null).ToArray();
         foreach (var id in left.Except(Started())) Remove(id);
         _puller.Prune();
         return Task.CompletedTask;
@@ -154,6 +155,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     {
         _runtime.Delete(containerId);
         BundleStore.Remove(_layout.BundleOf(containerId));
+        MonitorSocket.Remove(settings.WorkDirectory, containerId);
     }
 
     private IEnumerable<string> Bundles() => Directory.Exists(_layout.Bundles) ? Directory.GetDirectories(_layout.Bundles).Select(folder => Path.GetFileName(folder)) : [];

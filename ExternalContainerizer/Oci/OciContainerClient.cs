@@ -10,7 +10,7 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 internal sealed class OciContainerClient(RuntimeClient runtime, string workDirectory, string containerId, Bundle bundle, ContainerPlan plan)
     : IDisposable
 {
-    private readonly IDisposable _monitor = MonitorSocket.Listen(workDirectory, containerId);
+    private readonly MonitorSocket _monitor = MonitorSocket.Listen(workDirectory, containerId);
     private int _process;
 
     public string Id => containerId;

@@ -22,10 +22,13 @@ internal static unsafe partial class Descriptors
     /// <summary>Lets a command of another user reopen the pipe, as it does when it writes to /dev/stdout.</summary>
     public static void Share(int pipe) => _ = fchmod(pipe, 0b110_110_110);
 
-    public static void SetNonBlocking(int fd)
+    public static void SetNonBlocking(int fd) => SetStatusFlags(fd, Native.NonBlocking);
+
+    /// <summary>Replaces the flags that can change after the opening, such as those for appending and blocking.</summary>
+    public static void SetStatusFlags(int fd, int flags)
     {
         const int setFlags = 4;
-        _ = fcntl(fd, setFlags, Native.NonBlocking);
+        _ = fcntl(fd, setFlags, flags);
     }
 
     /// <summary>Whether a read would return at once.</summary>

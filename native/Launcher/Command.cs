@@ -94,8 +94,11 @@ internal static unsafe class Command
     private static int OpenFor(string path, int flags, ref string failure)
     {
         if (failure.Length > 0) return -1;
-        var fd = Native.Open(path, flags);
+
+        // The sandbox's owner may have put a pipe there, which would block the launcher for ever.
+        var fd = Native.Open(path, flags | Native.NonBlocking);
         if (fd < 0) failure = "cannot open " + path;
+        else Descriptors.SetStatusFlags(fd, flags);
         return fd;
     }
 

@@ -1,41 +1,49 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
 /// <summary>The disk that a directory takes: blocks, not lengths, each file once however many names it has.</summary>
 internal static unsafe partial class DiskUsageStore
 {
-    private const int CurrentDirectory = -100, NoFollow = 0x100;
+    private const int CurrentDirectory = -100, NoFollow = 0x100, KindMask = 0xF000, DirectoryKind = 0x4000;
     private const uint BasicStats = 0x7FF;
     private const uint BlockSize = 512;
 
+    /// <summary>Each level holds a descriptor and a stack frame.</summary>
+    private const int MaxDepth = 1000;
+
     /// <summary>Bytes; links are not followed, and what vanishes or refuses while we look is passed over.</summary>
-    public static ulong Of(string directory)
+    public static ulong Of(string directory) => Measure(() => DirectoryHandle.Open(directory), [], 0);
+
+    private static ulong Measure(Func<DirectoryHandle?> open, HashSet<(ulong Inode, ulong Device)> seen, int depth)
     {
         var sum = 0UL;
-        var seen = new HashSet<(ulong Inode, ulong Device)>();
-        var options = new EnumerationOptions { RecurseSubdirectories = true, IgnoreInaccessible = true, AttributesToSkip = FileAttributes.ReparsePoint };
         try
         {
-            foreach (var path in Directory.EnumerateFileSystemEntries(directory, "*", options))
+            using var directory = open();
+            foreach (var name in directory?.List() ?? [])
             {
-                if (Stat(CurrentDirectory, path, NoFollow, BasicStats, out var stat) == 0
-                    && (stat.Links < 2 || seen.Add((stat.Inode, ((ulong)stat.DeviceMajor << 32) | stat.DeviceMinor))))
-                {
-                    sum += stat.Blocks * BlockSize;
-                }
+                var path = new RawName($"{directory!.ProcPath}/{name.Bytes}");
+                if (Stat(CurrentDirectory, path.ToCString(), NoFollow, BasicStats, out var stat) != 0) continue;
+
+                var identity = (stat.Inode, ((ulong)stat.DeviceMajor << 32) | stat.DeviceMinor);
+                if (stat.Links < 2 || seen.Add(identity)) sum += stat.Blocks * BlockSize;
+
+                var isDirectory = (stat.Mode & KindMask) == DirectoryKind;
+                if (isDirectory && depth < MaxDepth) sum += Measure(() => directory.OpenDirectory(name), seen, depth + 1);
             }
         }
-        catch (DirectoryNotFoundException)
+        catch (IOException)
         {
-            return 0;
+            // The directory has vanished, or is closed to an agent that is not root.
         }
 
         return sum;
     }
 
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Stat(int directory, string path, int flags, uint mask, out Statx stat);
+    [LibraryImport("libc", EntryPoint = "statx")]
+    private static partial int Stat(int directory, ReadOnlySpan<byte> path, int flags, uint mask, out Statx stat);
 
     // struct statx, the same on every architecture.
     [StructLayout(LayoutKind.Explicit, Size = 256)]
@@ -43,6 +51,9 @@ internal static unsafe partial class DiskUsageStore
     {
         [FieldOffset(16)]
         public readonly uint Links;
+
+        [FieldOffset(28)]
+        public readonly ushort Mode;
 
         [FieldOffset(32)]
         public readonly ulong Inode;

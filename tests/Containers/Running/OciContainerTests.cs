@@ -48,6 +48,19 @@ public sealed class OciContainerTests : ContainerContract
     }
 
     [Fact]
+    public async Task A_monitor_has_no_name_that_another_user_could_take()
+    {
+        var task = await Launched("sleep 1000");
+        var id = task.ContainerId.Value;
+
+        var sockets = (await File.ReadAllLinesAsync("/proc/net/unix")).Where(line => line.Contains(id, StringComparison.Ordinal));
+
+        Assert.DoesNotContain("@", Assert.Single(sockets.Select(line => line.Split(' ')[^1]).Distinct()), StringComparison.Ordinal);
+        await Program.Destroy(task);
+        Assert.Empty(MonitorSocket.Containers(Program.WorkDirectory));
+    }
+
+    [Fact]
     public async Task Without_a_network_nothing_of_the_hosts_is_seen()
     {
         var task = await Launched(Command("stat -L -c %i /proc/self/ns/net", "--net=none"));

@@ -22,6 +22,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("mesos-executors").FullName;
     private readonly FakeContainerizer _containers = new();
+    private readonly Microsoft.Extensions.Time.Testing.FakeTimeProvider _turns = new();
     private readonly Reports _reports = new();
     private readonly CancellationTokenSource _over = new();
     private readonly HealthCheckService _checker = new(new(new(NullLogger<TaskLauncherClient>.Instance)), TimeProvider.System);
@@ -44,7 +45,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         _checks = new TaskChecksService(_checker);
         _runs = new ContainerRunsService(
             _containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance,
-            Volumes.VolumeScene.AttachmentsIn(_directory));
+            Volumes.VolumeScene.AttachmentsIn(_directory), _turns);
         _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), "boot");
         _effects = new EffectsService(_checkpoints, _runs, _checks, settings, new KeptSandboxes(), TimeProvider.System, NullLogger<EffectsService>.Instance)
         {
@@ -175,7 +176,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
     {
         using var executors = new ExecutorService(new AgentRules { WorkDirectory = _directory }, new ContainerRunsService(
             _containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance,
-            Volumes.VolumeScene.AttachmentsIn(_directory)), _checks, _effects, TimeProvider.System);
+            Volumes.VolumeScene.AttachmentsIn(_directory), _turns), _checks, _effects, TimeProvider.System);
         IExecutorCalls calls = executors;
 
         Assert.Equal(ExecutorAnswer.NotReady, calls.Subscribe(AnAgent.F, AnAgent.E, [], [], new AConnection()));
@@ -211,6 +212,25 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         Assert.Equal("busy0 TASK_KILLED: Killed before it was started", await _reports.Next());
         await Ended(2);
         Assert.Equal(((IContainerizer)_containers).ParallelLaunches, _containers.Launched);
+    }
+
+    [Fact]
+    public async Task Launches_that_hang_do_not_keep_a_later_one_from_starting()
+    {
+        var turns = ((IContainerizer)_containers).ParallelLaunches;
+        for (var i = 0; i < turns; i++)
+        {
+            Work.Launch(Framework, ATask.With($"hangs{i}"), []);
+            await _containers.Next();
+        }
+
+        Work.Launch(Framework, ATask.With(), []);
+
+        await Support.Eventually.Holds("the later launch has its turn", () =>
+        {
+            _turns.Advance(LaunchTurn.MaxTime);
+            return _containers.Launched > turns;
+        });
     }
 
     [Fact]

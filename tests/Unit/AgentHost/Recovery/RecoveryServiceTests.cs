@@ -44,7 +44,7 @@ public sealed class RecoveryServiceTests : IAsyncDisposable
         _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), "boot");
         _runs = new ContainerRunsService(
             _containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance,
-            Volumes.VolumeScene.AttachmentsIn(_directory));
+            Volumes.VolumeScene.AttachmentsIn(_directory), TimeProvider.System);
         _checks = new TaskChecksService(_checker);
         _effects = new EffectsService(_checkpoints, _runs, _checks, _settings, new KeptSandboxes(), TimeProvider.System, NullLogger<EffectsService>.Instance) { Slave = () => AnAgent.Slave };
         _executors = new ExecutorService(new AgentRules { WorkDirectory = _directory }, _runs, _checks, _effects, TimeProvider.System);
