@@ -85,6 +85,8 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
 
     private string? ForbidsUser(string user)
     {
+        if (FrameworkValidation.ValidateUser(user) is { } problem) return problem;
+
         if (!settings.RootSubmissions && user == FrameworkValidation.Root)
         {
             LogRootRefused(log, Principal ?? "(nobody)", AclAction.RunTasks.Name, user);

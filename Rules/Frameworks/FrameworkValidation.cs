@@ -8,6 +8,10 @@ public static class FrameworkValidation
     /// <summary>The user as whom agents run that can run tasks as anybody; whoever names no user gets theirs.</summary>
     public const string Root = "root";
 
+    /// <summary>An agent of an earlier release ends a name at a NUL, so that it means a user whom the ACLs have not judged.</summary>
+    public static string? ValidateUser(string user) =>
+        user.Contains('\0', StringComparison.Ordinal) ? "The user's name has a NUL character: remove it" : null;
+
     /// <summary>Of all its texts, in characters: they are stored, and stand in every document about the cluster.</summary>
     private const int TextMax = 64 << 10;
 

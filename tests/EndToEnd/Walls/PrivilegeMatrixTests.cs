@@ -122,6 +122,33 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
     }
 
     [Fact]
+    public async Task The_masters_refuse_a_user_with_a_NUL_also_to_whoever_may_run_as_any_user()
+    {
+        var team = cluster["ops"];
+        var task = TestFramework.Command("nul", "") with { Resources = TeamsCluster.ShareOf(team) };
+
+        var end = await TeamsCluster.Run(team, Backend.Plain, task with { Command = new() { Value = "true", User = "daemon\0" } });
+
+        Assert.Contains("The user's name has a NUL", end.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_cannot_change_the_folder_below_which_root_mounts_its_PARENT_volumes()
+    {
+        var team = cluster["ada"];
+        var executor = await StartExecutor(team, Backend.Plain, "sharer", hasImage: false);
+        var source = new { type = "SANDBOX_PATH", sandbox_path = new { type = "PARENT", path = "shared" } };
+        var container = new { type = "MESOS", volumes = new[] { new { container_path = "x", mode = "RO", source } } };
+        const string Probe = "folder=$(dirname $(readlink x)); ls x/ && echo reads; chmod 700 $folder || mkdir $folder/1 || echo kept";
+
+        Assert.Equal((HttpStatusCode.OK, ""), await executor.Nest("child", new { value = Probe }, container));
+        await executor.Call("WAIT_CONTAINER", "child");
+
+        Assert.Contains("reads\nkept\n", cluster.OutputOf(Backend.Plain, "sharer"), StringComparison.Ordinal);
+        team.Framework.Scheduler.Kill(new("sharer"));
+    }
+
+    [Fact]
     public async Task An_executor_that_spoils_its_socket_harms_no_other()
     {
         const string Ask = "curl -sf --unix-socket executor.sock http://a/slave%281%29/health && echo answered";
