@@ -14,6 +14,8 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 {
     private readonly List<PathHandle> _handles = [];
 
+    private bool HasVolumesOfEngine => !plan.Docker.Volumes.IsEmpty || !plan.Docker.VolumesFrom.IsEmpty;
+
     /// <summary>Returns the plan with paths that no user can redirect.</summary>
     /// <exception cref="ContainerizerException">The user cannot open one of them.</exception>
     public ContainerPlan Open()
@@ -27,7 +29,9 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
         if (!user.IsRoot) CreateMountPoints(opened);
 
         ImmutableArray<VolumeMount> volumes = [.. opened.Select(one => About(one.Volume, () => Pin(one)))];
-        return plan with { Volumes = volumes, Image = OpenImage(sandbox) };
+        var image = OpenImage(sandbox);
+        var seesMachine = image.IsRootFilesystem || opened.Exists(one => IsOutside(sandbox, one.Source)) || HasVolumesOfEngine;
+        return plan with { Volumes = volumes, Image = image, EntersDirectoryAsUser = plan.GainsNoPrivileges && seesMachine };
     }
 
     public void Dispose() => _handles.ForEach(handle => handle.Dispose());
@@ -48,6 +52,9 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
     private static Opened? Enclosing(string target, IEnumerable<Opened> volumes) =>
         volumes.Where(one => MountPaths.IsBelow(target, one.Target)).MaxBy(one => one.Target.Length);
+
+    private static bool IsOutside(PathHandle sandbox, PathHandle? source) =>
+        source is { IsDirectory: true } && source != sandbox && !MountPaths.IsBelow(source.RealPath, sandbox.RealPath);
 
     private static bool HasMountsBelow(string path) =>
         File.ReadLines("/proc/self/mountinfo").Any(line => MountPaths.IsBelow(line.Split(' ')[4], MountPaths.Normalize(path, "/")));

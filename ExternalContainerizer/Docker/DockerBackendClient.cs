@@ -161,7 +161,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         if (!RuncVersion.LooksGroupsUp(runc.Version)) return;
 
         throw new ContainerizerException($"the container's /etc/group could give the task another group under runc {runc.Version}: "
-            + "/etc and /etc/group must not be links or writable for the task, and no group may have a number as its name. "
+            + "/etc and /etc/group must not be links, only root may write to them, and no group may have a number as its name. "
             + "Change the image or its volumes, or install runc 1.3");
     }
 

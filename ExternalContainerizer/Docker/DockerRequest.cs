@@ -12,7 +12,7 @@ namespace MesosOrleans.ExternalContainerizer.Docker;
 internal static class DockerRequest
 {
     /// <summary>Where this program is in the container.</summary>
-    public const string Entry = "/mnt/mesos/enter";
+    public const string Entry = ChdirCommand.Program;
 
     private const string ByShell = "out=$1 err=$2; shift 2; exec \"$@\" >>\"$out\" 2>>\"$err\"";
 
@@ -27,7 +27,8 @@ internal static class DockerRequest
     {
         if (plan.NetworkDirectory is not null)
             throw new ContainerizerException("Docker's engine cannot join a CNI network; use the OCI backend, or the host's network");
-        var (words, directory) = ImageCommand.Of(plan, image.Entrypoint ?? [], image.Cmd ?? [], image.WorkingDir);
+        var command = ImageCommand.Of(plan, image.Entrypoint ?? [], image.Cmd ?? [], image.WorkingDir);
+        var (words, directory) = ChdirCommand.Wrap(plan, command, hasProgram: self is not null);
         var isAttached = IsAttached(plan, self);
         var ports = plan.Ports.Length > 0 || plan.Network is "host" or "none" ? plan.Ports : Paired(plan.OwnPorts, image);
         ImmutableArray<string> entry = self is null ? ["/bin/sh", "-c", ByShell, "enter"] : [Entry, Host.EnterProgram.Command];

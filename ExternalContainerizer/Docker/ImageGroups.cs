@@ -31,8 +31,9 @@ internal static class ImageGroups
         return true;
     }
 
+    /// <summary>The group's bit also stands for an ACL that names the task's user.</summary>
     private static bool IsWritable(TarEntry entry, uint uid) =>
-        entry.Uid == uid || entry.Mode.HasFlag(UnixFileMode.OtherWrite) || (entry.Mode.HasFlag(UnixFileMode.GroupWrite) && entry.Gid != 0);
+        entry.Uid == uid || entry.Mode.HasFlag(UnixFileMode.OtherWrite) || entry.Mode.HasFlag(UnixFileMode.GroupWrite);
 
     public static bool HasNumberAsName(string line) => line.Trim().Split(':')[0] is [_, ..] name && name.All(char.IsAsciiDigit);
 }

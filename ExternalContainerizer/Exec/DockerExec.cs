@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using MesosOrleans.ExternalContainerizer.Docker;
+using MesosOrleans.ExternalContainerizer.Plans;
 
 namespace MesosOrleans.ExternalContainerizer.Exec;
 
@@ -34,13 +35,16 @@ internal sealed class DockerExec(DockerEngineClient engine, string containerId) 
 
     public async Task<int> Run(ExecRequest request, Task stop)
     {
+        var container = await Ask(_container + "/json");
+        var arguments = container["Args"]!.AsArray().Select(word => (string)word!);
+        var chdir = ChdirCommand.PrefixIn([(string)container["Path"]!, .. arguments]);
         var created = await Ask(_container + "/exec", new JsonObject
         {
             ["AttachStdin"] = true,
             ["AttachStdout"] = true,
             ["AttachStderr"] = true,
             ["Tty"] = request.HasTerminal,
-            ["Cmd"] = new JsonArray([.. request.Words.Select(word => JsonValue.Create(word))]),
+            ["Cmd"] = new JsonArray([.. chdir.Concat(request.Words).Select(word => JsonValue.Create(word))]),
             ["Env"] = new JsonArray([.. request.Variables.Select(variable => JsonValue.Create(variable))]),
         });
         var exec = "/exec/" + (string)created["Id"]!;

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Oci;
+using MesosOrleans.ExternalContainerizer.Plans;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.ExternalContainerizer.Exec;
@@ -89,7 +90,8 @@ internal sealed class OciExec(Settings settings, string containerId) : IExecTarg
         var variables = Enumerable.Reverse(request.Variables).Concat(process["env"]!.AsArray().Select(variable => (string)variable!))
             .DistinctBy(variable => variable.Split('=')[0]);
         process["env"] = new JsonArray([.. variables.Select(variable => JsonValue.Create(variable))]);
-        process["args"] = new JsonArray([.. request.Words.Select(word => JsonValue.Create(word))]);
+        var chdir = ChdirCommand.PrefixIn([.. process["args"]!.AsArray().Select(word => (string)word!)]);
+        process["args"] = new JsonArray([.. chdir.Concat(request.Words).Select(word => JsonValue.Create(word))]);
         process["terminal"] = request.HasTerminal;
         var (rows, columns) = ExecRequest.WindowSize;
         if (request.HasTerminal) process["consoleSize"] = new JsonObject { ["height"] = rows, ["width"] = columns };

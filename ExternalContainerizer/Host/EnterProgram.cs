@@ -26,18 +26,38 @@ internal static unsafe partial class EnterProgram
         }
 
         Native.KeepDescriptorsFromCommand(3);
-        // The runtime ignores it, which the program would inherit.
-        signal(Pipe, Default);
-        var argv = Strings(words[2..]);
-        execvp(argv[0], argv);
-        var errno = Native.Errno;
-        var text = Encoding.UTF8.GetBytes($"cannot execute {words[2]}: {Marshal.GetPInvokeErrorMessage(errno)}\n");
-        fixed (byte* start = text) Native.write(2, start, text.Length);
-        return errno == Missing ? NotFound : NotExecutable;
+        return Become(words[2..]);
+    }
+
+    /// <summary>Carries out <see cref="Plans.ChdirCommand"/>.</summary>
+    public static int RunIn(string directory, ReadOnlySpan<string> command)
+    {
+        if (Native.chdir(Strings([directory])[0]) == 0) return Become(command);
+
+        var reason = Marshal.GetPInvokeErrorMessage(Native.Errno);
+        Complain($"cannot enter the working directory {directory}: {reason}; choose one that the task's user can reach");
+        return NotExecutable;
     }
 
     /// <summary>Makes a descriptor another name of an open file.</summary>
     public static void Duplicate(int from, int to) => dup2(from, to);
+
+    private static int Become(ReadOnlySpan<string> command)
+    {
+        // The runtime ignores it, which the program would inherit.
+        signal(Pipe, Default);
+        var argv = Strings(command);
+        execvp(argv[0], argv);
+        var errno = Native.Errno;
+        Complain($"cannot execute {command[0]}: {Marshal.GetPInvokeErrorMessage(errno)}");
+        return errno == Missing ? NotFound : NotExecutable;
+    }
+
+    private static void Complain(string line)
+    {
+        var text = Encoding.UTF8.GetBytes(line + "\n");
+        fixed (byte* start = text) Native.write(2, start, text.Length);
+    }
 
     private static byte** Strings(ReadOnlySpan<string> words)
     {

@@ -41,6 +41,7 @@ internal static partial class BundleStore
                 NewVolumes = NewVolumes(bundle, plan),
                 NameFiles = [.. NameFiles(bundle, plan)],
                 Init = plan.Init == true ? FindInit() : null,
+                Self = plan.EntersDirectoryAsUser && ProgramFile.Find() is { RunsInImages: true } self ? self.Path : null,
                 CountsSwap = countsSwap,
                 HidesCgroups = File.Exists("/proc/self/ns/cgroup"),
                 ThermalCounters = [.. ThermalCounters()],

@@ -24,6 +24,9 @@ internal sealed record OciSurroundings
     /// <summary>The static init program of this machine, if the plan asks for one.</summary>
     public string? Init { get; init; }
 
+    /// <summary>This program's file, if the container needs it and can run it.</summary>
+    public string? Self { get; init; }
+
     /// <summary>Whether the kernel counts swap.</summary>
     public required bool CountsSwap { get; init; }
 
@@ -75,7 +78,8 @@ internal static class OciSpecRules
     public static OciSpec Of(ContainerPlan plan, OciSurroundings around)
     {
         Refuse(plan);
-        var (words, directory) = ImageCommand.Of(plan, around.Image.Entrypoint ?? [], around.Image.Cmd ?? [], around.Image.WorkingDir);
+        var command = ImageCommand.Of(plan, around.Image.Entrypoint ?? [], around.Image.Cmd ?? [], around.Image.WorkingDir);
+        var (words, directory) = ChdirCommand.Wrap(plan, command, hasProgram: around.Self is not null);
         return new OciSpec
         {
             Root = new OciRoot(around.Root),
@@ -103,6 +107,7 @@ internal static class OciSpecRules
 
                 // A mount must come after the one that it lies in.
                 .. Volumes(plan, around).Concat(plan.Tmpfs.Select(Tmpfs)).OrderBy(mount => Protocol.MountPaths.DepthOf(mount.Destination)),
+                .. around.Self is { } self ? [Bind(self, ChdirCommand.Program, true)] : Array.Empty<OciMount>(),
                 .. plan.Devices.Mounts.Select(mount => new OciMount(mount.ContainerPath, mount.Type, mount.HostPath, mount.Options)),
             ],
             Linux = new OciLinux

@@ -57,6 +57,9 @@ internal sealed record ContainerPlan
     /// <summary>Null leaves the choice to <see cref="ImageCommand"/>.</summary>
     public string? WorkingDirectory { get; init; }
 
+    /// <summary>True if the container sees directories of the machine. See <see cref="ChdirCommand"/>.</summary>
+    public bool EntersDirectoryAsUser { get; init; }
+
     /// <summary>True for the image of a MESOS container, for which Mesos has other rules than <c>docker run</c>.</summary>
     public bool IsMesosImage { get; init; }
 

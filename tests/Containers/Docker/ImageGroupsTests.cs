@@ -12,6 +12,7 @@ public sealed class ImageGroupsTests
 {
     [Theory]
     [InlineData("root:x:0:\nusers:x:100:\n", 0, 0b110_100_100, true), InlineData("100:x:0:\n", 0, 0b110_100_100, false)]
+    [InlineData("users:x:100:\n", 0, 0b110_110_100, false)]
     [InlineData("users:x:100:\n", 1000, 0b110_100_100, false), InlineData("users:x:100:\n", 0, 0b110_110_110, false)]
     public async Task Docker_gets_groups_only_if_no_number_can_mean_another(string text, int owner, int mode, bool expected)
     {
