@@ -218,7 +218,7 @@ internal sealed class ExecutorSessions(
             {
                 SlaveId = slave,
                 ExecutorId = executor.Id,
-                ContainerStatus = update.Status.ContainerStatus is { NetworkInfos: { IsEmpty: false } said }
+                ContainerStatus = update.Status.ContainerStatus is { NetworkInfos: { IsEmpty: false } said } && !executor.IsOwn
                     ? executor.ContainerStatus with { NetworkInfos = said }
                     : executor.StatusOf(task),
             },

@@ -35,7 +35,8 @@ public sealed record TaskDocument(
             ResourcesDocument.Of(task.Resources),
             task.SlaveId.Value,
             task.State.WireName(),
-            [.. task.Statuses.Select(status => new StatusDocument(status.State.WireName(), status.Timestamp))]);
+            [.. task.Statuses.Select(status =>
+                new StatusDocument(status.State.WireName(), double.IsFinite(status.Timestamp) ? status.Timestamp : 0))]);
     }
 }
 

@@ -79,6 +79,8 @@ public sealed partial class GrainDoorService(
     private static AclAction? ActionOf(Callers? callers, IIncomingGrainCallContext call) => (callers, call.InterfaceMethod.Name) switch
     {
         (Callers.Slaves, nameof(IRegistrarGrain.Admit) or nameof(ISlaveGrain.Register)) => AclAction.RegisterAgents,
+        // It answers for any principal that the caller names, and the grain of a made-up agent has no owner.
+        (Callers.Slaves, nameof(Exec.IExecAccessGrain.AuthorizeExec)) => AclAction.RegisterAgents,
         // The task grain decides for a named principal. It cannot tell an anonymous client from a silo.
         (Callers.Operators, nameof(ITaskGrain.Status) or nameof(ITaskGrain.WaitForEnd)) when Caller.Principal is null =>
             AclAction.ViewTasks,

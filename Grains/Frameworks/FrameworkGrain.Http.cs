@@ -24,7 +24,7 @@ public sealed partial class FrameworkGrain
             return new SubscribeAnswer { Epoch = epoch, Error = refusal };
         }
 
-        await Record.Persist(state => state.Info = info);
+        await Record.Persist(state => state.Info = info with { Id = Id });
         Record.BeginCheck(copiesToLog: true);
         Machine.KeepRoles(info.AllRoles(), Effects);
         CarryOut();

@@ -139,6 +139,7 @@ public sealed partial class FrameworkGrain : Grain, IFrameworkGrain, IDriverGrai
 
     public async Task<SubscribeAnswer> Subscribe(SchedulerSubscription subscription, ISchedulerObserver scheduler)
     {
+        subscription = FrameworkTenure.BindTo(Id, subscription);
         (subscription.First ? _instruments.RegisterFramework : _instruments.ReregisterFramework).Add(1);
         Lifecycle.UsesCensus = _upgrade.IsComplete;
         var isBrief = !Lifecycle.NeedsSlaveList(_state.Stored);

@@ -87,6 +87,10 @@ public sealed partial class RegistrarGrain
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        // Any client can have a grain activated, and a second registrar would take the log from the first.
+        if (this.GetPrimaryKeyString() != GrainKeys.Pool)
+            throw new InvalidOperationException($"the cluster's only registrar has the key '{GrainKeys.Pool}'");
+
         _store = await _makeStore(cancellationToken);
         var registry = await Recover(cancellationToken);
         _retention = new RetentionStore(_store, _codec, WriteRecords);

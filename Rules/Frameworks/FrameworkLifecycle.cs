@@ -186,9 +186,12 @@ public sealed class FrameworkLifecycle(FrameworkId id, FrameworkMachine machine)
         : null;
 
     /// <summary>The SDK of 0.1.0 hears TASK_LOST whatever it declares, so slaves must not let its tasks survive an outage.</summary>
-    private FrameworkInfo InfoForSlaves(FrameworkState state) => WithOwner(state) is not { } info ? new() { Name = "", Id = id }
+    private FrameworkInfo InfoForSlaves(FrameworkState state) => WithOwnId(WithOwner(state)) is not { } info ? new() { Name = "", Id = id }
         : !_hidesPartitionAwareness ? info
         : info with { Capabilities = info.Capabilities.RemoveAll(capability => capability.Type == FrameworkCapabilityType.PartitionAware) };
+
+    /// <summary>An earlier release has stored whatever ID the scheduler named.</summary>
+    private FrameworkInfo? WithOwnId(FrameworkInfo? info) => info is null || info.Id == id ? info : info with { Id = id };
 
     /// <summary>After a restore, only the agents may know who owns the framework.</summary>
     private static FrameworkInfo? WithOwner(FrameworkState state) =>

@@ -1,3 +1,5 @@
+using MesosOrleans.Protocol;
+
 namespace MesosOrleans.Frameworks;
 
 /// <summary>What the passing of time asks of a framework.</summary>
@@ -55,6 +57,22 @@ public static class FrameworkTenure
             ? "Framework failed over"
             : null;
     }
+
+    /// <summary>Agents trust the framework's ID in these messages, and ownership is checked only for the grain's own.</summary>
+    public static SchedulerSubscription BindTo(FrameworkId id, SchedulerSubscription subscription) => subscription with
+    {
+        Info = subscription.Info with { Id = id },
+        Unfinished = [.. subscription.Unfinished.Select(task => BindTo(id, task))],
+    };
+
+    /// <summary>A scheduler in C# can send what no codec would read, and the summary stands in every document about the cluster.</summary>
+    private static TaskSummary BindTo(FrameworkId id, TaskSummary task) => task with
+    {
+        FrameworkId = id,
+        Name = task.Name ?? "",
+        Statuses = task.Statuses.RemoveAll(status => status is null || !double.IsFinite(status.Timestamp)),
+        Labels = task.Labels.RemoveAll(label => label?.Key is null),
+    };
 
     /// <summary>A scheduler takes the framework, or takes it again.</summary>
     /// <param name="state">Changed.</param>

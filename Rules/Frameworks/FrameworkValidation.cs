@@ -28,6 +28,12 @@ public static class FrameworkValidation
             return $"Framework has roles, a name, user, host name and principal of together more than {TextMax} characters";
         }
 
+        if (info.Labels.Any(label => label?.Key is null)) return "Framework has a label without a key";
+
+        var labelChars = info.Labels.Sum(label => 1L + label.Key.Length + (label.Value?.Length ?? 0));
+        if (labelChars + (info.WebuiUrl?.Length ?? 0) + info.Capabilities.Length > TextMax)
+            return $"Framework has labels, capabilities and a web address of together more than {TextMax} characters";
+
         return !settings.RootSubmissions && (info.User is Root or "") ? "User 'root' is not allowed to run frameworks without --root_submissions set" : null;
     }
 

@@ -16,6 +16,8 @@ public static class GroupValidation
     /// <param name="running">The executor, if it is on the slave already.</param>
     public static string? Judge(FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks, Resources left, SlaveInfo slave, ExecutorInfo? running)
     {
+        if (Array.Exists(tasks.ToArray(), task => task.Executor is null)) return "Every task of a group must name the group's executor";
+
         var executor = tasks[0].Executor!;
 
         // A restarted agent reports the default executor with the command that it has filled in.

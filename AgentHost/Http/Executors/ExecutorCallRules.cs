@@ -50,7 +50,8 @@ internal static class ExecutorCallRules
     /// <param name="now">When it came: what it is dated if the executor does not say.</param>
     public static StatusUpdate Update(ExecutorCall call, ExecutorUpdate update, DateTimeOffset now)
     {
-        var timestamp = update.Status.Timestamp > 0 ? update.Status.Timestamp : now.ToUnixTimeMilliseconds() / 1000.0;
+        var isUsable = update.Status.Timestamp > 0 && double.IsFinite(update.Status.Timestamp);
+        var timestamp = isUsable ? update.Status.Timestamp : now.ToUnixTimeMilliseconds() / 1000.0;
         return new StatusUpdate
         {
             FrameworkId = call.FrameworkId,

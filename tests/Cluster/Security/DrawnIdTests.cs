@@ -26,6 +26,24 @@ public sealed class DrawnIdTests(GuardedCluster guarded) : IClassFixture<Guarded
         Assert.IsType<SchedulerEvent.Subscribed>(await FirstEvent(ada, new FrameworkInfo { Name = "ada's", Id = id }));
     }
 
+    [Fact]
+    public async Task A_subscription_that_names_another_frameworks_ID_counts_under_its_own()
+    {
+        await using var ada = await Connect(GuardedCluster.Ada);
+        await using var bob = await Connect(GuardedCluster.Bob);
+        var adas = await ada.Client.Registrar().AddFramework(early: true);
+        var bobs = await bob.Client.Registrar().AddFramework(early: true);
+        var observer = new RogueScheduler(_ => { });
+        var forged = new SchedulerSubscription { Info = new() { Name = "forged", Id = adas }, Scheduler = Guid.NewGuid(), First = true };
+
+        var answer = await bob.Client.Framework(bobs).Subscribe(forged, bob.Client.CreateObjectReference<ISchedulerObserver>(observer));
+
+        GC.KeepAlive(observer);
+        Assert.Null(answer.Error);
+        var frameworks = (await guarded.Cluster.Get("/master/state.json"))["frameworks"]!.AsArray();
+        Assert.Equal(bobs.Value, (string?)frameworks.Single(one => (string?)one!["name"] == "forged")!["id"]);
+    }
+
     private static async Task<SchedulerEvent> FirstEvent(MasterConnection connection, FrameworkInfo info)
     {
         await using var scheduler = await MesosScheduler.Subscribe(connection, info);

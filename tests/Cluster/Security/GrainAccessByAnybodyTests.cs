@@ -32,6 +32,17 @@ public sealed class GrainAccessByAnybodyTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task A_client_cannot_start_a_second_registrar()
+    {
+        await using var connection = await MasterConnection.Connect(shared.Cluster.Master);
+        var second = connection.Client.GetGrain<Registrar.IRegistrarGrain>("x");
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => second.AddFramework());
+
+        Assert.Contains("only registrar", refusal.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_grain_without_methods_for_clients_ends_the_connection_of_who_calls_it_without_authentication_too()
     {
         await using var connection = await MasterConnection.Connect(shared.Cluster.Master);

@@ -12,6 +12,27 @@ public sealed class FrameworkTenureTests
     private static readonly TimeSpan Grace = FrameworkPings.Interval * FrameworkPings.MissesMax;
 
     [Fact]
+    public void The_tasks_that_a_scheduler_lists_are_its_own_and_can_be_written_as_JSON()
+    {
+        var forged = new TaskSummary
+        {
+            Name = "t",
+            TaskId = new("t"),
+            FrameworkId = new("other"),
+            SlaveId = new("S"),
+            State = TaskState.Running,
+            Resources = MesosOrleans.Values.Resources.Empty,
+            Statuses = [new() { TaskId = new("t"), State = TaskState.Running, Timestamp = double.NaN }],
+        };
+        var subscription = new SchedulerSubscription { Info = new() { Name = "f" }, Scheduler = Guid.Empty, First = true };
+
+        var task = Assert.Single(FrameworkTenure.BindTo(new("own"), subscription with { Unfinished = [forged] }).Unfinished);
+
+        Assert.Equal("own", task.FrameworkId.Value);
+        Assert.Empty(task.Statuses);
+    }
+
+    [Fact]
     public void A_subscription_raises_the_epoch_and_ends_the_waiting()
     {
         var state = Subscribed(60);

@@ -20,6 +20,14 @@ public sealed class FrameworkValidationTests
         Assert.Equal(refusal, FrameworkValidation.Judge(
             new FrameworkInfo { Name = "test", Role = role, User = user }, new MasterSettings { Roles = Roles, RootSubmissions = root }));
 
+    [Fact]
+    public void Labels_cannot_make_a_framework_larger_than_its_other_texts_could()
+    {
+        var info = new FrameworkInfo { Name = "test", User = "ann", Labels = [new("key", new string('x', 64 << 10))] };
+
+        Assert.StartsWith("Framework has labels", FrameworkValidation.Judge(info, new() { Roles = Roles }), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("*", true)]
     [InlineData("dev", true)]
