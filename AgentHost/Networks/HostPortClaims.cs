@@ -39,6 +39,32 @@ internal sealed class HostPortClaims(TimeProvider time)
         }
     }
 
+    /// <summary>The mapped ports among these. A process on the host's network could bind one, and would never get its traffic.</summary>
+    public List<uint> MappedAmong(Values.Ranges? ports)
+    {
+        if (ports is not { } ranges) return [];
+
+        lock (_gate) return [.. _owners.Keys.Select(key => key.Port).Where(port => ranges.Contains(port))];
+    }
+
+    /// <exception cref="ContainerizerException">One is still mapped after the timeout.</exception>
+    public async Task AwaitUnmapped(Values.Ranges? ports, TimeSpan timeout, CancellationToken cancel)
+    {
+        var deadline = time.GetUtcNow() + timeout;
+        while (true)
+        {
+            Task released;
+            lock (_gate) released = _released.Task;
+            if (MappedAmong(ports) is not [var port, ..]) return;
+
+            var left = deadline - time.GetUtcNow();
+            if (left <= TimeSpan.Zero) throw new ContainerizerException($"host port {port} is still mapped to another container");
+
+            await released.WaitAsync(left, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancel.ThrowIfCancellationRequested();
+        }
+    }
+
     public void Restore(ContainerId container, IEnumerable<NetworkInfo> networks)
     {
         lock (_gate) PortsOf(networks).ForEach(port => _owners[port] = container);

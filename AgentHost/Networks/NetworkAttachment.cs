@@ -30,10 +30,16 @@ internal sealed partial class NetworkAttachment(
     /// <summary>Docker's engine and other containerizer programs cannot join a namespace. They get the request as it is.</summary>
     private bool HasOciBackend => external?.Options.GetValueOrDefault(BundledContainerizer.BackendVariable) == "oci";
 
-    public bool Concerns(ContainerSpec spec) => spec.Parent is { } parent ? table.Find(parent) is not null : !RequestsOf(spec).IsEmpty;
+    public bool Concerns(ContainerSpec spec) => HasNetwork(spec) || _ports.MappedAmong(spec.Resources.RangesOf("ports")).Count > 0;
 
     public async Task<ContainerSpec> Attach(ContainerSpec spec, CancellationToken cancel)
     {
+        if (!HasNetwork(spec))
+        {
+            await _ports.AwaitUnmapped(spec.Resources.RangesOf("ports"), flags.Get(NetworkFlags.Timeout), cancel);
+            return spec;
+        }
+
         var network = spec.Parent is { } parent ? Share(spec, parent) : await Join(spec, cancel);
 
         // The agent's address does not exist in the container, so libmesos could not listen on it.
@@ -80,6 +86,8 @@ internal sealed partial class NetworkAttachment(
 
     // The source stays usable, because containers may still end while the agent stops.
     public void Dispose() => _closing.Cancel();
+
+    private bool HasNetwork(ContainerSpec spec) => spec.Parent is { } parent ? table.Find(parent) is not null : !RequestsOf(spec).IsEmpty;
 
     private ImmutableArray<NetworkInfo> RequestsOf(ContainerSpec spec) =>
         ContainerNetworks.WithoutDocker(spec.Container) is [_, ..] requests

@@ -107,6 +107,24 @@ public sealed class CniRulesTests
     }
 
     [Fact]
+    public async Task A_task_on_the_hosts_network_does_not_start_while_its_port_leads_to_another_container()
+    {
+        var time = new FakeTimeProvider();
+        var claims = new HostPortClaims(time);
+        var ports = MesosOrleans.Values.Resources.Parse("ports:[31000-31005]").RangesOf("ports");
+        claims.Restore(new("a"), [Mapped]);
+
+        var impatient = claims.AwaitUnmapped(ports, TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
+        var patient = claims.AwaitUnmapped(ports, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        time.Advance(TimeSpan.FromSeconds(5));
+
+        await Assert.ThrowsAsync<ContainerizerException>(() => impatient);
+        Assert.False(patient.IsCompleted);
+        claims.Release(new("a"));
+        await patient;
+    }
+
+    [Fact]
     public async Task With_the_Docker_engine_a_nested_image_is_refused_instead_of_leaving_the_network_of_its_parent()
     {
         var (flags, table) = (Flags("--containerizers=docker,mesos"), new NetworkTable());
