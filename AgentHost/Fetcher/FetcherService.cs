@@ -15,6 +15,10 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
     private const UnixFileMode PlainMode = (UnixFileMode)0x1A4; // rw-r--r--
     private const UnixFileMode ExecutableMode = (UnixFileMode)0x1ED; // rwxr-xr-x
 
+    /// <summary>An extraction takes the agent's own memory, and an xz dictionary can be large.</summary>
+    private const int ExtractionsPerUser = 2;
+
+    private readonly System.Collections.Concurrent.ConcurrentDictionary<string, SemaphoreSlim> _extractions = [];
     private readonly HttpDownloadClient _http = new(settings.StallTimeout);
     private readonly ProgramClient _programs = new(launcher, settings.Environment);
 
@@ -101,6 +105,8 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
             if (step.Archive == ArchiveKind.None) return;
 
             var before = budget.Bytes;
+            var turns = _extractions.GetOrAdd(request.Account?.Name ?? "", _ => new SemaphoreSlim(ExtractionsPerUser));
+            await turns.WaitAsync(cancel);
             try
             {
                 await Task.Run(() => ArchiveStore.Extract(file, step.Name, request.Directory, budget, cancel), cancel);
@@ -110,6 +116,10 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
                 // Otherwise one damaged download would fail every later task.
                 cached?.Evict();
                 throw;
+            }
+            finally
+            {
+                turns.Release();
             }
 
             output.Say($"Extracted '{step.Name}', {before - budget.Bytes} bytes");

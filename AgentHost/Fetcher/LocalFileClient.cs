@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Fetcher;
 
@@ -17,7 +18,8 @@ internal sealed class LocalFileClient(ProgramClient programs)
     public async Task Copy(
         FetchSource.LocalFile source, string target, UserAccount? account, string directory, FetchBudget budget, CancellationToken cancel)
     {
-        var status = FileStatusStore.Behind(source.Path) ?? throw new FetchException("there is no such file");
+        var found = account is null || source.IsPublished ? FileStatusStore.Behind(source.Path) : StatusFor(account, source.Path);
+        var status = found ?? throw new FetchException("there is no such file");
         if (status.Kind != FileKind.File)
         {
             throw new FetchException(
@@ -34,6 +36,24 @@ internal sealed class LocalFileClient(ProgramClient programs)
         }
 
         File.SetUnixFileMode(target, status.Mode & Permissions);
+    }
+
+    /// <summary>Root's answer would tell which names exist in a directory that the user may not enter.</summary>
+    private static FileStatus? StatusFor(UserAccount account, string path)
+    {
+        var user = new FileCredentials(account.UserId, account.GroupId, [.. account.Groups]);
+        try
+        {
+            using var root = PathHandle.OpenDirectory("/");
+            using var file = user.Run(() => root.Resolve(path));
+            return FileStatusStore.Behind(file.ProcPath);
+        }
+        catch (IOException e)
+        {
+            return e.HResult == PathHandle.NotFound
+                ? null
+                : throw new FetchException($"the user '{account.Name}' cannot read it: {e.Message}", e);
+        }
     }
 
     private static async Task CopyAsAgent(string path, string target, FetchBudget budget, CancellationToken cancel)

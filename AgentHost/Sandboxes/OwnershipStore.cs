@@ -17,13 +17,14 @@ internal static class OwnershipStore
         {
             using var opened = DirectoryHandle.Open(directory, FileNative.NoFollow);
             GiveContent(opened, account);
+
+            // The path may lead to the next container of this name by now, into which root is fetching.
+            opened.SetOwner(RawName.Of("."), account.UserId, account.GroupId);
         }
         catch (Exception e) when (e is IOException or InsufficientExecutionStackException)
         {
             throw new IOException($"{directory} cannot be given to the user '{account.Name}': {e.Message}", e);
         }
-
-        UserAccountClient.Give(directory, account);
     }
 
     private static void GiveContent(DirectoryHandle directory, UserAccount account)

@@ -71,7 +71,10 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
 
     private (ExternalProcessClient Process, long Said) Start(ExternalCall call, string errors)
     {
-        if (call is { Owner: { } owner, Directory: { } sandbox })
+        // A running task can move other users' files into its sandbox, and the bundled program leaves nothing there to be given.
+        var isBundled = settings.Options.ContainsKey(BundledContainerizer.BackendVariable);
+        var givesSandbox = call.Command == ContainerizerCommand.Launch || !isBundled;
+        if (givesSandbox && call is { Owner: { } owner, Directory: { } sandbox })
         {
             // Rule 18.8: also what the container or the program has put there since.
             try
@@ -87,7 +90,7 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
 
         var said = FileStatusStore.Of(errors)?.Size ?? 0;
         var process = ExternalProcessClient.Start($"{settings.Path} {call.Command.Word()}", call, call.Directory ?? settings.WorkDirectory, errors);
-        if (call is { Owner: { } user, Directory: not null }) UserAccountClient.Give(errors, user);
+        if (givesSandbox && call is { Owner: { } user, Directory: not null }) UserAccountClient.Give(errors, user);
         return (process, said);
     }
 

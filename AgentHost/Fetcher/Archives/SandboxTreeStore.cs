@@ -14,7 +14,11 @@ internal sealed class SandboxTreeStore(string root, FetchBudget budget)
     // An agent that is not root needs these permissions to fill a directory, and later to delete it.
     private const UnixFileMode OwnerAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    /// <summary>Bounds the agent's memory. Beyond it, a directory that is still being filled gets the time of its unpacking.</summary>
+    private const int MaxRememberedChars = 8 << 20;
+
     private readonly Dictionary<RawName, FileTime> _directoryTimes = [];
+    private int _rememberedChars;
 
     public void AddDirectory(ArchivePath path, UnixFileMode mode, FileTime modified, bool replacesFile)
     {
@@ -24,7 +28,10 @@ internal sealed class SandboxTreeStore(string root, FetchBudget budget)
         if (replacesFile) parent.TryUnlink(path.Parts[^1]);
         using var directory = Enter(parent, path.Parts[^1], path);
         directory.SetMode((mode & (Permissions | UnixFileMode.StickyBit)) | OwnerAll);
-        _directoryTimes[new RawName(string.Join('/', path.Parts.Select(part => part.Bytes)))] = modified;
+        var name = new RawName(string.Join('/', path.Parts.Select(part => part.Bytes)));
+        _directoryTimes[name] = modified;
+        _rememberedChars += name.Bytes.Length;
+        if (_rememberedChars > MaxRememberedChars) Finish();
     }
 
     public void AddFile(ArchivePath path, UnixFileMode mode, FileTime modified, Action<Stream> write)
@@ -85,6 +92,9 @@ internal sealed class SandboxTreeStore(string root, FetchBudget budget)
             using var parent = OpenParent(path);
             parent.SetTime(path.Parts[^1], modified);
         }
+
+        _directoryTimes.Clear();
+        _rememberedChars = 0;
     }
 
     /// <summary>Frees the path's name and returns its parent.</summary>

@@ -72,6 +72,17 @@ public sealed class FetcherFileTests : FetchScene
         Assert.False(File.Exists($"{Sandbox}/x"));
     }
 
+    [Theory, InlineData("there"), InlineData("missing")]
+    public async Task A_failure_does_not_tell_which_names_exist_in_a_closed_directory(string name)
+    {
+        Directory.CreateDirectory($"{Folder}/closed", UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Directory.CreateDirectory($"{Folder}/closed/there");
+
+        var failure = await Assert.ThrowsAsync<FetchException>(() => Fetch(null, Nobody, $"{Folder}/closed/{name}"));
+
+        Assert.EndsWith($"may not enter {Folder}/closed", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_file_that_the_tasks_user_may_not_read_is_not_fetched_for_him()
     {
