@@ -28,31 +28,20 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
     {
         var plan = admitted.Plan;
         var image = await Image(plan, cancellation);
-        var checksGroups = plan.GainsNoPrivileges && !(plan.Groups.IsEmpty && plan.Devices.Groups.IsEmpty);
-        if (checksGroups && !await Examine(plan, image, () => SeesTrustworthyGroups(plan, cancellation), cancellation))
-        {
-            await log.WriteLineAsync(
-                "the task gets no supplementary groups: the image's /etc/group is not root's alone, or has a number as a name");
-            plan = plan with { Groups = [], Devices = plan.Devices with { Groups = [] } };
-        }
+        if (plan.GainsNoPrivileges) await RefuseDeviceNodes(plan, image, cancellation);
 
-        if (HiddenVolumes.Concerns(plan)
-            && await Examine(plan, image, () => ValidateVolumes(plan, cancellation), cancellation) is { } hidden)
-        {
-            throw new ContainerizerException(hidden);
-        }
+        if (plan.GainsNoPrivileges || HiddenVolumes.Concerns(plan))
+            plan = await Examine(plan, image, () => CheckMounts(plan, image, cancellation), cancellation);
 
         var name = DockerRequest.NameOf(plan.Id);
         var entry = self.RunsInImages ? self.Path : null;
         var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), entry);
 
         // The tag may move to another image after the check.
-        if (checksGroups) request = request with { Image = image.Id };
+        if (plan.GainsNoPrivileges) request = request with { Image = image.Id };
         await Asked(() => _engine.Create(name, request, cancellation), $"container '{plan.Id}' cannot be created");
         try
         {
-            if (plan.GainsNoPrivileges) await RefuseForgedGroups(plan, cancellation);
-
             // Who runs as the task's user owns the sandbox.
             if (!plan.GainsNoPrivileges && (plan.User ?? image.Config?.User) is { Length: > 0 } user)
             {
@@ -131,31 +120,58 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         }
     }
 
-    /// <summary>The rule cannot wait for the engine, so it runs again with each link that it has asked for.</summary>
-    private async Task<string?> ValidateVolumes(ContainerPlan plan, CancellationToken cancellation)
+    private async Task RefuseDeviceNodes(ContainerPlan plan, ImageDocument image, CancellationToken cancellation)
+    {
+        var check = new ImageDeviceCheck(_engine, settings.WorkDirectory, image);
+        if (check.HasPassed) return;
+
+        var subject = $"the files of image '{plan.Image.Text}' cannot be read";
+        var problem = await Examine(plan, image, () => Asked(() => check.FindProblem(plan, cancellation), subject), cancellation);
+        if (problem is not null)
+            throw new ContainerizerException($"image '{plan.Image.Text}' has {problem}, so only root may run it: remove that");
+    }
+
+    /// <summary>Returns the plan without the groups that the image could forge.</summary>
+    private async Task<ContainerPlan> CheckMounts(ContainerPlan plan, ImageDocument image, CancellationToken cancellation)
+    {
+        var ofImage = image.Config?.Volumes?.Keys ?? [];
+        var refusal = await WithLinks(
+            plan, links => MemberMounts.Validate(plan, ofImage, links) ?? HiddenVolumes.Validate(plan, links), cancellation);
+        if (refusal is not null) throw new ContainerizerException(refusal);
+        if (!plan.GainsNoPrivileges) return plan;
+
+        var mountsAreSafe = await WithLinks(plan, links => MountedGroups.AreTrustworthy(plan, links), cancellation);
+        if (mountsAreSafe && await SeesTrustworthyGroups(plan, cancellation)) return plan;
+
+        await RefuseForgedGroups(cancellation);
+        if (plan.Groups.IsEmpty && plan.Devices.Groups.IsEmpty) return plan;
+
+        await log.WriteLineAsync("the task gets no supplementary groups: its /etc/group is not root's alone, or has a number as a name");
+        return plan with { Groups = [], Devices = plan.Devices with { Groups = [] } };
+    }
+
+    /// <summary>A rule cannot wait for the engine, so it runs again with each link that it has asked for.</summary>
+    private async Task<T> WithLinks<T>(ContainerPlan plan, Func<Func<string, string?>, T> rule, CancellationToken cancellation)
     {
         var name = DockerRequest.NameOf(plan.Id);
         Dictionary<string, string?> links = [];
         while (true)
         {
             List<string> asked = [];
-            var refusal = HiddenVolumes.Validate(plan, path =>
+            var result = rule(path =>
             {
                 asked.Add(path);
                 return links.GetValueOrDefault(path);
             });
-            if (asked.Find(path => !links.ContainsKey(path)) is not { } unknown) return refusal;
+            if (asked.Find(path => !links.ContainsKey(path)) is not { } unknown) return result;
 
             links[unknown] = await Asked(() => _engine.ReadLink(name, unknown, cancellation), $"the image's {unknown} cannot be read");
         }
     }
 
     /// <summary>The engine adds the primary group to the supplementary ones, so it is not enough to leave the others out.</summary>
-    private async Task RefuseForgedGroups(ContainerPlan plan, CancellationToken cancellation)
+    private async Task RefuseForgedGroups(CancellationToken cancellation)
     {
-        var coversGroups = plan.Tmpfs.Keys.Any(path => MountPaths.Normalize(path, "/") is "/etc" or "/etc/group");
-        if (!coversGroups && await SeesTrustworthyGroups(plan, cancellation)) return;
-
         var versions = await Asked(() => _engine.Versions(cancellation), "the engine's version cannot be read");
         if (versions.Components?.FirstOrDefault(one => one.Name == "runc") is not { } runc) return;
         if (!RuncVersion.LooksGroupsUp(runc.Version)) return;
@@ -165,7 +181,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
             + "Change the image or its volumes, or install runc 1.3");
     }
 
-    /// <summary>Reads the <c>/etc</c> of the container, which has been created, with its volumes.</summary>
+    /// <summary>Reads the <c>/etc</c> of the container that <see cref="Examine"/> has created.</summary>
     private Task<bool> SeesTrustworthyGroups(ContainerPlan plan, CancellationToken cancellation)
     {
         var name = DockerRequest.NameOf(plan.Id);

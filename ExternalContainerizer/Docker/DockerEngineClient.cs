@@ -131,6 +131,14 @@ internal sealed class DockerEngineClient(string socket) : IDisposable
         return await read(await response.Content.ReadAsStreamAsync(cancellation));
     }
 
+    /// <summary>Reads all files of a container, without its volumes, as a tar archive.</summary>
+    public async Task<T> Export<T>(string name, Func<Stream, Task<T>> read, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/containers/{name}/export");
+        using var response = await Send(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        return await read(await response.Content.ReadAsStreamAsync(cancellation));
+    }
+
     /// <summary>Returns where a link in a container leads, or null if the engine shows none there.</summary>
     public async Task<string?> ReadLink(string name, string path, CancellationToken cancellation)
     {

@@ -130,6 +130,8 @@ internal sealed record ImageConfig
     public string? User { get; init; }
 
     public ImmutableSortedDictionary<string, NoValue>? ExposedPorts { get; init; }
+
+    public ImmutableSortedDictionary<string, NoValue>? Volumes { get; init; }
 }
 
 /// <summary>GET /containers/ID/json.</summary>

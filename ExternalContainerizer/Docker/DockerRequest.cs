@@ -84,8 +84,8 @@ internal static class DockerRequest
                 Privileged = plan.Privileged ? true : null,
                 CpusetCpus = plan.CpuSet,
                 LogConfig = plan.Docker.IsLogged ? new(plan.Docker.LogDriver ?? "", plan.Docker.LogOptions) : new("none"),
-                CapAdd = Given(plan.Docker.CapAdd),
-                CapDrop = Given(plan.Docker.CapDrop),
+                CapAdd = Given(AddedCapabilities(plan)),
+                CapDrop = Given(plan.GainsNoPrivileges ? ["ALL"] : plan.Docker.CapDrop),
                 Devices = devices.IsEmpty ? null : devices,
                 GroupAdd = Given([.. plan.Groups.Union(plan.Devices.Groups).Select(group => $"{group}")]),
                 Dns = Given(plan.Docker.Dns),
@@ -117,6 +117,17 @@ internal static class DockerRequest
     /// </summary>
     public static bool IsAttached(ContainerPlan plan, string? self) =>
         plan.Docker.IsLogged || (self is null && plan.Entrypoint is not ["/bin/sh", ..]);
+
+    /// <summary>
+    /// The engine lets a program's file capabilities take effect despite no-new-privileges, so a member's container drops them all. One
+    /// stays, because the kernel would refuse to start the many web servers that carry it.
+    /// </summary>
+    private static ImmutableArray<string> AddedCapabilities(ContainerPlan plan)
+    {
+        const string LowPorts = "NET_BIND_SERVICE";
+        var isDropped = plan.Docker.CapDrop.Any(name => name.ToUpperInvariant() is "ALL" or LowPorts or $"CAP_{LowPorts}");
+        return plan.GainsNoPrivileges && !isDropped ? plan.Docker.CapAdd.Add(LowPorts) : plan.Docker.CapAdd;
+    }
 
     /// <summary>The field <c>Binds</c> cannot hold a colon, and creates a source that the engine does not see.</summary>
     private static bool NeedsMountsField(VolumeMount volume) =>

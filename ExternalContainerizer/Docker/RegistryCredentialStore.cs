@@ -97,9 +97,9 @@ internal static class RegistryCredentialStore
 
             opened.Dispose();
         }
-        catch (IOException e)
+        catch (IOException)
         {
-            throw new ContainerizerException(e.Message, e);
+            // Root has followed the link, so the reason would tell which names exist in closed directories.
         }
 
         throw new ContainerizerException($"{file} leads out of the sandbox: fetch the credentials as a file, and not as a link");

@@ -13,7 +13,7 @@ namespace MesosOrleans.ExternalContainerizer.Host;
 /// </summary>
 internal sealed class MonitorSocket : IDisposable
 {
-    private const int Backlog = 64, SocketLevel = 1, PeerCredentials = 17, CredentialsSize = 12;
+    private const int Backlog = 4096, SocketLevel = 1, PeerCredentials = 17, CredentialsSize = 12;
     private const int UnixFamily = 1, StreamCloseOnExec = 0x80001;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 

@@ -135,7 +135,9 @@ internal static partial class BundleStore
     private static void Mount(Bundle bundle)
     {
         var options = $"lowerdir={bundle.Image},upperdir={bundle.Upper},workdir={bundle.Work}";
-        if (mount("overlay", bundle.Root, "overlay", 0, options) != 0)
+
+        // The container's cgroup denies an image's device nodes, but its user could open them from outside, through /proc/PID/root.
+        if (mount("overlay", bundle.Root, "overlay", Launcher.Native.NoDevices, options) != 0)
             throw new ContainerizerException($"{bundle.Root}: an overlay cannot be mounted: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 

@@ -32,8 +32,9 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             var local = new ImageStore(settings.Images, _layout.Images, log);
             if (!plan.Request.IsPrivileged && plan.Image.Text != settings.DefaultImage) local.RefuseDetours(plan.Image);
             var (root, image) = local.IsLocal(plan.Image) ? local.Find(plan.Image) : _puller.Get(plan, bundle, cancellation);
-            if (HiddenVolumes.Validate(plan, path => new FileInfo(root + path).LinkTarget) is { } hidden)
-                throw new ContainerizerException(hidden);
+            string? LinkAt(string path) => new FileInfo(root + path).LinkTarget;
+            if ((MemberMounts.Validate(plan, [], LinkAt) ?? HiddenVolumes.Validate(plan, LinkAt)) is { } refusal)
+                throw new ContainerizerException(refusal);
 
             BundleStore.Make(bundle, WithSafeGroups(plan, root), root, image, CgroupStore.CountsSwap);
             cancellation.ThrowIfCancellationRequested();

@@ -26,7 +26,7 @@ internal static class HiddenVolumes
         }
 
         var pairs = mounts.SelectMany(outer => mounts.Select(inner => (Outer: outer, Inner: inner)));
-        return pairs.Where(pair => Hides(pair.Outer, pair.Inner)).Select(pair => Refusal(pair.Outer, pair.Inner)).FirstOrDefault();
+        return pairs.Where(pair => Hides(pair.Outer, pair.Inner)).Select(pair => Refusal(plan, pair.Outer, pair.Inner)).FirstOrDefault();
 
         bool IsCovered(string path) => mounts.Any(mount => IsAtOrBelow(path, mount.Place));
     }
@@ -41,9 +41,11 @@ internal static class HiddenVolumes
     private static bool Hides(Mount outer, Mount inner) => outer.Target != inner.Target && IsAtOrBelow(inner.Place, outer.Place)
         && (inner.Place == outer.Place || MountPaths.DepthOf(outer.Target) >= MountPaths.DepthOf(inner.Target));
 
-    private static string Refusal(Mount outer, Mount inner) =>
+    /// <summary>Root has read the links, and a root filesystem that a user names may contain some that the user may not read.</summary>
+    private static string Refusal(ContainerPlan plan, Mount outer, Mount inner) =>
         $"the volume at {outer.Target} would hide the one at {inner.Target}, because of a link in the image: "
-        + $"they are really at {outer.Place} and {inner.Place}, so write the paths without the link";
+        + (plan.Image.IsRootFilesystem ? "" : $"they are really at {outer.Place} and {inner.Place}, so ")
+        + "write the paths without the link";
 
     private static bool IsAtOrBelow(string path, string directory) => path == directory || MountPaths.IsBelow(path, directory);
 

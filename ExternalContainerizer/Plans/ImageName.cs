@@ -50,7 +50,7 @@ internal sealed record ImageName
     private static ImageName? Named(string text, string name)
     {
         if (name.Length == 0) return null;
-        if (name.Any(c => c is <= ' ' or '?' or '#' or '\\' or '"'))
+        if (name.Any(c => c is <= ' ' or '?' or '#' or '%' or '\\' or '"'))
             throw new ContainerizerException($"image '{text}': a name has letters, digits and /._-:@ only");
         if (name.Split('/', ':', '@') is var parts && (parts.Contains("..") || parts[0] is "" or "."))
             throw new ContainerizerException($"image '{text}': a name cannot be a relative path; write file:///FOLDER");

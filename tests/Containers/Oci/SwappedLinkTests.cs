@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Containers.Oci;
 
-/// <summary>A task keeps exchanging one of its directories with a link to the machine's files, while root works on that directory.</summary>
+/// <summary>A task keeps exchanging one of its directories with a link to the machine's files, while root works there.</summary>
 public sealed class SwappedLinkTests : IDisposable
 {
     private const int CurrentDirectory = -100, Exchange = 2;

@@ -34,6 +34,21 @@ public abstract partial class ContainerContract
         Assert.Equal(["4242", "4242", "mine", "closed", "NoNewPrivs:\t1"], await Lines(task, "stdout"));
     }
 
+    [Theory]
+    [InlineData("--volume=own:/dev", "a path of the container's runtime"), InlineData("--tmpfs=/proc/sys", "a path of the container's")]
+    [InlineData("--tmpfs=/mnt/mesos/sandbox/own", "lies in a volume or the sandbox")]
+    public async Task A_member_cannot_mount_where_the_runtime_works_as_root(string option, string reason)
+    {
+        var sandbox = Program.NewSandbox();
+        var command = Command("true", option.Replace("=own", $"={sandbox}/own", StringComparison.Ordinal));
+        var launch = ContainerizerProgram.Launch(sandbox, command) with { User = "4242" };
+        using (var give = Process.Start("chown", ["4242:4242", sandbox])) await give.WaitForExitAsync();
+
+        var result = await Program.Launch(launch);
+
+        Assert.Contains(reason, result.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Outputs_are_not_written_where_a_link_in_the_sandbox_leads()
     {

@@ -48,6 +48,17 @@ public sealed class OciContainerTests : ContainerContract
     }
 
     [Fact]
+    public async Task The_device_nodes_of_an_image_cannot_be_opened_from_outside()
+    {
+        using (var make = Process.Start("mknod", [Folder + "/images/busybox/node", "c", "1", "3"])) await make.WaitForExitAsync();
+        var task = await Launched("sleep 1000");
+        var pid = await File.ReadAllTextAsync($"{Bundles}/{task.ContainerId.Value}/pid");
+
+        Assert.Throws<UnauthorizedAccessException>(() => File.ReadAllText($"/proc/{pid.Trim()}/root/node"));
+        await Program.Destroy(task);
+    }
+
+    [Fact]
     public async Task A_monitor_has_no_name_that_another_user_could_take()
     {
         var task = await Launched("sleep 1000");

@@ -41,6 +41,16 @@ public sealed class DockerEngine : IAsyncLifetime
         await Import("bare", "&changes=" + Uri.EscapeDataString("""CMD ["/bin/echo", "no shell"]"""));
     }
 
+    /// <summary>Makes an image from the usual files and what a shell script adds to them. Returns its name.</summary>
+    public async Task<string> MakeImage(string name, string script, string instruction = "")
+    {
+        Directory.Delete(_folder + "/root", recursive: true);
+        RootFilesystem.Make(_folder + "/root");
+        using (var shell = Process.Start("sh", ["-ec", $"cd {_folder}/root; {script}"])) await shell.WaitForExitAsync();
+        await Import(name, instruction == "" ? "" : "&changes=" + Uri.EscapeDataString(instruction));
+        return $"docker:///mesos-test/{name}:1";
+    }
+
     private async Task Import(string name, string changes)
     {
         RootFilesystem.Pack(_folder + "/root", _folder + "/root.tar");
