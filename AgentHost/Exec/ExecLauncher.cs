@@ -31,6 +31,8 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
 
     private static LaunchSpec LaunchOf(MesosContainer? container, ExecSpec spec)
     {
+        if (container is { HasFirstProcess: false }) throw new IOException("the task's command has ended");
+
         var account = spec.User is { } user
             ? UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more")
             : null;

@@ -38,7 +38,7 @@ internal sealed class ExecutorProcesses(string token, int? firstPid, uint? userI
         {
             Span<int> credentials = stackalloc int[3];
             accepted.GetRawSocketOption(SolSocket, SoPeerCred, MemoryMarshal.AsBytes(credentials));
-            return IsOfUser(credentials[0], (uint)credentials[1]) || IsInContainer(credentials[0]) ? credentials[0] : null;
+            return AdmitsPeer(credentials[0], (uint)credentials[1]) ? credentials[0] : null;
         }
 
         var (client, server) = ((IPEndPoint)accepted.RemoteEndPoint!, (IPEndPoint)accepted.LocalEndPoint!);
@@ -55,6 +55,15 @@ internal sealed class ExecutorProcesses(string token, int? firstPid, uint? userI
 
         return null;
     }
+
+    /// <summary>The kernel reports who has connected. That process may have ended, and its ID may be another user's by now.</summary>
+    public bool AdmitsPeer(int pid, uint user) => IsOfUser(pid, user) || (IsInContainer(pid) && (user == 0 || RunsAs(pid, user)));
+
+    private static bool RunsAs(int pid, uint user) => ReadOrDefault(() =>
+    {
+        var line = File.ReadLines($"/proc/{pid}/status").First(one => one.StartsWith("Uid:", StringComparison.Ordinal));
+        return line.Split('\t').Contains(user.ToString(CultureInfo.InvariantCulture));
+    });
 
     private bool IsOfUser(int pid, uint user) =>
         user == userId && LinkTarget($"/proc/{pid}/ns/pid") is { } space && space == LinkTarget("/proc/self/ns/pid");

@@ -126,7 +126,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         if (check.HasPassed) return;
 
         var subject = $"the files of image '{plan.Image.Text}' cannot be read";
-        var problem = await Examine(plan, image, () => Asked(() => check.FindProblem(plan, cancellation), subject), cancellation);
+        var problem = await Examine(plan, image, () => Asked(() => check.FindProblem(plan.Id, cancellation), subject), cancellation);
         if (problem is not null)
             throw new ContainerizerException($"image '{plan.Image.Text}' has {problem}, so only root may run it: remove that");
     }

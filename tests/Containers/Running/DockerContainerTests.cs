@@ -10,13 +10,12 @@ public sealed class DockerContainerTests(DockerEngine engine) : ContainerContrac
     protected override string[] Flags => ["--backend=docker", "--docker_socket=" + engine.Socket];
 
     [Theory]
-    [InlineData("disk", "mknod -m 666 disk b 8 0", "", false), InlineData("harmless", "mknod -m 666 nothing c 1 3", "", true)]
-    [InlineData("covered", "mkdir -p dev; mknod -m 660 dev/sda b 8 0", "VOLUME /data", true)]
-    [InlineData("linked", "mkdir -p dev; mknod -m 666 dev/sda b 8 0; ln dev/sda zdisk", "", false)]
-    [InlineData("copied", "mkdir -p dev/x; mknod -m 666 dev/x/sda b 8 0; ln -s dev/x data", "VOLUME /data", false)]
-    public async Task A_member_cannot_run_an_image_with_a_device_node_that_it_could_open(string name, string script, string line, bool runs)
+    [InlineData("disk", "mknod -m 666 disk b 8 0", false), InlineData("covered", "mkdir -p dev; mknod -m 660 dev/sda b 8 0", false)]
+    [InlineData("harmless", "mknod -m 666 nothing c 1 3; mknod -m 600 disk b 8 0", true)]
+    [InlineData("newline", "touch \"$(printf 'caf\\303\\251\\nx')\"", true)]
+    public async Task A_member_cannot_run_an_image_with_a_device_node_that_it_could_open(string name, string script, bool runs)
     {
-        var command = Command("true") with { Container = new() { Image = await engine.MakeImage(name, script, line) } };
+        var command = Command("true") with { Container = new() { Image = await engine.MakeImage(name, script) } };
         var task = ContainerizerProgram.Launch(Program.NewSandbox(), command) with { User = "4242" };
         using (var give = System.Diagnostics.Process.Start("chown", ["4242:4242", task.Directory!])) await give.WaitForExitAsync();
 

@@ -42,12 +42,12 @@ public sealed class DockerEngine : IAsyncLifetime
     }
 
     /// <summary>Makes an image from the usual files and what a shell script adds to them. Returns its name.</summary>
-    public async Task<string> MakeImage(string name, string script, string instruction = "")
+    public async Task<string> MakeImage(string name, string script)
     {
         Directory.Delete(_folder + "/root", recursive: true);
         RootFilesystem.Make(_folder + "/root");
         using (var shell = Process.Start("sh", ["-ec", $"cd {_folder}/root; {script}"])) await shell.WaitForExitAsync();
-        await Import(name, instruction == "" ? "" : "&changes=" + Uri.EscapeDataString(instruction));
+        await Import(name, "");
         return $"docker:///mesos-test/{name}:1";
     }
 
