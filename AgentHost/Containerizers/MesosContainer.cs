@@ -15,7 +15,6 @@ internal sealed class MesosContainer : IContainer
     private readonly LaunchedTask _task;
     private readonly ImmutableArray<IIsolation> _isolations;
     private readonly TimeProvider _time;
-    private readonly long? _startTime;
     private readonly Lock _gate = new();
     private Resources _resources;
     private ResourceLimits _limits;
@@ -30,7 +29,7 @@ internal sealed class MesosContainer : IContainer
     {
         (Id, Pid, _task, _isolations, _time, _resources) = (spec.Id, pid, task, isolations, time, spec.Resources);
         _limits = spec.Limits;
-        _startTime = ProcessStatStore.Read(pid)?.StartTime;
+        StartTime = ProcessStatStore.Read(pid)?.StartTime;
         foreach (var isolation in isolations)
         {
             if (pid > 0) isolation.Isolate(pid);
@@ -44,8 +43,11 @@ internal sealed class MesosContainer : IContainer
 
     public int? Pid { get; }
 
+    /// <summary>Of the first process, in clock ticks since the boot.</summary>
+    public long? StartTime { get; }
+
     /// <summary>A container outlives its first process during a kill, and <see cref="Pid"/> may then be another task's.</summary>
-    public bool HasFirstProcess => _startTime is not null && ProcessStatStore.Read(Pid!.Value)?.StartTime == _startTime;
+    public bool HasFirstProcess => StartTime is not null && ProcessStatStore.Read(Pid!.Value)?.StartTime == StartTime;
 
     public Task<ContainerTermination> Ended { get; }
 

@@ -54,6 +54,7 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
             {
                 Directory = spec.Place,
                 Enter = container?.Pid is { } pid && HasNamespaces(pid) ? pid : null,
+                EnterStartTime = container?.StartTime,
                 OomScore = container is null ? null : File.ReadAllText($"/proc/{container.Pid}/oom_score_adj").TrimEnd(),
             },
         };

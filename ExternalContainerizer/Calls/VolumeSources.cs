@@ -161,6 +161,8 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
             // Root reads the files of a layout, so they must not be links to another user's.
             var isLayout = Path.Exists(folder.ProcPath + "/index.json");
+            if (!isLayout) user.Run(() => DirectoryHandle.Open(folder.ProcPath)).Dispose();
+
             var staged = staging.Add(folder, isLayout ? MountCalls.NoLinks : 0);
             return plan.Image with { Path = staged, IsRootFilesystem = !isLayout, Supplier = user.UserId };
         });

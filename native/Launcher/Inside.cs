@@ -29,7 +29,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         if (Native.pipe2(ends, Native.CloseOnExec) != 0) failure = "cannot make a pipe";
         var own = Native.Open("/proc/self/ns/pid", 0);
         if (failure.Length == 0 && pidNamespace && Native.unshare(Native.NewPidNamespace) != 0) failure = "cannot make a PID namespace";
-        if (failure.Length == 0 && arguments.Enter > 0) failure = TaskNamespaces.EnterPids(arguments.Enter);
+        if (failure.Length == 0 && arguments.Enter > 0) failure = TaskNamespaces.EnterPids(arguments.Enter, arguments.EnterStartTime);
         errno = Native.Errno;
         var pid = failure.Length > 0
             ? 0
@@ -70,7 +70,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
                 Command.Strings(arguments.Command), Command.OwnEnvironment(1), [0, 1, 2], arguments, out errno, out failure, helper);
         if (command == 0)
         {
-            Report("failed " + errno + " " + failure);
+            Report(FailureReport.Of(errno, failure));
             return 1;
         }
 
@@ -87,7 +87,12 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
     private string Prepare()
     {
         // The launcher cannot adopt orphans in another PID namespace.
-        if (arguments.Enter > 0) return Native.AdoptOrphans() ? TaskNamespaces.EnterMounts(arguments.Enter) : "cannot adopt orphans";
+        if (arguments.Enter > 0)
+            return Native.AdoptOrphans() ? TaskNamespaces.EnterMounts(arguments.Enter, arguments.EnterStartTime) : "cannot adopt orphans";
+
+        // Rules such as those of sudo may depend on the host's name. The default one is the container's ID, which matches none.
+        var choosesName = arguments.Hostname.Length > 0 && !Guid.TryParse(arguments.Hostname, out _);
+        if (choosesName && arguments.UserId > 0 && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
         if (arguments.Network.Length > 0 && TaskNetwork.Join(arguments.Network, arguments.Hostname) is [_, ..] failure) return failure;
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
         if (Mount("", "/", Native.Slave | Native.Recursive, "") != 0) return "cannot keep its mounts apart";
@@ -115,9 +120,9 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         }
         catch (IOException e)
         {
-            // The message has the reason already, and the control channel carries lines.
+            // The message has the reason already.
             Marshal.SetLastPInvokeError(0);
-            return e.Message.Replace('\n', ' ');
+            return e.Message;
         }
 
         // A set-user-ID program trusts files such as /etc/sudoers, which a volume may have covered.

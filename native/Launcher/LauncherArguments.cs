@@ -67,6 +67,9 @@ internal sealed class LauncherArguments
     /// <summary>The inner process of the task whose namespaces the command enters; 0 for none.</summary>
     public int Enter { get; private set; }
 
+    /// <summary>Tells that process from a later one with its ID; 0 for any.</summary>
+    public long EnterStartTime { get; private set; }
+
     public string? OomScore { get; private set; }
 
     /// <summary>The command's controlling terminal.</summary>
@@ -115,6 +118,7 @@ internal sealed class LauncherArguments
             case "--exec": IsExec = true; return equals < 0;
             case "--relay": IsRelay = true; return equals < 0;
             case "--enter": return TakeNumber(value, n => Enter = n);
+            case "--enter-start": EnterStartTime = long.TryParse(value, out var ticks) ? ticks : 0; return EnterStartTime > 0;
             case "--oom-score": OomScore = value; return value.Length > 0;
             case "--terminal": Terminal = value; return value.Length > 0;
             case "--directory": Directory = value; return value.Length > 0;

@@ -41,7 +41,7 @@ internal static unsafe class Series
         environment = Command.Strings(order.AsSpan(1..variables));
         var arguments = LauncherArguments.Parse(order.AsSpan(variables + 1), out var error);
         if (arguments is not null && Native.chdir((byte*)Marshal.StringToCoTaskMemUTF8(order[0])) == 0) return arguments;
-        control.Send(arguments is null ? "failed 0 " + error : "failed " + Native.Errno + " cannot start in " + order[0]);
+        control.Send(arguments is null ? FailureReport.Of(0, error) : FailureReport.Of(Native.Errno, "cannot start in " + order[0]));
         return null;
     }
 }

@@ -43,7 +43,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         var errno = _refused ? 0 : Native.Errno;
         if (failure.Length == 0) _command = Command.Start(arguments, environment, outputs, out errno, out failure);
         var home = Cgroup.Join(arguments.CgroupHomes);
-        if (_command == 0) return "failed " + errno + " " + failure;
+        if (_command == 0) return FailureReport.Of(errno, failure);
 
         if (home.Length > 0) _killAt = 0;
         if (arguments.Checkpoint) _run.Record("command.pid", _command);

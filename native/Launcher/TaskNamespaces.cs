@@ -8,15 +8,15 @@ internal static unsafe partial class TaskNamespaces
     private const int OwnFileSystem = 0x200, PollMilliseconds = 5, PollsMax = 400;
 
     /// <summary>Applies to the next child of this thread.</summary>
-    public static string EnterPids(int pid)
+    public static string EnterPids(int pid, long startTime)
     {
         // The inner process has made its mounts once it has a child.
         for (var i = 0; i < PollsMax && ProcessLists.NamesChildren(pid) && ProcessLists.ChildrenOf(pid).Count == 0; i++)
             Native.poll(null, 0, PollMilliseconds);
-        return Enter(pid, "pid", Native.NewPidNamespace);
+        return Enter(pid, startTime, "pid", Native.NewPidNamespace);
     }
 
-    public static string EnterMounts(int pid)
+    public static string EnterMounts(int pid, long startTime)
     {
         // The kernel refuses a thread that shares its root directory with others, and moves it to the new root.
         var sandbox = Environment.CurrentDirectory;
@@ -26,8 +26,8 @@ internal static unsafe partial class TaskNamespaces
         _ = Native.unshare(OwnFileSystem);
 
         // The mounts come last, because they may replace /proc.
-        var failure = Enter(pid, "net", Native.NewNetworkNamespace) + Enter(pid, "uts", Native.NewUtsNamespace);
-        if (failure.Length == 0) failure = Enter(pid, "mnt", Native.NewMountNamespace);
+        var failure = Enter(pid, startTime, "net", Native.NewNetworkNamespace) + Enter(pid, startTime, "uts", Native.NewUtsNamespace);
+        if (failure.Length == 0) failure = Enter(pid, startTime, "mnt", Native.NewMountNamespace);
         return failure.Length > 0 || ReturnTo(sandbox, outside) ? failure : "cannot start in " + sandbox;
     }
 
@@ -57,12 +57,16 @@ internal static unsafe partial class TaskNamespaces
         return new ReadOnlySpan<byte>(status, length).IndexOf("\nNoNewPrivs:\t0"u8) >= 0;
     }
 
-    private static string Enter(int pid, string name, int type)
+    private static string Enter(int pid, long startTime, string name, int type)
     {
         var fd = Native.Open("/proc/" + pid + "/ns/" + name, 0);
 
         // In a user namespace of its own, a task could prepare mounts that mislead set-user-ID programs.
-        var hasEntered = fd >= 0 && UserNamespaceOf("/proc/" + pid) == UserNamespaceOf("/proc/self") && Native.setns(fd, type) == 0;
+        var isPlain = fd >= 0 && UserNamespaceOf("/proc/" + pid) == UserNamespaceOf("/proc/self");
+
+        // If the process is still the task's now, it was also when its files were read.
+        var isSame = startTime == 0 || ProcessStat.StartTimeOf(pid) == startTime;
+        var hasEntered = isPlain && isSame && Native.setns(fd, type) == 0;
         if (fd >= 0) Native.close(fd);
         return hasEntered ? "" : "cannot enter the task's " + name + " namespace";
     }

@@ -72,7 +72,7 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
     private (ExternalProcessClient Process, long Said) Start(ExternalCall call, string errors)
     {
         // A running task can move other users' files into its sandbox, and the bundled program leaves nothing there to be given.
-        var isBundled = settings.Options.ContainsKey(BundledContainerizer.BackendVariable);
+        var isBundled = BundledContainerizer.IsNamedBy(settings.Path);
         var givesSandbox = call.Command == ContainerizerCommand.Launch || !isBundled;
         if (givesSandbox && call is { Owner: { } owner, Directory: { } sandbox })
         {

@@ -9,6 +9,9 @@ internal sealed record ExecOptions
     /// <summary>The process whose mount and PID namespaces the command enters.</summary>
     public int? Enter { get; init; }
 
+    /// <summary>When that process started, because its ID may pass to another task's.</summary>
+    public long? EnterStartTime { get; init; }
+
     /// <summary>The task's <c>oom_score_adj</c>, which the command inherits from its launcher.</summary>
     public string? OomScore { get; init; }
 
@@ -27,6 +30,7 @@ internal sealed record ExecOptions
         if (OomScore is { } score) yield return $"--oom-score={score}";
         if (Directory != ".") yield return $"--directory={Directory}";
         if (Enter is { } pid) yield return $"--enter={pid}";
+        if (Enter is not null && EnterStartTime is { } ticks) yield return $"--enter-start={ticks}";
         if (Terminal is { } device) yield return $"--terminal={device}";
         if (IsRelay) yield return "--relay";
     }

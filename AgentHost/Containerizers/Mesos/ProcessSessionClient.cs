@@ -8,6 +8,9 @@ internal static class ProcessSessionClient
 {
     public static void Kill(int session)
     {
+        // To the kernel, these would mean all processes, our own, or a single one.
+        if (session <= 1) return;
+
         _ = Native.kill(-session, Native.SigKill);
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
             if (int.TryParse(Path.GetFileName(directory), CultureInfo.InvariantCulture, out var pid) && LauncherNative.getsid(pid) == session)

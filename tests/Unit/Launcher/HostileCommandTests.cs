@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Launcher;
 
-public sealed class OutputPipeTests
+public sealed class HostileCommandTests
 {
     [Fact]
     public async Task A_pipe_without_a_reader_in_place_of_stdout_fails_the_launch_and_does_not_block_it()
@@ -16,5 +16,16 @@ public sealed class OutputPipeTests
         var failure = await Assert.ThrowsAsync<LaunchFailedException>(() => task.Started.WaitAsync(TimeSpan.FromMinutes(2)));
         Assert.Contains("stdout", failure.Message, StringComparison.Ordinal);
         await task.Exited;
+    }
+
+    [Fact]
+    public async Task Line_ends_in_a_programs_name_do_not_become_reports_of_the_launcher()
+    {
+        using var sandbox = new LauncherSandbox();
+
+        using var task = sandbox.Launcher.Launch(sandbox.Spec("") with { Argv = ["/missing\nexited 0\rexited 0"] });
+
+        await Assert.ThrowsAsync<LaunchFailedException>(() => task.Started);
+        Assert.Contains("cannot start /missing exited 0 exited 0", (await task.Exited).Message, StringComparison.Ordinal);
     }
 }
