@@ -26,6 +26,7 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
         if (opened.CountBy(one => one.Volume.Target).FirstOrDefault(count => count.Value > 1).Key is { } twice)
             throw new ContainerizerException($"two volumes lead to '{twice}': give each a path of its own");
 
+        if (!user.IsRoot) RefuseBesideHooks(sandbox, opened);
         if (!user.IsRoot) CreateMountPoints(opened);
 
         ImmutableArray<VolumeMount> volumes = [.. opened.Select(one => About(one.Volume, () => Pin(one)))];
@@ -114,6 +115,20 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
             : null;
     }
 
+    /// <summary>A GPU's hooks run as root in the container's files, and would write their cache of libraries into such a volume.</summary>
+    private void RefuseBesideHooks(PathHandle sandbox, List<Opened> volumes)
+    {
+        if (plan.Devices.Hooks.IsEmpty || settings.ChosenBackend == BackendKind.Docker) return;
+
+        foreach (var (volume, source) in volumes)
+        {
+            if (volume.IsReadOnly || source is null || source == sandbox || MountPaths.IsBelow(source.RealPath, sandbox.RealPath)) continue;
+
+            if (Host.FileOwner.Of(source.ProcPath).Uid != user.UserId)
+                throw new ContainerizerException($"volume {volume.Source}: a task with a GPU needs mode RO for it, or must own it");
+        }
+    }
+
     /// <summary>The runtime would create them as root, also in a directory of the machine that the user may not write to.</summary>
     private void CreateMountPoints(List<Opened> volumes)
     {
@@ -161,11 +176,25 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
             // Root reads the files of a layout, so they must not be links to another user's.
             var isLayout = Path.Exists(folder.ProcPath + "/index.json");
-            if (!isLayout) user.Run(() => DirectoryHandle.Open(folder.ProcPath)).Dispose();
+            if (!isLayout) CheckRootFilesystem(sandbox, folder);
 
             var staged = staging.Add(folder, isLayout ? MountCalls.NoLinks : 0);
             return plan.Image with { Path = staged, IsRootFilesystem = !isLayout, Supplier = user.UserId };
         });
+    }
+
+    /// <summary>An overlay lets all list its top, and keeps the rights that it has first seen, also those of a new volume.</summary>
+    private void CheckRootFilesystem(PathHandle sandbox, PathHandle folder)
+    {
+        user.Run(() => DirectoryHandle.Open(folder.ProcPath)).Dispose();
+
+        using var work = PathHandle.OpenDirectory(settings.WorkDirectory);
+        var path = folder.RealPath;
+        string[] ofOthers = [Path.Combine(work.RealPath, "volumes"), Path.Combine(work.RealPath, "slaves")];
+        var overlaps = path == "/"
+            || ofOthers.Any(other => path == other || MountPaths.IsBelow(other, path) || MountPaths.IsBelow(path, other));
+        if (overlaps && !MountPaths.IsBelow(path, sandbox.RealPath))
+            throw new IOException("it overlaps the agent's sandboxes or volumes: put the image into the sandbox or a directory of its own");
     }
 
     private sealed record Opened(VolumeMount Volume, PathHandle? Source)

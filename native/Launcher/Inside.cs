@@ -92,7 +92,10 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
 
         // Rules such as those of sudo may depend on the host's name. The default one is the container's ID, which matches none.
         var choosesName = arguments.Hostname.Length > 0 && !Guid.TryParse(arguments.Hostname, out _);
-        if (choosesName && arguments.UserId > 0 && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
+
+        // Set-user-ID programs also trust files that a volume may cover. A session copies this setting, so it comes before the mounts.
+        var misleads = choosesName || arguments.Volumes.Count > 0;
+        if (misleads && arguments.UserId > 0 && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
         if (arguments.Network.Length > 0 && TaskNetwork.Join(arguments.Network, arguments.Hostname) is [_, ..] failure) return failure;
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
         if (Mount("", "/", Native.Slave | Native.Recursive, "") != 0) return "cannot keep its mounts apart";
@@ -125,8 +128,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
             return e.Message;
         }
 
-        // A set-user-ID program trusts files such as /etc/sudoers, which a volume may have covered.
-        return user.IsRoot || Native.ForbidNewPrivileges() ? "" : "cannot forbid new privileges";
+        return "";
     }
 
     private static int Mount(string source, string target, nuint flags, string type)

@@ -11,8 +11,12 @@ internal static unsafe partial class TaskNamespaces
     public static string EnterPids(int pid, long startTime)
     {
         // The inner process has made its mounts once it has a child.
-        for (var i = 0; i < PollsMax && ProcessLists.NamesChildren(pid) && ProcessLists.ChildrenOf(pid).Count == 0; i++)
+        for (var i = 0; ProcessLists.NamesChildren(pid) && ProcessLists.ChildrenOf(pid).Count == 0; i++)
+        {
+            if (i == PollsMax) return "cannot enter a task whose command is not running";
             Native.poll(null, 0, PollMilliseconds);
+        }
+
         return Enter(pid, startTime, "pid", Native.NewPidNamespace);
     }
 

@@ -40,6 +40,17 @@ public sealed class WorkingDirectoryTests(TeamsCluster cluster)
         Assert.DoesNotContain("treasure", checks, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_member_cannot_take_the_agents_work_directory_for_its_root_filesystem()
+    {
+        var task = await TaskIn("/", "overlay", Backend.Oci, "true");
+        var image = new CommandContainerInfo { Image = $"file://{cluster.Folder}/{TeamsCluster.AgentOf(Backend.Oci)}" };
+
+        var end = await TeamsCluster.Run(cluster["ada"], Backend.Oci, task with { Command = task.Command! with { Container = image } });
+
+        Assert.Contains("overlaps the agent's sandboxes or volumes", end.Message, StringComparison.Ordinal);
+    }
+
     private async Task<TaskInfo> TaskIn(string directory, string id, Backend backend, string script)
     {
         var above = $"{cluster.Folder}/{id}";
