@@ -26,7 +26,9 @@ internal static partial class BundleStore
             Directory.CreateDirectory(bundle.Upper);
             Directory.CreateDirectory(bundle.Work);
             File.CreateSymbolicLink(bundle.Image, root);
-            Mount(bundle);
+
+            // The container's cgroup denies an image's device nodes, but its user could open them from outside, through /proc/PID/root.
+            Mount(bundle, plan.GainsNoPrivileges ? Launcher.Native.NoDevices : 0);
             if (plan is { Hostname: null, NetworkDirectory: { } network })
                 plan = plan with { Hostname = File.ReadAllText(network + "/hostname").TrimEnd() };
             var (user, home) = AccountText.Find(plan.User ?? image.User, TextOf(root, "etc/passwd"), TextOf(root, "etc/group"));
@@ -97,7 +99,7 @@ internal static partial class BundleStore
         try
         {
             foreach (var part in new[] { bundle.Root, bundle.Upper, bundle.Work, bundle.Image }) Directory.CreateDirectory(part);
-            Mount(bundle);
+            Mount(bundle, 0);
             return null;
         }
         catch (Exception e) when (e is ContainerizerException or IOException or UnauthorizedAccessException)
@@ -132,12 +134,10 @@ internal static partial class BundleStore
         }
     }
 
-    private static void Mount(Bundle bundle)
+    private static void Mount(Bundle bundle, nuint flags)
     {
         var options = $"lowerdir={bundle.Image},upperdir={bundle.Upper},workdir={bundle.Work}";
-
-        // The container's cgroup denies an image's device nodes, but its user could open them from outside, through /proc/PID/root.
-        if (mount("overlay", bundle.Root, "overlay", Launcher.Native.NoDevices, options) != 0)
+        if (mount("overlay", bundle.Root, "overlay", flags, options) != 0)
             throw new ContainerizerException($"{bundle.Root}: an overlay cannot be mounted: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 

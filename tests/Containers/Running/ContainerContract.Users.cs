@@ -103,7 +103,7 @@ public abstract partial class ContainerContract
     protected virtual bool GivesSupplementaryGroups => true;
 
     /// <summary>As an agent launches for somebody who is not its own user: the sandbox is his.</summary>
-    private async Task<ContainerizerLaunch> LaunchedBy(string uid, CommandInfo command, params uint[] groups)
+    internal async Task<ContainerizerLaunch> LaunchedBy(string uid, CommandInfo command, params uint[] groups)
     {
         var launch = ContainerizerProgram.Launch(Program.NewSandbox(), command) with { User = uid, Groups = [.. groups] };
         using (var give = Process.Start("chown", [$"{uid}:{uid}", launch.Directory!])) await give.WaitForExitAsync();

@@ -48,10 +48,10 @@ public sealed class OciContainerTests : ContainerContract
     }
 
     [Fact]
-    public async Task The_device_nodes_of_an_image_cannot_be_opened_from_outside()
+    public async Task The_device_nodes_of_a_members_image_cannot_be_opened_from_outside()
     {
         using (var make = Process.Start("mknod", [Folder + "/images/busybox/node", "c", "1", "3"])) await make.WaitForExitAsync();
-        var task = await Launched("sleep 1000");
+        var task = await LaunchedBy("4242", Command("sleep 1000"));
         var pid = await File.ReadAllTextAsync($"{Bundles}/{task.ContainerId.Value}/pid");
 
         Assert.Throws<UnauthorizedAccessException>(() => File.ReadAllText($"/proc/{pid.Trim()}/root/node"));
