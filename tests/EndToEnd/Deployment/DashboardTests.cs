@@ -52,6 +52,11 @@ public sealed class DashboardTests
         await Mesos.Run("job", "run", master, "--name=report", "--command=true", "--cron=0 0 29 2 *");
         await Eventually.Holds("the job is measured", async () => await prometheus.Answer("max(job_runs_active)") == "0");
         using var client = new HttpClient();
+        await Eventually.Holds("the router is measured", async () =>
+        {
+            await Task.WhenAny(client.GetStringAsync($"http://127.0.0.2:{published}/"));
+            return await prometheus.Answer("sum(rate(router_requests_total[30s]))") is not null;
+        });
 
         var silent = DashboardPanels.All.ToList();
         var answers = new Dictionary<PanelLine, string>();
