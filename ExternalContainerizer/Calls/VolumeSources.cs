@@ -175,7 +175,7 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
             var folder = Keep(user.Run(() => sandbox.Resolve((InSandbox(path) ?? path) + "/.")));
 
             // Root reads the files of a layout, so they must not be links to another user's.
-            var isLayout = Path.Exists(folder.ProcPath + "/index.json");
+            var isLayout = File.Exists(folder.ProcPath + "/index.json");
             if (!isLayout) CheckRootFilesystem(sandbox, folder);
 
             var staged = staging.Add(folder, isLayout ? MountCalls.NoLinks : 0);

@@ -24,8 +24,7 @@ internal static class ImageGroups
             if (entry.EntryType != TarEntryType.RegularFile || IsWritable(entry, uid)) return false;
             if (entry.DataStream is null) return true;
 
-            using var text = new StreamReader(entry.DataStream);
-            return !(await text.ReadToEndAsync(cancellation)).Split('\n').Any(HasNumberAsName);
+            return !HasNumberAsName(entry.DataStream);
         }
 
         return true;
@@ -35,5 +34,17 @@ internal static class ImageGroups
     private static bool IsWritable(TarEntry entry, uint uid) =>
         entry.Uid == uid || entry.Mode.HasFlag(UnixFileMode.OtherWrite) || entry.Mode.HasFlag(UnixFileMode.GroupWrite);
 
-    public static bool HasNumberAsName(string line) => line.Trim().Split(':')[0] is [_, ..] name && name.All(char.IsAsciiDigit);
+    /// <summary>The engine reads bytes, whatever a byte order mark says.</summary>
+    public static bool HasNumberAsName(Stream file)
+    {
+        using var text = new StreamReader(file, System.Text.Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+        return text.ReadToEnd().Split('\n').Any(HasNumberAsName);
+    }
+
+    /// <summary>Whatever the engine trims off a name, a letter stays.</summary>
+    public static bool HasNumberAsName(string line)
+    {
+        var name = line.Split(':')[0];
+        return !name.StartsWith('#') && name.Any(char.IsAsciiDigit) && !name.Any(char.IsAsciiLetter);
+    }
 }

@@ -25,7 +25,7 @@ internal static class MountedGroups
     private static bool IsSafeFile(string path) =>
         new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 }
         && IsRootsAlone(path)
-        && !File.ReadLines(path).Any(ImageGroups.HasNumberAsName);
+        && !ImageGroups.HasNumberAsName(File.OpenRead(path));
 
     private static bool IsRootsAlone(string path) =>
         FileOwner.Of(path).Uid == 0 && (File.GetUnixFileMode(path) & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) == 0;

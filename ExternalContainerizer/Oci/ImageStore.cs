@@ -23,7 +23,9 @@ internal sealed class ImageStore(string images, string unpacked, TextWriter log)
     {
         var folder = image.Path ?? Named(image);
         if (!Directory.Exists(folder)) throw new ContainerizerException($"image '{image.Text}': the folder {folder} is not there");
-        var isLayout = !image.IsRootFilesystem && File.Exists(Path.Combine(folder, Index));
+
+        // What a user's folder is has been decided with its checks, and the user can change it since.
+        var isLayout = !image.IsRootFilesystem && (image.Supplier is not null || File.Exists(Path.Combine(folder, Index)));
         return isLayout ? FromLayout(folder, image) : (folder, new OciImageConfig());
     }
 

@@ -155,7 +155,8 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
     /// <summary>How the command ended, of which the launcher is not the parent; a failure of what was to start it is one of the command.</summary>
     private void HearFromInside()
     {
-        const int size = 512;
+        // One read takes any report whole, so no part of a task's text can pass for the beginning of another.
+        const int size = 4096;
         var line = stackalloc byte[size];
         var count = Native.read(Inside.Reports, line, size);
         if (count <= 0) return;

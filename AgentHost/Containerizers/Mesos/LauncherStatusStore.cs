@@ -6,7 +6,8 @@ namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 internal static class LauncherStatusStore
 {
     /// <summary>Null if the command has not ended, or nobody knows how.</summary>
-    public static LauncherReport? Read(string statusFile) => Line(statusFile) is { } line ? LauncherReport.Parse(line) : null;
+    public static LauncherReport? Read(string statusFile) =>
+        Line(statusFile) is { } line && LauncherReport.Parse(line) is var report and not LauncherReport.Started ? report : null;
 
     /// <summary>The process ID of a file, if that process still lives: no other one has its ID and its start time. Else 0.</summary>
     public static int LivingProcess(string pidFile)

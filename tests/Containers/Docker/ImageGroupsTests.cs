@@ -30,6 +30,10 @@ public sealed class ImageGroupsTests
         Assert.Equal(expected, await ImageGroups.AreTrustworthy(archive, 1000, CancellationToken.None));
     }
 
+    [Fact]
+    public void A_byte_order_mark_hides_no_group() =>
+        Assert.True(ImageGroups.HasNumberAsName(new MemoryStream([0xFF, 0xFE, .. "\n100:x:999:\n"u8])));
+
     [Theory, InlineData("1.1.5+ds1", true), InlineData("1.2.9", true), InlineData(null, true), InlineData("1.3.0-rc.1", false)]
     public void Only_an_old_runc_looks_groups_up(string? version, bool expected) =>
         Assert.Equal(expected, RuncVersion.LooksGroupsUp(version));
