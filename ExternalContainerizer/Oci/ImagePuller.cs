@@ -26,15 +26,18 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
 
             var login = RegistryCredentialStore.Find(image.Registry, plan.Directory, settings.DockerConfig, log);
             var registry = new SkopeoClient(image, login, cancellation);
-            var id = Sha256(registry.ReadManifest());
-            if (image.IsDigest && image.Tag != "sha256:" + id)
-                throw new ContainerizerException($"the registry sent a manifest with another digest, sha256:{id}");
+            var digest = "sha256:" + Sha256(registry.ReadManifest());
+            if (image.IsDigest && image.Tag != digest)
+                throw new ContainerizerException($"the registry sent a manifest with another digest, {digest}");
+
+            // A registry can pass other layers off under a digest, so its images never stand in for those of another.
+            var id = Sha256($"{image.Registry}@{digest}");
             return store.Locked(id, () =>
             {
                 if (!store.Contains(id))
                 {
                     log.WriteLine($"pulling {image.Reference}");
-                    Pull(store, registry, id);
+                    Pull(store, registry, id, digest);
                 }
 
                 store.SetName(name, id);
@@ -87,7 +90,7 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
         return new PulledImageStore(_folder);
     }
 
-    private void Pull(PulledImageStore store, SkopeoClient registry, string id)
+    private void Pull(PulledImageStore store, SkopeoClient registry, string id, string digest)
     {
         store.Prune(settings.DiskHeadroom);
         try
@@ -107,7 +110,7 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
             if (scratch.Contains(':', StringComparison.Ordinal))
                 throw new ContainerizerException($"{_folder} has a colon: give --docker_store_dir a path without one");
             var layout = scratch + "/layout";
-            registry.Download("sha256:" + id, layout);
+            registry.Download(digest, layout);
             var unpacked = new ImageStore(scratch, scratch, TextWriter.Null).Find(ImageName.Parse(layout)!);
             Directory.Delete(layout, recursive: true);
             return unpacked;

@@ -18,7 +18,7 @@ internal sealed record RemoteImage(string Registry, string Repository, string Ta
     public static RemoteImage Of(ImageName image, Uri? defaultRegistry = null)
     {
         var (host, path) = image.Name!.Split('/', 2) is [var first, var rest]
-            && (first == "localhost" || first.AsSpan().ContainsAny('.', ':'))
+            && (first == "localhost" || first.AsSpan().ContainsAny('.', ':') || first.Any(char.IsAsciiLetterUpper))
             ? (HostOf(first), rest)
             : (HostOf(defaultRegistry?.Authority ?? DockerHub), image.Name);
         if (host == DockerHub && !path.Contains('/', StringComparison.Ordinal)) path = "library/" + path;

@@ -66,7 +66,8 @@ internal sealed class FrameworkAccess(FrameworkId id, FrameworkStore store, Auth
         }
 
         var framework = store.State.Info!;
-        if (GatedLaunches.NeedGrants(task, framework) && task.Role is { } role && !Allows(AclAction.RegisterFrameworks, role))
+        if (GatedLaunches.NeedGrants(task, framework)
+            && framework.AllRoles().FirstOrDefault(one => !Allows(AclAction.RegisterFrameworks, one)) is { } role)
         {
             return $"Not authorized to use the privileges of role '{role}'";
         }
