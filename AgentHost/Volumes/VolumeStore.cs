@@ -84,13 +84,14 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
 
     public async Task Erase(Resources volumes)
     {
-        foreach (var directory in volumes.List.Select(_layout.DirectoryOf))
+        foreach (var volume in volumes.List)
         {
+            var directory = _layout.DirectoryOf(volume);
             await _attachments.WhenUnused(directory);
             LogErasing(_log, directory);
             // A large volume would hold a thread of the pool for minutes.
             while (!await Task.Factory.StartNew(
-                () => TryEmpty(directory), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))
+                () => TryEmpty(directory, IsMount(volume)), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))
             {
                 await Task.Delay(EraseRetryInterval, _time);
             }
@@ -121,11 +122,22 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
         }
     }
 
-    private bool TryEmpty(string directory)
+    /// <summary>The root of a MOUNT disk goes to the next team, so its last user must not be able to put anything there.</summary>
+    private static void Close(string directory)
+    {
+        UserAccountClient.Give(directory, new UserAccount("root", 0, 0, []));
+        AccessControlList.Clear(directory);
+        File.SetUnixFileMode(directory, Private);
+    }
+
+    private bool TryEmpty(string directory, bool isMount)
     {
         try
         {
-            if (Directory.Exists(directory)) TreeEraser.Empty(directory);
+            if (!Directory.Exists(directory)) return true;
+
+            if (isMount && Environment.IsPrivilegedProcess) Close(Mounts.RealPath(directory));
+            TreeEraser.Empty(directory);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -190,7 +190,8 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
         using var work = PathHandle.OpenDirectory(settings.WorkDirectory);
         var path = folder.RealPath;
-        string[] ofOthers = [Path.Combine(work.RealPath, "volumes"), Path.Combine(work.RealPath, "slaves")];
+        var disks = new DiskRootsFile(work.RealPath).Read();
+        string[] ofOthers = [Path.Combine(work.RealPath, "volumes"), Path.Combine(work.RealPath, "slaves"), .. disks];
         var overlaps = path == "/"
             || ofOthers.Any(other => path == other || MountPaths.IsBelow(other, path) || MountPaths.IsBelow(path, other));
         if (overlaps && !MountPaths.IsBelow(path, sandbox.RealPath))

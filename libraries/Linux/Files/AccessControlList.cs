@@ -32,6 +32,16 @@ internal static partial class AccessControlList
             throw new IOException(Marshal.GetLastPInvokeErrorMessage());
     }
 
+    /// <summary>Removes a directory's own list and the one that its new files inherit. It need not have either.</summary>
+    public static void Clear(string directory)
+    {
+        _ = removexattr(directory, "system.posix_acl_access");
+        _ = removexattr(directory, "system.posix_acl_default");
+    }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int removexattr(string path, string name);
+
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int setxattr(string path, string name, byte[] value, nuint size, int flags);
 }

@@ -167,8 +167,11 @@ public sealed class VolumeStoreTests : IDisposable
 
         Assert.Equal(_agent.Work + "/ssd/volumes/roles/db/p/rows", _agent.Fill(path.WithMilli(1000).AsVolume("p", "data")));
         Assert.Equal(_agent.Folder + "/a disk/rows", _agent.Fill(mount.AsVolume("m", "data")));
+        File.SetUnixFileMode(_agent.Folder + "/a disk", (UnixFileMode)0b111_111_111);
         await _agent.Finish(_agent.Apply(OfferOperation.Destroy(mount.AsVolume("m", "data"))));
         Assert.Empty(Directory.GetFileSystemEntries(_agent.Folder + "/a disk"));
+        Assert.Equal((UnixFileMode)0b111_000_000, File.GetUnixFileMode(_agent.Folder + "/a disk"));
+        Assert.Equal([_agent.Folder + "/a disk", _agent.Work + "/ssd/volumes"], new FileTrees.DiskRootsFile(_agent.Work).Read().Order());
     }
 
     [Theory]
