@@ -57,6 +57,11 @@ internal sealed class MesosContainerizerClient(
             var task = await TaskLauncherClient.Attach(new RunDirectory(directory), cancel);
             await Task.WhenAny(task.Started, task.Exited);
             var pid = task.Started.IsCompletedSuccessfully ? await task.Started : 0;
+
+            // A launcher also names a command that has ended, whose ID may be another task's by now.
+            var recorded = new RunDirectory(directory).Command;
+            if (File.Exists(recorded) && LauncherStatusStore.LivingProcess(recorded) != pid) pid = 0;
+
             // A parent comes before its children.
             var own = spec is { SharesCgroups: true, Parent: { } id } && containers.GetValueOrDefault(id) is MesosContainer parent
                 ? spec with { ParentCgroups = parent.Memberships }

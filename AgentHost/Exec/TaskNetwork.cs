@@ -16,6 +16,9 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
 
     public static TaskNetwork Host { get; } = new(null, []);
 
+    /// <summary>The process that <see cref="Namespace"/> names. After its end, that path may lead into another task's network.</summary>
+    private (int Pid, long? StartTime)? Holder { get; init; }
+
     /// <summary>Reads <c>PID HOST:CONTAINER...</c>. Only root can enter a namespace, so another agent uses the published ports.</summary>
     public static TaskNetwork Parse(string text)
     {
@@ -24,7 +27,10 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
         if (numbers.Length % 2 == 0) throw new FormatException($"expected 'PID HOST:CONTAINER...' from the containerizer, got '{text}'");
         var pid = Environment.IsPrivilegedProcess ? numbers[0] : 0;
         var isHost = pid == 0 || new FileInfo($"/proc/{pid}/ns/net").LinkTarget == new FileInfo("/proc/self/ns/net").LinkTarget;
-        return new(isHost ? null : $"/proc/{pid}/ns/net", [.. numbers[1..].Chunk(2).Select(pair => (pair[0], pair[1]))]);
+        return new(isHost ? null : $"/proc/{pid}/ns/net", [.. numbers[1..].Chunk(2).Select(pair => (pair[0], pair[1]))])
+        {
+            Holder = isHost ? null : (pid, StartTimeOf(pid)),
+        };
     }
 
     /// <summary>A check may name either side of a published port. Checks written for 0.1.0 name the host's side.</summary>
@@ -61,6 +67,8 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
         }
     }
 
+    private static long? StartTimeOf(int pid) => Containerizers.Mesos.ProcessStatStore.Read(pid)?.StartTime;
+
     private static Socket NewSocket() => new(SocketType.Stream, ProtocolType.Tcp);
 
     // A socket stays in the namespace in which it was made. The thread returns before it wakes anyone, since new threads would inherit.
@@ -69,6 +77,8 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
         {
             using var own = File.OpenHandle("/proc/self/ns/net");
             using var theirs = File.OpenHandle(Namespace!);
+            if (Holder is var (pid, started) && StartTimeOf(pid) != started) throw new IOException("the task's process has ended");
+
             Descriptors.Checked(Native.setns((int)theirs.DangerousGetHandle(), NetworkNamespace), "cannot enter the task's network");
             try
             {
