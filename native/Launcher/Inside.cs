@@ -90,11 +90,11 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         if (arguments.Enter > 0)
             return Native.AdoptOrphans() ? TaskNamespaces.EnterMounts(arguments.Enter, arguments.EnterStartTime) : "cannot adopt orphans";
 
-        // Rules such as those of sudo may depend on the host's name. The default one is the container's ID, which matches none.
-        var choosesName = arguments.Hostname.Length > 0 && !Guid.TryParse(arguments.Hostname, out _);
+        // Rules such as those of sudo may depend on the host's name, and even a container's ID can match a pattern.
+        var hasOwnName = arguments.Network.Length > 0;
 
         // Set-user-ID programs also trust files that a volume may cover. A session copies this setting, so it comes before the mounts.
-        var misleads = choosesName || arguments.Volumes.Count > 0;
+        var misleads = hasOwnName || arguments.Volumes.Count > 0;
         if (misleads && arguments.UserId > 0 && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
         if (arguments.Network.Length > 0 && TaskNetwork.Join(arguments.Network, arguments.Hostname) is [_, ..] failure) return failure;
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
