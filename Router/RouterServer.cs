@@ -1,59 +1,88 @@
 using System.Net;
 using System.Net.Sockets;
 using MesosOrleans.Router.Names;
+using MesosOrleans.Router.Network;
 using MesosOrleans.Router.Proxy;
-using MesosOrleans.Router.Table;
 
 namespace MesosOrleans.Router;
 
 /// <summary>Applies an agent's commands to the tables, and keeps exactly those ports bound that the tables ask for.</summary>
 internal sealed class RouterServer : IDisposable
 {
-    private readonly RouteTable _table = new();
-    private readonly DnsZone _zone = new();
+    /// <summary>A port takes this many times the connections of one service.</summary>
+    private const int ServicesPerPort = 4;
+
+    private const int MaxHealthChecks = 256;
+
+    private readonly RouterContext _context = new();
+    private readonly Dictionary<string, RouteEntry> _rows = [];
+    private readonly DnsZone _zone;
     private readonly Dictionary<object, IDisposable> _listeners = [];
     private readonly List<PortProblem> _problems = [];
-    private readonly Lazy<HttpFrontend> _http;
+    private readonly Lock _httpGate = new();
     private volatile RouterSettings? _settings;
     private volatile IPNetwork[] _localNetworks = [];
+    private volatile DnsForwarders? _forwarders;
+    private HttpFrontend? _http;
+    private LocalView _view = new(null, []);
 
-    public RouterServer() => _http = new(() => new(_table));
+    public RouterServer() => _zone = new(_context.Machines.IsDead);
 
     public RouterStatus Apply(RouterCommand command)
     {
-        if (command.Settings is { } settings)
-        {
-            (_settings, _table.MaxConnections) = (settings, settings.MaxConnections);
-            _localNetworks = Array.ConvertAll(settings.LocalNetworks, IPNetwork.Parse);
-        }
+        if (command.Settings is { } settings) Apply(settings);
 
         var routesChanged = false;
-        foreach (var key in command.Removed.Concat(command.Retained is { } kept ? _table.Keys.Except(kept) : []).ToList())
-        {
-            routesChanged |= _table.Set(key, null);
-            _zone.Set(key, null);
-        }
-
-        foreach (var entry in command.Entries)
-        {
-            routesChanged |= _table.Set(entry.Key, entry);
-            if (_settings?.Dns is [_, ..]) _zone.Set(entry.Key, entry);
-        }
+        var dropped = command.Retained is { } kept ? _rows.Keys.Except(kept) : [];
+        foreach (var key in command.Removed.Concat(dropped).ToList()) routesChanged |= Set(key, null);
+        foreach (var entry in command.Entries) routesChanged |= Set(entry.Key, entry);
 
         if (_settings is not null && (routesChanged || command.Settings is not null)) Bind(_settings);
-        return new(RouterClient.Build, [.. _problems], command.Settings is null ? [] : [.. _table.Traffic()]);
+        return new(RouterClient.Build, [.. _problems], command.Settings is null ? [] : [.. _context.Table.Traffic()]);
     }
 
     public void Dispose()
     {
         foreach (var listener in _listeners.Values) listener.Dispose();
-        if (_http.IsValueCreated) _http.Value.Dispose();
+        _http?.Dispose();
+    }
+
+    private void Apply(RouterSettings settings)
+    {
+        var former = _settings;
+        _settings = settings;
+        _localNetworks = Array.ConvertAll(settings.LocalNetworks, IPNetwork.Parse);
+        _context.MaxConnections = settings.MaxConnections;
+        _context.MaxHeaderBytes = settings.MaxHeaderBytes ?? RouterSettings.DefaultMaxHeaderBytes;
+        _context.Proxies = new(Array.ConvertAll(settings.TrustedProxies ?? [], IPNetwork.Parse), settings.ExpectsProxyHeader);
+        _context.AccessLog.Directory = settings.AccessLogDirectory;
+        _context.Machines.Port = settings.Machine?.Port ?? 0;
+        _context.Machines.ForgetUnused();
+        if (former?.Forwarders.SequenceEqual(settings.Forwarders) != true)
+            _forwarders = settings.Forwarders is [] ? null : new(Array.ConvertAll(settings.Forwarders, IPEndPoint.Parse));
+
+        var seesTheSame = former is not null && former.Machine == settings.Machine
+            && former.LocalNetworks.SequenceEqual(settings.LocalNetworks) && former.Dns.Length == settings.Dns.Length;
+        if (seesTheSame) return;
+
+        _view = new(settings.Machine, _localNetworks);
+        foreach (var (key, entry) in _rows.ToList()) Set(key, entry);
+    }
+
+    /// <summary>Returns whether the row's published routes have changed.</summary>
+    private bool Set(string key, RouteEntry? entry)
+    {
+        if (entry is null) _rows.Remove(key);
+        else _rows[key] = entry;
+
+        _zone.Set(key, entry is not null && _settings?.Dns is [_, ..] ? _view.Of(entry) : null);
+        return RouteEntry.IsService(key) && _context.Table.Set(key, entry, _view);
     }
 
     private void Bind(RouterSettings settings)
     {
         _problems.Clear();
-        var wanted = Wanted(settings).DistinctBy(one => one.Key).ToList();
+        var wanted = Local(settings).Concat(Published(settings)).DistinctBy(one => one.Key).ToList();
         foreach (var key in _listeners.Keys.Except(wanted.Select(one => one.Key)).ToList())
         {
             _listeners[key].Dispose();
@@ -73,39 +102,79 @@ internal sealed class RouterServer : IDisposable
         }
     }
 
-    private IEnumerable<(object Key, IPEndPoint Address, Func<IPEndPoint, IDisposable> Open)> Wanted(RouterSettings settings)
+    private IEnumerable<Binding> Local(RouterSettings settings)
     {
         foreach (var link in settings.Links)
-            yield return (link, new(IPAddress.Parse(link.Ip), link.Port), at => new Listener(at, client => ServeLink(client, link)));
+            yield return new(link, new(IPAddress.Parse(link.Ip), link.Port), at => new Listener(at, client => ServeLink(client, link)));
         foreach (var dns in settings.Dns)
-            yield return (dns, IPEndPoint.Parse(dns), at => new DnsServer(at, _zone, client => IsLocal(client, at) ? Forwarders() : []));
-        foreach (var port in _table.Ports)
+            yield return new(dns, IPEndPoint.Parse(dns), OpenDns);
+    }
+
+    private IEnumerable<Binding> Published(RouterSettings settings)
+    {
+        var ip = IPAddress.Parse(settings.PublishIp);
+        if (settings.HealthPort != 0)
         {
-            if (settings.ReservedPorts.Any(range => range.First <= port && port <= range.Last))
+            var address = new IPEndPoint(ip, settings.HealthPort);
+            yield return new(("health", address), address, at => new Listener(at, ServeHealth, MaxHealthChecks) { IsExempt = IsBalancer });
+        }
+
+        foreach (var (port, isUdp) in _context.Table.Ports)
+        {
+            if (port == settings.HealthPort || settings.ReservedPorts.Any(range => range.First <= port && port <= range.Last))
             {
                 _problems.Add(new(port, $"port {port} is kept for the agent and its tasks; publish another port"));
                 continue;
             }
 
-            // A router that carries only TCP saves the memory of a web server.
-            if (_table.FindTcp(port) is null) _ = _http.Value;
-            var address = new IPEndPoint(IPAddress.Parse(settings.PublishIp), port);
-            yield return (address, address, at => new Listener(at, client => ServePublished(client, port), settings.MaxConnections * 4));
+            // A router that carries no HTTP saves the memory of a web server.
+            if (!isUdp && _context.Table.FindTcp(port) is null) _ = Http();
+
+            var address = new IPEndPoint(ip, port);
+            var limit = settings.MaxConnections * ServicesPerPort;
+            yield return isUdp
+                ? new(("udp", address), address, at => new UdpRelay(at, _context))
+                : new((limit, address), address, at => new Listener(at, client => ServePublished(client, port), limit));
         }
     }
 
-    private IPEndPoint[] Forwarders() => Array.ConvertAll(_settings!.Forwarders, IPEndPoint.Parse);
+    /// <summary>A server whose limit is outdated stays for the connections that it has.</summary>
+    private HttpFrontend Http()
+    {
+        lock (_httpGate)
+        {
+            if (_http?.MaxHeaderBytes != _context.MaxHeaderBytes) _http = new(_context);
+            return _http;
+        }
+    }
 
     /// <summary>Linux delivers packets for a bridge's address from any interface, so binding that address keeps nobody out.</summary>
     private bool IsLocal(IPAddress client, IPEndPoint own) =>
         IPAddress.IsLoopback(client) || client.Equals(own.Address) || _localNetworks.Any(network => network.Contains(client));
 
-    private Task ServeLink(Socket client, ServiceLink link) =>
-        IsLocal(((IPEndPoint)client.RemoteEndPoint!).Address, (IPEndPoint)client.LocalEndPoint!) && _table.Find(link.Service) is { } service
-            ? TcpRelay.Run(client, service, link.PortName, _table.MaxConnections)
-            : Task.CompletedTask;
+    private DnsServer OpenDns(IPEndPoint address) => new(address, _zone, client => IsLocal(client, address) ? _forwarders : null);
 
-    private Task ServePublished(Socket client, int port) => _table.FindTcp(port) is { } route
-        ? TcpRelay.Run(client, route.Upstream, route.Published.PortName, _table.MaxConnections)
-        : _http.Value.Serve(client);
+    private bool IsBalancer(Socket client) => _context.Proxies.Contains(ClientConnection.Of(client).Source.Address);
+
+    private Task ServeHealth(Socket client) => HealthResponder.Serve(client, _settings!.Unready);
+
+    private Task ServeLink(Socket client, ServiceLink link)
+    {
+        var who = ClientConnection.Of(client);
+        if (!IsLocal(who.Source.Address, who.Destination)) return Task.CompletedTask;
+        if (_context.Table.Find(link.Service) is not { } service) return Task.CompletedTask;
+
+        return new TcpRelay(_context, service, service.BalancerOfLink(link.PortName)).Run(client, who);
+    }
+
+    private async Task ServePublished(Socket client, int port)
+    {
+        var who = await _context.Proxies.Identify(client);
+        var route = _context.Table.FindTcp(port);
+        if (route is null) await Http().Serve(client, who);
+        else await new TcpRelay(_context, route.Upstream, route.Balancer, route.Published).Run(client, who);
+    }
+
+    /// <summary>A socket that the router should have. It is kept for as long as its key stays the same.</summary>
+    private sealed record Binding(object Key, IPEndPoint Address, Func<IPEndPoint, IDisposable> Open);
 }

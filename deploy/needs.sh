@@ -67,6 +67,10 @@ mesos_need_for_tests() {
         "with which the fetcher is compared" zip unzip bzip2 xz-utils zstd
     mesos_need_grafana_schema "$MESOS_ROOT/artifacts/grafana-schema"
     mesos_need "command -v dig" "which asks the router's DNS server" bind9-dnsutils
+    mesos_need "test -x /usr/sbin/nginx && command -v uwsgi_python3 && /usr/bin/python3 -c 'import grpc'" \
+        "which run behind the router" nginx-light uwsgi-core uwsgi-plugin-python3 python3-grpcio
+    mesos_need "command -v pebble" "which issues certificates by ACME" pebble
+    mesos_need_socket_io "$MESOS_ROOT/artifacts/socket.io"
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
@@ -95,6 +99,14 @@ mesos_need_grafana_schema() {
         < /dev/null > /dev/null || echo "test: npm could not install @grafana/schema; its test will fail" >&2
 }
 
+# mesos_need_socket_io FOLDER: its clients need sticky sessions.
+mesos_need_socket_io() {
+    [ ! -d "$1/node_modules/socket.io-client" ] || return 0
+    mesos_need "command -v npm" "which fetches socket.io" npm
+    timeout 300 npm install --prefix "$1" --ignore-scripts --no-audit --no-fund socket.io@4.8.4 socket.io-client@4.8.4 \
+        < /dev/null > /dev/null || echo "test: npm could not install socket.io; its test will fail" >&2
+}
+
 # mesos_need_nomad FOLDER: installs the Nomad that `mesos bench peers` measures into FOLDER.
 mesos_need_nomad() {
     [ ! -x "$1/bin/nomad" ] || return 0
@@ -112,7 +124,8 @@ mesos_need_for_long_tests() {
 
 # mesos_need_proxies FOLDER: installs what `mesos bench router` needs, with traefik in FOLDER.
 mesos_need_proxies() {
-    mesos_need "command -v wrk && test -x /usr/sbin/haproxy" "with which the router is measured" wrk haproxy
+    mesos_need "command -v wrk && command -v h2load && test -x /usr/sbin/haproxy" "with which the router is measured" \
+        wrk nghttp2-client haproxy
     mesos_need_traefik "$1"
 }
 

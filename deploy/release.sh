@@ -30,6 +30,7 @@ deploy/ahead/record.sh "$folder"/{Silo,AgentHost,Cli}
 dotnet publish Cli/Cli.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/native"
 mv "$folder/native/MesosOrleans.Cli" "$folder/Cli/mesos"
 rm -r "$folder/native"
+deploy/router.sh "$folder/AgentHost" "-p:SourceRevisionId=$commit"
 # Native, if there is a linker: then it is one file.
 dotnet publish ExternalContainerizer/ExternalContainerizer.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/libexec"
 cp deploy/bin/mesos "$folder/bin/mesos"

@@ -7,11 +7,14 @@ namespace MesosOrleans.AgentHost.Routes;
 /// <summary>Gives a container the addresses of the services that it uses, and the router as its resolver.</summary>
 internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router)
 {
-    public bool Concerns(ContainerSpec spec) => spec.Uses.Count > 0
-        || (flags.Get(RouterFlags.ContainerDns) && (spec.Network is { } network ? !network.HasOwnResolver : spec.External is not null));
+    public bool Concerns(ContainerSpec spec) => spec.Uses.Count > 0 || (spec.Network is not null && router.IsNeeded) || NeedsResolver(spec);
 
     public async Task<ContainerSpec> Prepare(ContainerSpec spec, CancellationToken cancel)
     {
+        // The router must know the network before the container listens, or it could take it for another machine's of that address.
+        if (spec.Network is not null) await router.Tend();
+        if (spec.Uses.Count == 0 && !NeedsResolver(spec)) return spec;
+
         var gateway = spec.Network is not null || HasOwnNetwork(spec) ? await router.OpenGateway(spec.Network?.Gateway?.Address) : null;
         var added = spec.Uses.Count == 0 ? []
             : (await router.Lease(spec.Id.Value, [.. spec.Uses], gateway ?? "127.0.0.1", cancel)).Variables;
@@ -35,6 +38,9 @@ internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router)
 
         return spec with { External = request, Environment = spec.Environment.UnionBy(added, one => one.Key).ToDictionary() };
     }
+
+    private bool NeedsResolver(ContainerSpec spec) =>
+        flags.Get(RouterFlags.ContainerDns) && (spec.Network is { } network ? !network.HasOwnResolver : spec.External is not null);
 
     private bool HasOwnNetwork(ContainerSpec spec) => spec.Container?.Docker switch
     {

@@ -11,6 +11,8 @@ internal sealed partial class RouteFollower(
     LinkLeases leases, RouteStore store, RouterInstruments instruments, TimeProvider time, ILogger<RouteFollower> log)
     : BackgroundService, IRouteObserver
 {
+    private const int MaxLogBytes = 256 << 10;
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1), BusyInterval = TimeSpan.FromSeconds(5), IdleInterval =
         TimeSpan.FromSeconds(30);
 
@@ -23,6 +25,13 @@ internal sealed partial class RouteFollower(
         _due.TrySetResult();
         return Task.CompletedTask;
     }
+
+    public Task<string[]> ReadAccessLog(string service, DateTimeOffset since) => Task.Run(() =>
+    {
+        var first = AccessLogFiles.Stamp(since);
+        var lines = new AccessLogFiles(store.AccessLogDirectory, service).ReadTail(MaxLogBytes);
+        return Array.FindAll(lines, line => string.CompareOrdinal(line, first) >= 0);
+    });
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -81,7 +90,12 @@ internal sealed partial class RouteFollower(
         var pull = new RoutePull(
             _cursor, leases.Uses, flags.Get(RouterFlags.Dns) is not null, router.Problems,
             flags.Get(RouterFlags.PublishIp)?.ToString() is not ("0.0.0.0" or "::") and var ip ? ip : null, router.IsNeeded,
-            [.. store.NewerCertificates]);
+            [.. store.NewerCertificates])
+        {
+            HasEdgeFeatures = true,
+            IsDraining = flags.Get(RouterFlags.HealthPort) is null ? null : store.IsDraining,
+        };
+        router.AgentId = grain.GetPrimaryKeyString();
         return await grain.PullRoutes(epoch, pull, _self);
     }
 

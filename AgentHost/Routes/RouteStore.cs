@@ -13,17 +13,37 @@ internal sealed class RouteStore
     private const string KeysFolder = "routes";
 
     private readonly string _folder;
+    private readonly string _drainMarker;
     private readonly SecretVault _vault;
     private readonly Dictionary<string, RouteEntry> _rows = [];
+    private bool _hasHeard;
 
     public RouteStore(string directory, string secretsDirectory)
     {
         (_folder, _vault) = ($"{directory}/table", new(secretsDirectory, $"{directory}/secrets_path"));
+        AccessLogDirectory = $"{directory}/access";
+        _drainMarker = $"{directory}/draining";
+        IsDraining = File.Exists(_drainMarker);
         Try(() => Load(_folder));
         if (!_vault.IsEmpty) Try(() => Load(_vault.CreateFolder(KeysFolder, SecretVault.Private)));
     }
 
     public IReadOnlyDictionary<string, RouteEntry> Rows => _rows;
+
+    public string AccessLogDirectory { get; }
+
+    public bool IsDraining { get; private set; }
+
+    /// <summary>Why a load balancer should send no traffic here, or null. An outage of the silos is no reason (invariant 8).</summary>
+    public string? Unready
+    {
+        get
+        {
+            if (IsDraining) return "draining";
+
+            return _hasHeard || _rows.Count > 0 ? null : "no routes yet";
+        }
+    }
 
     /// <summary>The services for which the silos have an older certificate than this agent.</summary>
     public HashSet<string> NewerCertificates { get; } = [];
@@ -59,6 +79,8 @@ internal sealed class RouteStore
         RouteEntry[] entries =
             [.. update.Rows.Values.OfType<string>()
                 .Select(json => KeepCertificates(JsonSerializer.Deserialize(json, RoutingJson.Default.RouteEntry)!))];
+        SetDraining(update.IsDraining);
+        _hasHeard = true;
         foreach (var key in removed) Set(key, null);
         foreach (var entry in entries) Set(entry.Key, entry);
         return new(entries, removed, update.Retained);
@@ -102,8 +124,18 @@ internal sealed class RouteStore
             known.FirstOrDefault(one => one?.Secret == sent?.Secret && one?.Version > sent?.Version, sent);
     }
 
+    private void SetDraining(bool isDraining)
+    {
+        if (isDraining == IsDraining) return;
+
+        IsDraining = isDraining;
+        if (isDraining) Try(() => Write(_drainMarker, ""));
+        else Try(() => File.Delete(_drainMarker));
+    }
+
     private void Set(string key, RouteEntry? entry)
     {
+        if (entry is null) Try(new AccessLogFiles(AccessLogDirectory, key).Delete);
         _rows.Remove(key, out var former);
         if (entry is not null) _rows[key] = entry;
         var plain = entry?.Routes.Select(route => route with { Tls = route.Tls is { } tls ? new(tls.Secret) : null });

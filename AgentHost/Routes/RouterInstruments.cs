@@ -22,6 +22,7 @@ internal sealed class RouterInstruments(IMeterFactory meters)
         Count("rejected", one => one.Rejected, "Errors because the service had --router_max_connections open.");
         Count("retries", one => one.Retries, "Connections that failed and were tried on another copy.");
         Count("latency_seconds", one => one.Seconds, "The time until the headers of answers, or until TCP connections.");
+        meter.CreateObservableCounter("router_failures", Failures, null, "Requests and connections that the router failed, by cause.");
         meter.CreateObservableGauge("router_open", () => Each(one => one.Open), null, "Open requests and connections.");
 
         // OpenTelemetry cannot observe a histogram that another process has counted.
@@ -33,6 +34,11 @@ internal sealed class RouterInstruments(IMeterFactory meters)
 
     private IEnumerable<Measurement<double>> Each(Func<ServiceTraffic, double> read) =>
         _traffic!.Select(one => new Measurement<double>(read(one), KeyValuePair.Create("service", (object?)one.Service[1..])));
+
+    private IEnumerable<Measurement<long>> Failures() =>
+        from one in _traffic!
+        from failure in one.Failures ?? []
+        select new Measurement<long>(failure.Value, new("service", one.Service[1..]), new("cause", failure.Key));
 
     private IEnumerable<Measurement<long>> Buckets() =>
         from one in _traffic!

@@ -31,7 +31,7 @@ internal sealed class RouterProcess(string directory, TimeSpan recoveryTimeout, 
         _task = launcher.Launch(new()
         {
             Admission = Protocol.Admission.OfAgentTool,
-            Argv = [TaskLauncherClient.DotnetHost(), Path.Combine(AppContext.BaseDirectory, "MesosOrleans.Router.dll")],
+            Argv = [.. RouterClient.CommandIn(AppContext.BaseDirectory, TaskLauncherClient.DotnetHost())],
             Environment = Executors.AgentCoreHosting.EnvironmentOfTasks().SetItems(RouterClient.Variables),
             WorkingDirectory = _run.Path,
             StdoutPath = $"{directory}/stdout",

@@ -25,7 +25,12 @@ internal sealed partial class RouterSupervisor(
 
     public ServiceTraffic[] Traffic { get; private set; } = [];
 
-    public bool IsNeeded => flags.Get(RouterFlags.Dns) is not null || store.Rows.Count > 0 || leases.Uses is [_, ..];
+    public bool IsNeeded =>
+        flags.Get(RouterFlags.Dns) is not null || flags.Get(RouterFlags.HealthPort) is not null || store.Rows.Count > 0
+        || leases.Uses is [_, ..];
+
+    /// <summary>Null until the agent has registered.</summary>
+    public string? AgentId { get; set; }
 
     /// <summary>Asks the silos at once, because a task waits for a service's row.</summary>
     public Action? PullSoon { get; set; }
@@ -148,7 +153,16 @@ internal sealed partial class RouterSupervisor(
             (flags.Get(RouterFlags.PublishIp) ?? flags.Get(AgentFlags.Ip)).ToString(), flags.Get(RouterFlags.MaxConnections), leases.Links,
             [.. bridges.Networks.Union(gateways.Select(one => one.Subnet))],
             [new(own, own), new(local.First, local.Last), .. offered.Select(one => new PortRange((int)one.Begin, (int)one.End))],
-            [.. Texts(RouterFlags.Dns).Union(onBridge)], Texts(RouterFlags.Forwarders));
+            [.. Texts(RouterFlags.Dns).Union(onBridge)], Texts(RouterFlags.Forwarders))
+        {
+            Machine = new(AgentId, identity.Info.Ip ?? identity.Info.Hostname, own),
+            TrustedProxies = Array.ConvertAll(flags.Get(RouterFlags.TrustedProxies) ?? [], subnet => subnet.ToString()),
+            ExpectsProxyHeader = flags.Get(RouterFlags.ProxyProtocol),
+            HealthPort = flags.Get(RouterFlags.HealthPort) ?? 0,
+            Unready = store.Unready,
+            MaxHeaderBytes = (int)flags.Get(RouterFlags.MaxHeaderBytes),
+            AccessLogDirectory = store.AccessLogDirectory,
+        };
 
         string[] Texts(Flag<IPEndPoint[]?> flag) => Array.ConvertAll(flags.Get(flag) ?? [], server => server.ToString());
     }

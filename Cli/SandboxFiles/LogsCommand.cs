@@ -19,9 +19,13 @@ internal static class LogsCommand
     private static readonly Flag<bool> Previous =
         Flag.Bool("previous", false, "Prints the log of the copy or run that failed last.").FromCommandLineOnly().WithLetter('p');
 
+    private static readonly Flag<bool> Access =
+        Flag.Bool("access", false, "Prints the routers' access log of a service instead.").FromCommandLineOnly();
+
     public static readonly FlagSet Set = new(
         "mesos logs", "Prints the output of a service's copies, a job's last run, or a task such as web#2, a partial ID or FRAMEWORK/TASK.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, PodTasks.Container, Follow, Stderr, Previous], "TASK");
+        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, PodTasks.Container, Follow, Stderr, Previous, Access],
+        "TASK");
 
     public static async Task<int> Run(string[] args)
     {
@@ -30,6 +34,14 @@ internal static class LogsCommand
 
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
+        if (values.Get(Access))
+        {
+            if (values.Get(Stderr) || values.Get(Previous) || values.Get(PodTasks.Container) is not null)
+                throw new FlagException("--access is about a whole service: leave out --stderr, --previous and --container");
+
+            return await new AccessLogPrinter(master, task).Print(values.Get(Follow), interrupt.Token);
+        }
+
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(30));
         await using var output = Console.OpenStandardOutput();
         var (framework, file) = (values.Get(SandboxTarget.Framework), values.Get(Stderr) ? "stderr" : "stdout");

@@ -142,6 +142,7 @@ internal sealed class DefinitionFlags
     private static JsonNode Publication(string text) => text.Split("://") switch
     {
         [var port] when int.TryParse(port, out var number) => new JsonObject { ["port"] = number },
+        ["udp", [':', .. var port]] when int.TryParse(port, out var number) => new JsonObject { ["port"] = number, ["protocol"] = "udp" },
         ["http", var rest] when rest.Split('/')[0] is var authority && authority.Split(':', 2) is var parts => new JsonObject
         {
             ["host"] = parts[0] is "" or "*" ? null : parts[0],

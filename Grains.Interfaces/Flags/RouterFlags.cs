@@ -44,9 +44,42 @@ internal static class RouterFlags
     public static readonly Flag<bool> ContainerDns =
         Flag.Bool("container_dns", false, "Makes the server of --dns the resolver of containers with an image or a network.");
 
-    public static readonly Flag[] All = [PublishIp, Ports, Bridges, MaxConnections, Dns, Forwarders, ContainerDns];
+    public static readonly Flag<long> MaxHeaderBytes = Flag.Bytes(
+        "router_max_header_size", "64KB", "Limit for the URL of a request, and for the headers of a request or an answer.", min: 8 << 10,
+        max: 1 << 20);
 
-    public static string? Validate(FlagValues values) =>
+    public static readonly Flag<IPNetwork[]?> TrustedProxies = Flag.Optional(
+        "router_trusted_proxies",
+        new FlagKind<IPNetwork[]>("SUBNET,...", "addresses or subnets, for example 10.0.0.7,10.1.0.0/24", text =>
+            [.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseSubnet)]),
+        "Load balancers that may name a client's address and scheme.");
+
+    public static readonly Flag<bool> ProxyProtocol = Flag.Bool(
+        "router_proxy_protocol", false, "Expects the PROXY protocol's header on each TCP connection from --router_trusted_proxies.");
+
+    public static readonly Flag<int?> HealthPort = Flag.OptionalValue(
+        "router_health_port", FlagKinds.Integer(1, 65535, 8099), "Port on --publish_ip that answers 200, or 503 while the machine drains.");
+
+    public static readonly Flag[] All =
+    [
+        PublishIp, Ports, Bridges, MaxConnections, MaxHeaderBytes, TrustedProxies, ProxyProtocol, HealthPort, Dns, Forwarders, ContainerDns,
+    ];
+
+    public static string? Validate(FlagValues values) => values.Get(ProxyProtocol) && values.Get(TrustedProxies) is null
+        ? "--router_proxy_protocol needs --router_trusted_proxies"
+        : ValidateDns(values);
+
+    private static IPNetwork ParseSubnet(string text)
+    {
+        // .NET would read 10.1 as 10.0.0.1.
+        var host = text.Split('/')[0];
+        if (!IPAddress.TryParse(host, out var address) || (!host.Contains(':') && address.ToString() != host))
+            throw new FormatException($"'{text}' is not one");
+
+        return host == text ? new(address, 8 * address.GetAddressBytes().Length) : IPNetwork.Parse(text);
+    }
+
+    private static string? ValidateDns(FlagValues values) =>
         values.Get(Forwarders) is not null && values.Get(Dns) is null ? "--dns_forwarders needs --dns"
         : values.Get(Forwarders)?.Intersect(values.Get(Dns)!).Any() == true ? "--dns_forwarders must not name an address of --dns"
         : values.Get(ContainerDns) && values.Get(Dns)?.Any(server => server.Port == DnsPort) != true

@@ -18,12 +18,28 @@ internal interface IEndpointsGrain : IGrainWithIntegerKey
     Task<ServiceAddress[]> Addresses(string service);
 }
 
+/// <summary>The endpoints grain's reader of access logs. A silo that has it knows all fields of <c>publish</c>.</summary>
+[Alias("mesos.IAccessLogGrain")]
+internal interface IAccessLogGrain : IGrainWithIntegerKey
+{
+    /// <summary>Returns the newest lines that are not older than the given time. The caller checks the right to read them.</summary>
+    [Alias("ReadAccessLog")]
+    Task<AccessLogLines> ReadAccessLog(string service, DateTimeOffset since);
+}
+
+/// <summary>The lines of all agents in the order of their times, and the agents whose lines are missing.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.AccessLogLines")]
+internal sealed record AccessLogLines([property: Id(0)] string[] Lines, [property: Id(1)] string[] MissingAgents);
+
 [Alias("mesos.IRouteObserver")]
 internal interface IRouteObserver : IGrainObserver
 {
     /// <summary>Asks the agent to pull. The call may be lost, so agents also pull by the clock.</summary>
     [Alias("Notify"), Orleans.Concurrency.OneWay]
     Task Notify();
+
+    [Alias("ReadAccessLog")]
+    Task<string[]> ReadAccessLog(string service, DateTimeOffset since);
 }
 
 /// <summary>A position in a stream. A reader that names an unknown stream gets a new one, which begins with the whole table.</summary>
@@ -39,14 +55,28 @@ internal sealed record RoutePull(
     [property: Id(4)] Dictionary<int, string> Problems,
     [property: Id(5)] string? PublishIp = null,
     [property: Id(6)] bool NeedsTable = false,
-    [property: Id(7)] string[]? NewerCertificates = null);
+    [property: Id(7)] string[]? NewerCertificates = null)
+{
+    /// <summary>The router knows UDP, ACME, sticky sessions and the other fields that came with them.</summary>
+    [Id(8)]
+    public bool HasEdgeFeatures { get; init; }
+
+    /// <summary>What the agent has last been told. If that is outdated, it gets an update, if need be an empty one.</summary>
+    [Id(9)]
+    public bool? IsDraining { get; init; }
+}
 
 /// <summary>Rows as JSON by key, with null for a removed row. A stream begins by listing the keys that the reader may keep.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RouteUpdate")]
 internal sealed record RouteUpdate(
     [property: Id(0)] RouteCursor Cursor,
     [property: Id(1)] Dictionary<string, string?> Rows,
-    [property: Id(2)] string[]? Retained);
+    [property: Id(2)] string[]? Retained)
+{
+    /// <summary>Whether the reader's machine is being drained, or has been.</summary>
+    [Id(3)]
+    public bool IsDraining { get; init; }
+}
 
 /// <summary>A URL or a DNS name of a service, with the addresses of the first agents that serve it.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.ServiceAddress")]

@@ -11,10 +11,14 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
     private readonly GrainInterfaceType _marker = interfaces.GetGrainInterfaceType(typeof(IRetentionGrain));
     private readonly GrainInterfaceType _drainMarker = interfaces.GetGrainInterfaceType(typeof(Machines.IDrainRecordsGrain));
     private readonly GrainInterfaceType _idsMarker = interfaces.GetGrainInterfaceType(typeof(Registrar.IChosenIdsGrain));
+    private readonly GrainInterfaceType _edgeMarker = interfaces.GetGrainInterfaceType(typeof(Routing.IAccessLogGrain));
 
     public bool IsComplete => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_marker));
 
     internal bool PlannerFinishesDrains => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_drainMarker));
+
+    /// <summary>An older service scheduler would drop the newer fields of <c>publish</c>.</summary>
+    internal bool HasEdgeFeatures => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_edgeMarker));
 
     /// <summary>An older registrar would leave no tombstone of a chosen framework ID.</summary>
     internal bool TakesChosenIds => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_idsMarker));

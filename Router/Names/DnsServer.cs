@@ -1,6 +1,6 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.Router.Network;
 
 namespace MesosOrleans.Router.Names;
 
@@ -9,15 +9,15 @@ internal sealed class DnsServer : IDisposable
 {
     private const int MaxOpen = 256, MaxDatagram = 4096;
 
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10), ForwardTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
     private readonly DnsZone _zone;
-    private readonly Func<IPAddress, IPEndPoint[]> _forwardersOf;
+    private readonly Func<IPAddress, DnsForwarders?> _forwardersOf;
     private readonly Socket _udp;
     private readonly Listener _tcp;
     private int _forwarding;
 
-    public DnsServer(IPEndPoint address, DnsZone zone, Func<IPAddress, IPEndPoint[]> forwardersOf)
+    public DnsServer(IPEndPoint address, DnsZone zone, Func<IPAddress, DnsForwarders?> forwardersOf)
     {
         (_zone, _forwardersOf, _udp) = (zone, forwardersOf, Sockets.Bind(address, SocketType.Dgram));
         try
@@ -37,34 +37,6 @@ internal sealed class DnsServer : IDisposable
     {
         _udp.Dispose();
         _tcp.Dispose();
-    }
-
-    private static async Task<byte[]> ReadFrame(NetworkStream stream, CancellationToken cancel)
-    {
-        var length = new byte[2];
-        await stream.ReadExactlyAsync(length, cancel);
-        var message = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
-        await stream.ReadExactlyAsync(message, cancel);
-        return message;
-    }
-
-    private static byte[] Frame(byte[] message) => [(byte)(message.Length >> 8), (byte)message.Length, .. message];
-
-    private static async Task<byte[]?> Ask(IPEndPoint server, byte[] query, bool isTcp)
-    {
-        try
-        {
-            using var timeout = new CancellationTokenSource(ForwardTimeout);
-            using var socket = new Socket(server.AddressFamily, isTcp ? SocketType.Stream : SocketType.Dgram, ProtocolType.Unspecified);
-            await socket.ConnectAsync(server, timeout.Token);
-            await socket.SendAsync(isTcp ? Frame(query) : query, timeout.Token);
-            var buffer = new byte[MaxDatagram];
-            return isTcp ? await ReadFrame(new(socket), timeout.Token) : buffer[..await socket.ReceiveAsync(buffer, timeout.Token)];
-        }
-        catch (Exception e) when (Sockets.IsBroken(e))
-        {
-            return null;
-        }
     }
 
     private async Task ServeUdp(IPEndPoint own)
@@ -97,24 +69,23 @@ internal sealed class DnsServer : IDisposable
         while (true)
         {
             using var timeout = new CancellationTokenSource(IdleTimeout);
-            var query = await ReadFrame(stream, timeout.Token);
+            var query = await DnsFrames.Read(stream, timeout.Token);
             await Task.Yield();
             if (query.Length > MaxDatagram || await Answer(query, (IPEndPoint)client.RemoteEndPoint!, isTcp: true) is not { } answer)
                 return;
-            await stream.WriteAsync(Frame(answer), timeout.Token);
+            await stream.WriteAsync(DnsFrames.Of(answer), timeout.Token);
         }
     }
 
     private async Task<byte[]?> Answer(byte[] query, IPEndPoint client, bool isTcp)
     {
         var forwarders = _forwardersOf(client.Address);
-        var reply = DnsResponder.Answer(query, _zone, isTcp, forwards: forwarders.Length > 0);
+        var reply = DnsResponder.Answer(query, _zone, isTcp, forwards: forwarders is not null);
         if (reply is not { IsForeign: true }) return reply?.Message;
 
         // The bound also ends a loop between two servers that forward to each other.
-        byte[]? answer = null;
-        foreach (var server in Interlocked.Increment(ref _forwarding) <= MaxOpen ? forwarders : [])
-            answer ??= await Ask(server, query, isTcp);
+        var hasRoom = Interlocked.Increment(ref _forwarding) <= MaxOpen;
+        var answer = hasRoom && forwarders is not null ? await forwarders.Ask(query, isTcp) : null;
         Interlocked.Decrement(ref _forwarding);
         return answer ?? reply.Value.Message;
     }

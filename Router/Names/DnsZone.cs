@@ -1,7 +1,8 @@
 namespace MesosOrleans.Router.Names;
 
 /// <summary>The records of the domain <c>mesos</c>, by name and by the row that they came from.</summary>
-internal sealed class DnsZone
+/// <param name="isDead">Tells whether the machine with this address has stopped answering.</param>
+internal sealed class DnsZone(Func<string, bool>? isDead = null)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, string[]> _namesOfRow = [];
@@ -27,6 +28,16 @@ internal sealed class DnsZone
             if (entry is not null) _namesOfRow[key] = names;
             IsLoaded = _namesOfRow.ContainsKey(RouteEntry.ClusterKey);
         }
+    }
+
+    /// <summary>Leaves out the records of dead machines, unless that leaves none: the fault may be this machine's own.</summary>
+    public NameRecord[]? FindAlive(string name)
+    {
+        var all = Find(name);
+        if (all is null || isDead is null) return all;
+
+        var alive = Array.FindAll(all, record => record.Machine is null || !isDead(record.Machine));
+        return Array.Exists(alive, record => record.Address is not null || record.Target is not null) ? alive : all;
     }
 
     /// <summary>Returns null if the name does not exist.</summary>

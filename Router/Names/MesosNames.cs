@@ -18,7 +18,11 @@ internal enum NameRank
 }
 
 /// <summary>An address, an SRV record, or with neither a name that exists.</summary>
-internal sealed record NameRecord(string Name, NameRank Rank, IPAddress? Address = null, string? Target = null, int Port = 0);
+internal sealed record NameRecord(string Name, NameRank Rank, IPAddress? Address = null, string? Target = null, int Port = 0)
+{
+    /// <summary>The address of the agent that runs the task, or null.</summary>
+    public string? Machine { get; init; }
+}
 
 /// <summary>Derives the records of Mesos-DNS (<c>records/generator.go</c>) from a row.</summary>
 internal static class MesosNames
@@ -65,7 +69,10 @@ internal static class MesosNames
             yield return record;
     }
 
-    private static IEnumerable<NameRecord> OfTask(TaskEndpoint task, string given, string framework, NameRank rank)
+    private static IEnumerable<NameRecord> OfTask(TaskEndpoint task, string given, string framework, NameRank rank) =>
+        RecordsOf(task, given, framework, rank).Select(record => record with { Machine = task.AgentIp });
+
+    private static IEnumerable<NameRecord> RecordsOf(TaskEndpoint task, string given, string framework, NameRank rank)
     {
         var (agent, own) = (Parse(task.AgentIp), Parse(task.ContainerIp ?? task.AgentIp));
         var (zone, agentZone) = ($"{framework}.{Domain}", $"{framework}.slave.{Domain}");

@@ -1,77 +1,177 @@
+using System.Buffers;
 using System.Diagnostics;
-using System.Net;
+using MesosOrleans.Router.Network;
+using MesosOrleans.Router.Proxy.Http1;
 using MesosOrleans.Router.Table;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
-using Yarp.ReverseProxy.Forwarder;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace MesosOrleans.Router.Proxy;
 
-/// <summary>Chooses a request's service and copy, and has YARP forward it.</summary>
-internal sealed class HttpProxy(RouteTable table, IHttpForwarder forwarder)
+/// <summary>Chooses a request's service and copy, and decides when another copy is tried.</summary>
+internal sealed class HttpProxy(RouterContext context, Lazy<Http2Forwarder> http2)
 {
-    private static readonly HttpMessageInvoker Client = new(new FailoverHandler());
+    private const string ChallengePath = "/.well-known/acme-challenge/";
 
-    private static readonly ForwarderRequestConfig Http1 = new()
+    /// <summary>nginx logs this status for a client that has left before its answer.</summary>
+    private const int ClientClosed = 499;
+
+    private static readonly SearchValues<char> Base64UrlChars =
+        SearchValues.Create("-_0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+
+    public Task Handle(HttpContext http)
     {
-        Version = HttpVersion.Version11,
-        VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-        ActivityTimeout = TimeSpan.FromHours(1),
-    };
-
-    private static readonly ForwarderRequestConfig Http2 = Http1 with { Version = HttpVersion.Version20 };
-
-    public Task Forward(HttpContext http)
-    {
-        var (request, port, path) = (http.Request, http.Connection.LocalPort, http.Request.Path.Value ?? "");
+        var request = http.Request;
+        var port = http.Connection.LocalPort;
+        var path = request.Path.Value ?? "";
+        var target = RequestTarget.InOriginForm(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
 
         // Request.Host would decode Punycode, which the table keeps.
         var host = new HostString(request.Headers.Host.ToString()).Host;
-        switch (table.FindHttp(port, host, path))
+        if (AnswerToChallenge(port, host, path) is { } proof) return Answer(http, StatusCodes.Status200OK, proof);
+        if (context.Table.FindHttp(port, host, path) is not { } route)
+            return Answer(http, StatusCodes.Status404NotFound, "No service is published at this host and path.\n");
+        if (!RequestTarget.IsValid(target) || !request.Headers.All(header => HopByHop.IsToken(header.Key)))
+            return Answer(http, StatusCodes.Status400BadRequest, "The target or a header's name has a character that it must not have.\n");
+        if (HttpMethods.IsConnect(request.Method) && http.Features.Get<IHttpExtendedConnectFeature>()?.Protocol != "websocket")
+            return Answer(http, StatusCodes.Status405MethodNotAllowed, "The router opens no tunnels.\n");
+
+        var origin = ForwardedHeaders.OriginOf(request.Headers, ConnectionOf(http), context.Proxies);
+        if (!origin.IsHttps && HttpsPortOf(route.Published) is { } httpsPort) return Redirect(http, host, httpsPort, target);
+
+        // A balancer that ends TLS sends its requests to the plain port.
+        if (route.Published.RedirectsTo != 0) route = context.Table.FindHttp(route.Published.RedirectsTo, host, path) ?? route;
+        if (RequestTarget.MayLeave(route.Published.Path, target))
+            return Answer(http, StatusCodes.Status400BadRequest, "The path has an encoded '..' or a '#'.\n");
+
+        HopByHop.RemoveNamed(request.Headers, request.Headers.Connection);
+        ForwardedHeaders.Rewrite(request.Headers, origin);
+        var exchange = new Exchange(http, route, origin, target);
+
+        // The copy would take the start of the connection's next request for the missing body.
+        if (!exchange.HasBody && request.ContentLength > 0)
+            return Answer(http, StatusCodes.Status400BadRequest, "The request has a Content-Length and no body.\n");
+
+        return Serve(exchange);
+    }
+
+    private static ClientConnection ConnectionOf(HttpContext http) =>
+        (ClientConnection)http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[typeof(ClientConnection)]!;
+
+    private static int? HttpsPortOf(PublishedRoute route)
+    {
+        if (route.RedirectsTo != 0) return route.RedirectsTo;
+
+        return route.Tls is null ? null : route.Port;
+    }
+
+    private static Task Redirect(HttpContext http, string host, int port, string target)
+    {
+        var authority = port == 443 ? host : new HostString(host, port).Value;
+        http.Response.Headers.Location = $"https://{authority}{(target.StartsWith('/') ? target : "/")}";
+        return Answer(http, StatusCodes.Status308PermanentRedirect, "This service needs HTTPS.\n");
+    }
+
+    private static Task Answer(HttpContext http, int status, string text)
+    {
+        http.Response.StatusCode = status;
+        http.Response.ContentType = "text/plain";
+        http.Response.ContentLength = text.Length;
+        return http.Response.WriteAsync(text);
+    }
+
+    private static Task Answer(HttpContext http, Failure failure)
+    {
+        if (http.Response.HasStarted)
         {
-            case null:
-                return Refuse(http, StatusCodes.Status404NotFound, "No service is published at this host and path.");
-            case { Published.Path: not "/" } when MayLeaveItsPrefix(path):
-                return Refuse(http, StatusCodes.Status400BadRequest, "The path has an encoded '..'.");
-            case { Published.Tls: not null } when !request.IsHttps:
-                http.Response.Headers.Location = $"https://{new HostString(host, port)}{request.Path}{request.QueryString}";
-                return Refuse(http, StatusCodes.Status308PermanentRedirect, "This service needs HTTPS.");
-            case var route:
-                return route.Upstream.Counters.TryEnter(table.MaxConnections)
-                    ? Forward(http, route)
-                    : Refuse(http, StatusCodes.Status503ServiceUnavailable, "The service has too many open requests.");
+            // The client must not take a part of the answer for the whole.
+            http.Abort();
+            return Task.CompletedTask;
         }
+
+        http.Response.Clear();
+        return Answer(http, failure.Status, $"{failure.Message} ({failure.Cause})\n");
     }
 
-    /// <summary>Kestrel removes plain dot segments. Some servers also follow those next to %2F, a backslash or a semicolon.</summary>
-    private static bool MayLeaveItsPrefix(string path) =>
-        path.AsSpan().ContainsAny('%', '\\', ';') && Uri.UnescapeDataString(path).Split('/', '\\', ';').Contains("..");
-
-    private static Task Refuse(HttpContext http, int status, string message)
+    /// <summary>The answer depends only on the account, so no router needs to hear of an order (RFC 8555, section 8.1).</summary>
+    private string? AnswerToChallenge(int port, string host, string path)
     {
-        (http.Response.StatusCode, http.Response.ContentType) = (status, "text/plain");
-        return http.Response.WriteAsync(message + "\n");
+        if (!path.StartsWith(ChallengePath, StringComparison.Ordinal)) return null;
+
+        var token = path[ChallengePath.Length..];
+        if (token == "" || token.AsSpan().ContainsAnyExcept(Base64UrlChars)) return null;
+
+        return context.Table.FindAcmeThumbprint(port, host) is { } thumbprint ? $"{token}.{thumbprint}" : null;
     }
 
-    private async Task Forward(HttpContext http, Route route)
+    private async Task Serve(Exchange exchange)
     {
-        var (began, error, exchange) = (Stopwatch.GetTimestamp(), ForwarderError.None, (Exchange?)null);
+        var began = Stopwatch.GetTimestamp();
+        var http = exchange.Http;
+        var upstream = exchange.Route.Upstream;
+        var error = upstream.Counters.TryEnter(context.MaxConnections) ? await Deliver(exchange, began) : new(Failure.Overloaded);
+        if (error is not null)
+        {
+            upstream.Report(error.Failure, exchange.Target?.Backend, error);
+            await Answer(http, error.Failure);
+        }
+
+        if (!exchange.Route.Published.LogsAccess) return;
+
+        var hasLeft = error is null && exchange.AnsweredAt is null && http.RequestAborted.IsCancellationRequested;
+        var status = hasLeft ? ClientClosed : http.Response.StatusCode;
+        var elapsed = Stopwatch.GetElapsedTime(began);
+        context.AccessLog.Add(
+            upstream.Service, new(exchange.Origin.Client, exchange.Summary, status, elapsed, exchange.Target?.Backend, error?.Failure));
+    }
+
+    /// <summary>Returns the failure of the last attempt, or null.</summary>
+    private async ValueTask<FailureException?> Deliver(Exchange exchange, long began)
+    {
+        var route = exchange.Route;
+        var counters = route.Upstream.Counters;
+        List<Backend>? tried = null;
+        FailureException? error = null;
+        var mayRepeat = exchange.IsRepeatable;
         try
         {
-            if (route.Upstream.Pick(route.Published.PortName, Environment.TickCount64) is not { } backend)
+            while (route.Balancer.Pick(Environment.TickCount64, tried, exchange.Affinity) is { } target)
             {
-                await Refuse(http, StatusCodes.Status503ServiceUnavailable, "The service has no available copy.");
-                return;
+                if (error is not null) counters.RecordRetry();
+                error = await Attempt(exchange, target);
+                if (error is null) return null;
+                if (!error.IsUnsent && !(error.IsIncidental && mayRepeat)) return error;
+
+                // A request that ends its copy must not be passed on to all the others.
+                mayRepeat &= error.IsUnsent || error.Failure == Failure.MachineSilent;
+                tried ??= [];
+                if (error.IsUnsent || error.Failure == Failure.MachineSilent) tried.Add(target.Backend);
             }
 
-            var config = route.Published.Protocol == RouteProtocol.Http2 ? Http2 : Http1;
-            error = await forwarder.SendAsync(http, backend.Origin, Client, config, exchange = new(route, backend));
+            error ??= new(route.Balancer.WhenEmpty);
+            return error;
         }
         finally
         {
-            route.Upstream.Counters.Leave();
-            route.Upstream.Counters.Record(
-                Stopwatch.GetElapsedTime(began, exchange?.AnsweredAt ?? Stopwatch.GetTimestamp()),
-                error == ForwarderError.ResponseBodyDestination || http.Response.StatusCode >= 500);
+            counters.Leave();
+            var latency = Stopwatch.GetElapsedTime(began, exchange.AnsweredAt ?? Stopwatch.GetTimestamp());
+            counters.Record(latency, isError: error is not null || exchange.Http.Response.StatusCode >= 500);
+        }
+    }
+
+    private async ValueTask<FailureException?> Attempt(Exchange exchange, Target target)
+    {
+        exchange.Aim(target);
+        try
+        {
+            if (target.Route.Protocol == RouteProtocol.Http2) await http2.Value.Forward(exchange);
+            else await Http1Forwarder.Forward(exchange, context.MaxHeaderBytes);
+            return null;
+        }
+        catch (FailureException e)
+        {
+            return e;
         }
     }
 }

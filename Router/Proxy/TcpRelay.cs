@@ -1,25 +1,99 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Net.Sockets;
+using MesosOrleans.Router.Network;
 using MesosOrleans.Router.Table;
 
 namespace MesosOrleans.Router.Proxy;
 
 /// <summary>Joins a client's connection to a copy.</summary>
-internal static class TcpRelay
+internal sealed class TcpRelay(RouterContext context, Upstream upstream, Balancer balancer, PublishedRoute? route = null)
 {
-    private const int BufferBytes = 32 << 10;
+    private const int BufferBytes = 32 << 10, ChunksPerTurn = 32;
 
-    public static async Task Run(Socket client, Upstream upstream, string portName, int limit)
+    /// <summary>A peer that resets its connection has often said why just before, and that must arrive first.</summary>
+    private static readonly TimeSpan LastWordsTimeout = TimeSpan.FromSeconds(5), DeliveryPollInterval = TimeSpan.FromMilliseconds(10);
+
+    private Backend? _backend;
+    private Failure? _failure;
+
+    private enum PumpEnd
     {
-        if (!upstream.Counters.TryEnter(limit)) return;
+        Closed,
+        ReadFailed,
+        WriteFailed,
+    }
+
+    public async Task Run(Socket client, ClientConnection who)
+    {
+        var began = Stopwatch.GetTimestamp();
+        if (upstream.Counters.TryEnter(context.MaxConnections)) await Serve(client, who, began);
+        else Fail(Failure.Overloaded);
+
+        if (route is not { LogsAccess: true }) return;
+
+        var elapsed = Stopwatch.GetElapsedTime(began);
+        context.AccessLog.Add(upstream.Service, new(who.Source.Address, $"TCP {route.Port}", 0, elapsed, _backend, _failure));
+    }
+
+    private static async Task Join(Socket client, Socket copy)
+    {
+        var up = Pump(client, copy);
+        var down = Pump(copy, client);
+        var first = await Task.WhenAny(up, down);
+        var second = first == up ? down : up;
+        if (await first == PumpEnd.Closed && await second == PumpEnd.Closed) return;
+
+        using var timeout = new CancellationTokenSource(LastWordsTimeout);
+        if (await first == PumpEnd.WriteFailed) await Task.WhenAny(second, Task.Delay(Timeout.Infinite, timeout.Token));
+        while (!timeout.IsCancellationRequested && (TcpInfo.Of(client).HasUndelivered || TcpInfo.Of(copy).HasUndelivered))
+            await Task.Delay(DeliveryPollInterval, CancellationToken.None);
+
+        // A reset tells the other side that the stream is incomplete.
+        client.Close(0);
+        copy.Close(0);
+    }
+
+    private static async Task<PumpEnd> Pump(Socket from, Socket to)
+    {
+        var failure = PumpEnd.ReadFailed;
         try
         {
-            var began = Stopwatch.GetTimestamp();
-            using var copy = await Connect(upstream, portName);
+            for (var chunks = 1; ; chunks++)
+            {
+                // The empty read waits for data, so an idle connection holds no buffer.
+                failure = PumpEnd.ReadFailed;
+                await from.ReceiveAsync(Memory<byte>.Empty);
+                using var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
+                var count = await from.ReceiveAsync(buffer.Memory);
+
+                failure = PumpEnd.WriteFailed;
+                if (count == 0) break;
+                await Sockets.SendAll(to, buffer.Memory[..count]);
+
+                // A busy connection must let the others of its polling thread have their turn.
+                if (chunks % ChunksPerTurn == 0) await Task.Yield();
+            }
+
+            to.Shutdown(SocketShutdown.Send);
+            return PumpEnd.Closed;
+        }
+        catch (Exception e) when (Sockets.IsBroken(e))
+        {
+            return failure;
+        }
+    }
+
+    private async Task Serve(Socket client, ClientConnection who, long began)
+    {
+        try
+        {
+            using var copy = await Connect(who);
             upstream.Counters.Record(Stopwatch.GetElapsedTime(began), isError: copy is null);
             if (copy is null) client.Close(0);
-            else await Task.WhenAll(Pump(client, copy), Pump(copy, client));
+            else await Join(client, copy.Socket);
+
+            if (copy?.Failure is { } failure) Fail(failure);
         }
         finally
         {
@@ -27,53 +101,49 @@ internal static class TcpRelay
         }
     }
 
-    private static async Task<Socket?> Connect(Upstream upstream, string portName)
+    private async Task<CopyConnection?> Connect(ClientConnection who)
     {
-        for (List<Backend> tried = []; upstream.Pick(portName, Environment.TickCount64, tried) is { } backend; tried.Add(backend))
+        var affinity = route is { IsSticky: true } ? new Affinity(who.Source.Address) : null;
+        List<Backend> tried = [];
+        FailureException? last = null;
+        while (balancer.Pick(Environment.TickCount64, tried, affinity) is { } target)
         {
-            if (tried.Count > 0) upstream.Counters.RecordRetry();
+            if (last is not null) upstream.Counters.RecordRetry();
+            _backend = target.Backend;
+            tried.Add(_backend);
             try
             {
-                var socket = await Sockets.Connect(backend.Host, backend.Port);
-                backend.RecordSuccess();
-                return socket;
+                return await Open(target, who);
             }
-            catch (SocketException)
+            catch (FailureException e)
             {
-                backend.RecordFailure(Environment.TickCount64);
+                last = e;
             }
         }
 
+        Fail(last?.Failure ?? balancer.WhenEmpty, last);
         return null;
     }
 
-    private static async Task Pump(Socket from, Socket to)
+    private static async Task<CopyConnection> Open(Target target, ClientConnection who)
     {
+        var copy = await CopyConnection.Open(target.Backend);
         try
         {
-            // A busy connection must let the others of its polling thread have their turn.
-            for (var chunks = 1; await CopyChunk(from, to); chunks++)
-            {
-                if (chunks % 32 == 0) await Task.Yield();
-            }
-
-            to.Shutdown(SocketShutdown.Send);
+            copy.BecomeSession();
+            if (target.Route.SendsProxyHeader) await Sockets.SendAll(copy.Socket, ProxyProtocol.Write(who));
+            return copy;
         }
-        catch (Exception e) when (Sockets.IsBroken(e))
+        catch (SocketException e)
         {
-            // A reset tells the other side that the stream is incomplete.
-            from.Close(0);
-            to.Close(0);
+            copy.Dispose();
+            throw new FailureException(Failure.Closed, e);
         }
     }
 
-    /// <summary>The empty read waits for data, so an idle connection holds no buffer.</summary>
-    private static async ValueTask<bool> CopyChunk(Socket from, Socket to)
+    private void Fail(Failure failure, Exception? reason = null)
     {
-        await from.ReceiveAsync(Memory<byte>.Empty);
-        using var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
-        var count = await from.ReceiveAsync(buffer.Memory);
-        for (var sent = 0; sent < count;) sent += await to.SendAsync(buffer.Memory[sent..count]);
-        return count > 0;
+        _failure = failure;
+        upstream.Report(failure, _backend, reason);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using MesosOrleans.Connection;
 
 namespace MesosOrleans.Router.Table;
@@ -9,6 +10,13 @@ internal sealed class Route(PublishedRoute published, Upstream upstream)
     public PublishedRoute Published => published;
 
     public Upstream Upstream => upstream;
+
+    /// <summary>Follows the service's copies, which change more often than its routes.</summary>
+    public Balancer Balancer { get; set; } = Balancer.Empty;
+
+    /// <summary>Each service and path has its own, because one host's cookies reach all of its routes below a path.</summary>
+    public string CookieName =>
+        field ??= $"mesos-copy-{(uint)Affinity.HashOf(Encoding.UTF8.GetBytes(upstream.Service + published.Path)):x8}";
 
     public SslStreamCertificateContext? Certificate => field ??= published.Tls?.Pem is { } pem ? Load(pem) : null;
 

@@ -9,36 +9,34 @@ namespace MesosOrleans.Router.Table;
 /// </summary>
 internal sealed class RouteTable
 {
-    private readonly ConcurrentDictionary<string, (Upstream Upstream, PublishedRoute[] Routes)> _services = [];
-    private readonly ConcurrentDictionary<(int Port, string Host), Route[]> _sites = [];
+    private readonly ConcurrentDictionary<string, (Upstream Upstream, Route[] Routes)> _services = [];
+    private readonly ConcurrentDictionary<SiteKey, Route[]> _sites = [];
 
-    public int MaxConnections { get; set; }
-
-    public IEnumerable<string> Keys => _services.Keys;
-
-    public IEnumerable<int> Ports => _sites.Select(site => site.Key.Port).Distinct();
+    public IEnumerable<(int Port, bool IsUdp)> Ports => _sites.Select(site => (site.Key.Port, site.Key.IsUdp)).Distinct();
 
     public IEnumerable<ServiceTraffic> Traffic() =>
         _services.Where(one => one.Value.Upstream.Counters.IsUsed).Select(one => one.Value.Upstream.Counters.Read(one.Key));
 
-    /// <summary>Replaces or removes a row. Returns whether its published routes have changed.</summary>
-    public bool Set(string key, RouteEntry? entry)
+    /// <summary>Replaces or removes a service's row. Returns whether its published routes have changed.</summary>
+    public bool Set(string key, RouteEntry? entry, LocalView view)
     {
-        var (upstream, before) = _services.GetValueOrDefault(key, (new(), []));
-        var after = entry?.Routes ?? [];
-        if (RouteEntry.IsService(key)) upstream.Update(entry?.Tasks ?? []);
+        var (upstream, before) = _services.GetValueOrDefault(key, (new(key), []));
+        var published = entry?.Routes ?? [];
+        var local = entry is null ? null : view.Of(entry);
+        upstream.Update(local?.Tasks ?? [], published, hasOthers: !ReferenceEquals(local, entry));
+
+        var isSame = before.Select(route => route.Published).SequenceEqual(published);
+        var after = isSame ? before : Array.ConvertAll(published, route => new Route(route, upstream));
+        foreach (var route in after) route.Balancer = upstream.BalancerOf(route.Published);
         if (entry is null) _services.TryRemove(key, out _);
         else _services[key] = (upstream, after);
-        if (before.SequenceEqual(after)) return false;
+        if (isSame) return false;
 
-        foreach (var site in before.Concat(after).Select(route => (route.Port, route.Host)).Distinct())
+        foreach (var site in before.Concat(after).Select(SiteKey.Of).Distinct())
         {
-            Route[] routes =
-            [
-                .. _sites.GetValueOrDefault(site, []).Where(route => route.Upstream != upstream)
-                    .Concat(after.Where(route => (route.Port, route.Host) == site).Select(route => new Route(route, upstream)))
-                    .OrderByDescending(route => (route.Published.Path.Length, route.Published.Since)),
-            ];
+            var ofOthers = _sites.GetValueOrDefault(site, []).Where(route => route.Upstream != upstream);
+            var all = ofOthers.Concat(after.Where(route => SiteKey.Of(route) == site));
+            Route[] routes = [.. all.OrderByDescending(route => (route.Published.Path.Length, route.Published.Since))];
             if (routes is []) _sites.TryRemove(site, out _);
             else _sites[site] = routes;
         }
@@ -49,7 +47,9 @@ internal sealed class RouteTable
     public Upstream? Find(string service) => _services.GetValueOrDefault(service).Upstream;
 
     public Route? FindTcp(int port) =>
-        _sites.GetValueOrDefault((port, "")) is [{ Published.Protocol: RouteProtocol.Tcp } route, ..] ? route : null;
+        _sites.GetValueOrDefault(new(port, "")) is [{ Published.Protocol: RouteProtocol.Tcp } route, ..] ? route : null;
+
+    public Route? FindUdp(int port) => _sites.GetValueOrDefault(new(port, "", IsUdp: true))?[0];
 
     public Route? FindHttp(int port, string host, string path)
     {
@@ -64,12 +64,24 @@ internal sealed class RouteTable
     public SslStreamCertificateContext? FindCertificate(int port, string host) =>
         Array.FindLast(Site(port, host), route => route.Published.Tls?.Pem is not null)?.Certificate;
 
+    public string? FindAcmeThumbprint(int port, string host) =>
+        Array.Find(Site(port, host), route => route.Published.AcmeThumbprint is not null)?.Published.AcmeThumbprint;
+
     /// <summary>Only the most specific host counts, so its requests and cookies never fall through to another team's service.</summary>
     private Route[] Site(int port, string host)
     {
         host = host.TrimEnd('.').ToLowerInvariant();
-        return _sites.TryGetValue((port, host), out var routes)
-            || (host.IndexOf('.') is > 0 and var dot && _sites.TryGetValue((port, string.Concat("*", host.AsSpan(dot))), out routes))
-            || _sites.TryGetValue((port, ""), out routes) ? routes : [];
+        if (_sites.TryGetValue(new(port, host), out var exact)) return exact;
+
+        var dot = host.IndexOf('.');
+        if (dot > 0 && _sites.TryGetValue(new(port, string.Concat("*", host.AsSpan(dot))), out var wildcard)) return wildcard;
+
+        return _sites.GetValueOrDefault(new(port, ""), []);
+    }
+
+    private readonly record struct SiteKey(int Port, string Host, bool IsUdp = false)
+    {
+        public static SiteKey Of(Route route) =>
+            new(route.Published.Port, route.Published.Host, route.Published.Protocol == RouteProtocol.Udp);
     }
 }

@@ -1,9 +1,12 @@
+using System.Collections.Concurrent;
+
 namespace MesosOrleans.Router.Table;
 
 /// <summary>Bounds and counts the traffic of one service.</summary>
 internal sealed class TrafficCounters
 {
     private readonly long[] _buckets = new long[ServiceTraffic.Bounds.Count];
+    private readonly ConcurrentDictionary<string, long> _failures = [];
     private long _errors, _rejected, _retries, _ticks;
     private int _open;
 
@@ -24,6 +27,8 @@ internal sealed class TrafficCounters
 
     public void RecordRetry() => Interlocked.Increment(ref _retries);
 
+    public void RecordFailure(string cause) => _failures.AddOrUpdate(cause, 1, (_, count) => count + 1);
+
     public void Record(TimeSpan latency, bool isError)
     {
         var bucket = 0;
@@ -34,5 +39,8 @@ internal sealed class TrafficCounters
     }
 
     public ServiceTraffic Read(string service) =>
-        new(service, _errors, _rejected, _retries, _open, TimeSpan.FromTicks(_ticks).TotalSeconds, [.. _buckets]);
+        new(service, _errors, _rejected, _retries, _open, TimeSpan.FromTicks(_ticks).TotalSeconds, [.. _buckets])
+        {
+            Failures = new(_failures),
+        };
 }

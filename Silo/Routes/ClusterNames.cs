@@ -59,7 +59,10 @@ internal static class ClusterNames
                 task.Statuses.SelectMany(status => status.ContainerStatus?.NetworkInfos ?? []).SelectMany(one => one.IpAddresses)
             select new TaskEndpoint(
                 Short(framework.Name), Short(task.Discovery?.Name ?? task.Name), task.TaskId.Value, task.SlaveId.Value, ip,
-                addresses.FirstOrDefault()?.IpAddress, null, [.. PortsOf(task).Take(MaxPorts)]);
+                addresses.FirstOrDefault()?.IpAddress, null, [.. PortsOf(task).Take(MaxPorts)])
+            {
+                IsAddressLocal = ContainerNetworks.IsOnBridge(task.Container),
+            };
         return new(KeyOf(agent), [.. tasks], [], [], [new("slave", ip, "_slave._tcp", agent.Info.Port)]);
     }
 

@@ -12,8 +12,12 @@ namespace MesosOrleans.Silo.Routes;
 [GrainType("endpoints"), Reentrant, KeepAlive]
 internal sealed partial class EndpointsGrain(
     ClusterReader cluster, ISiloGateways silos, ISecretSource secrets, TimeProvider time, ILogger<EndpointsGrain> log)
-    : Grain, IEndpointsGrain, IDisposable
+    : Grain, IEndpointsGrain, IAccessLogGrain, IDisposable
 {
+    private const int MaxLogAgents = 100, MaxLogLines = 5000;
+
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(3);
+
     /// <summary>Changes that come within this time share an update.</summary>
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(50), Pause = TimeSpan.FromSeconds(1);
 
@@ -22,6 +26,7 @@ internal sealed partial class EndpointsGrain(
     private readonly RouteCertificates _certificates = new(secrets);
     private RouteCursor _cursor;
     private Task? _following;
+    private Allocation.AllocationOrders? _orders;
 
     private RouteDirectory Directory => field ??= new(_certificates.Find);
 
@@ -45,16 +50,31 @@ internal sealed partial class EndpointsGrain(
         _observers[id] = (observer, default);
         var update = Directory.Pull(agent, pull, Now);
         if (pull.NeedsTable) await Wake();
-        return update;
+        return DrainNotice.AddTo(update, pull, info, _orders);
     }
 
     public Task Wake()
     {
-        _following ??= Task.WhenAll(Repeat(ReadServices, _stop.Token), Repeat(ReadNames, _stop.Token));
+        var stop = _stop.Token;
+        _following ??= Task.WhenAll(Repeat(ReadServices, stop), Repeat(ReadNames, stop), Repeat(Renew, stop), Repeat(ReadDrains, stop));
         return Task.CompletedTask;
     }
 
     public Task<ServiceAddress[]> Addresses(string service) => Task.FromResult(Directory.Addresses(service, Now));
+
+    public async Task<AccessLogLines> ReadAccessLog(string service, DateTimeOffset since)
+    {
+        var agents = Directory.AgentsLogging(service)
+            .Select(id => (Directory.Subscribers[id].Info.Hostname, _observers[id].Observer)).ToList();
+        var asked = agents.Take(MaxLogAgents)
+            .Select(agent => (agent.Hostname, Lines: agent.Observer.ReadAccessLog(service, since).WaitAsync(LogTimeout, time))).ToList();
+        await Task.WhenAny(Task.WhenAll(asked.Select(one => one.Lines)));
+
+        var lines = asked.Where(one => one.Lines.IsCompletedSuccessfully).SelectMany(one => one.Lines.Result);
+        var silent = asked.Where(one => !one.Lines.IsCompletedSuccessfully).Select(one => one.Hostname);
+        var unasked = agents.Skip(MaxLogAgents).Select(agent => agent.Hostname);
+        return new([.. lines.OrderBy(AccessLogFiles.TimeOf, StringComparer.Ordinal).TakeLast(MaxLogLines)], [.. silent, .. unasked]);
+    }
 
     private async Task Repeat(Func<CancellationToken, Task<TimeSpan>> step, CancellationToken stop)
     {
@@ -87,6 +107,46 @@ internal sealed partial class EndpointsGrain(
         return BatchTime;
     }
 
+    private async Task<TimeSpan> ReadDrains(CancellationToken stop)
+    {
+        var isWanted = Directory.Subscribers.Values.Any(agent => agent.Last?.IsDraining is not null);
+        _orders = isWanted ? await GrainFactory.Allocator().ReadOrders().WaitAsync(stop) : null;
+        return Pause * 2;
+    }
+
+    /// <summary>Orders one certificate at a time, once the routers can answer its challenge.</summary>
+    private async Task<TimeSpan> Renew(CancellationToken stop)
+    {
+        if (Directory.DueOrders(Now).ToList() is not [var first, ..] due || secrets.Catalog is null) return Pause * 2;
+
+        var renewals = Directory.Renewals;
+        var acme = ActivatorUtilities.CreateInstance<Acme.AcmeCertificates>(ServiceProvider);
+        var order = first;
+        try
+        {
+            var thumbprint = await Task.Run(acme.PrepareAccount, stop);
+            if (thumbprint != renewals.Thumbprint)
+            {
+                renewals.Thumbprint = thumbprint;
+                Directory.RefreshCertificates(Now);
+            }
+
+            if (due.Find(one => Directory.AnswersChallenges(one.Host)) is not { } ready) return Pause;
+
+            order = ready;
+            await Task.Run(() => acme.Order(ready, stop), stop);
+            renewals.RecordSuccess(ready, Now);
+            LogCertified(log, ready.Host, ready.Role);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            renewals.RecordFailure(order, e.Message, Now);
+            LogNotCertified(log, order.Host, order.Role, e.Message);
+        }
+
+        return BatchTime;
+    }
+
     /// <summary>Reading takes at most a fifth of the time, however large the cluster is.</summary>
     private async Task<TimeSpan> ReadNames(CancellationToken stop)
     {
@@ -103,6 +163,12 @@ internal sealed partial class EndpointsGrain(
             _observers[agent].Observer.Notify().Ignore();
         }
     }
+
+    [LoggerMessage(7401, LogLevel.Information, "Stored a new certificate for {Host} in role {Role}")]
+    private static partial void LogCertified(ILogger log, string host, string role);
+
+    [LoggerMessage(7402, LogLevel.Warning, "No certificate for {Host} in role {Role}: {Reason}")]
+    private static partial void LogNotCertified(ILogger log, string host, string role, string reason);
 
     [LoggerMessage(7400, LogLevel.Debug, "The route table could not be updated")]
     private static partial void LogNotRead(ILogger log, Exception reason);

@@ -1,9 +1,11 @@
+using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using MesosOrleans.Partitions;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Api;
+using MesosOrleans.Silo.Routes.Acme;
 using MesosOrleans.Silo.Security;
 
 namespace MesosOrleans.Silo.Routes;
@@ -16,7 +18,12 @@ internal static class RouteChecks
     public static async Task Validate(ApiRequest request, string id, TaskTemplate task, IReadOnlyList<Publication> publish)
     {
         if (task.Uses.Length + publish.Count > 0) DemandSupport(request);
-        foreach (var name in publish.Select(one => one.TlsSecret).OfType<string>().Distinct())
+        if (publish.Any(one => one.NeedsEdgeFeatures) && !request.Service<PartitionSupport>().HasEdgeFeatures)
+            throw new ApiException(409, $"Upgrade all silos for the fields that {id} has in 'publish'");
+        if (publish.Any(one => one.UsesAcme) && request.Service<FlagValues>().Get(AcmeFlags.Directory) is null)
+            throw MarathonException.Invalid(("/publish", $"{id}: {AcmeCertificates.NoDirectory}"));
+
+        foreach (var name in publish.Where(one => !one.UsesAcme).Select(one => one.TlsSecret).OfType<string>().Distinct())
         {
             if (RouteCertificates.Read(await request.Service<SecretStore>().Refresh(), task.Role, name).Problem is { } problem)
                 throw MarathonException.Invalid(("/publish", $"{id}: {problem}"));

@@ -12,7 +12,7 @@ internal static class TrustHosting
     public static void AddTrust(this IServiceCollection services, FlagValues flags, SiloIdentity? identity, TlsIdentity? tls)
     {
         services.AddSingleton(new SecretKeyFile(SecurityFolder.OfWorkDir(flags.Get(SiloFlags.WorkDir)).SecretsKey));
-        services.AddSingleton<SecretStore>().AddSingleton<SecretUse>().AddSingleton<SiloSyncService>();
+        services.AddSingleton<SecretStore>().AddSingleton<SecretWriter>().AddSingleton<SecretUse>().AddSingleton<SiloSyncService>();
         services.AddSingleton<ISecretSource>(provider => provider.GetRequiredService<SiloSyncService>());
         services.AddHostedService(provider => provider.GetRequiredService<SiloSyncService>());
         if (identity is null) return;

@@ -12,12 +12,18 @@ internal sealed class BenchRouter(TemporaryFolder folder, TestProgram program, R
 
     public int Pid => program.Pid;
 
-    public static async Task<BenchRouter> Start()
+    public string Output => program.Output;
+
+    /// <param name="directory">Where the program is; by default beside the agent.</param>
+    /// <param name="enter">Words that put it on another machine.</param>
+    public static async Task<BenchRouter> Start(string? directory = null, IEnumerable<string>? enter = null)
     {
         var (folder, agent) = (new TemporaryFolder(), Path.GetDirectoryName(TestProgram.PathOf("AgentHost")));
         var program = TestProgram.StartCommand(
-            ["env", $"--chdir={folder.Path}", .. RouterClient.Variables.Select(one => $"{one.Key}={one.Value}"), "dotnet",
-                $"{agent}/MesosOrleans.Router.dll"]);
+        [
+            .. enter ?? [], "env", $"--chdir={folder.Path}", .. RouterClient.Variables.Select(one => $"{one.Key}={one.Value}"),
+            .. RouterClient.CommandIn(directory ?? agent!, "dotnet"),
+        ]);
         return new(folder, program, await RouterClient.Connect(program.Pid, CancellationToken.None));
     }
 

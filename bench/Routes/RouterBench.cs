@@ -25,10 +25,15 @@ internal static class RouterBench
         using var folder = new TemporaryFolder();
         var (servers, ports) = (FreePorts.Next(3), FreePorts.Next(3));
         await using var origin = HaProxy(folder, servers, "http-request return status 200 content-type text/plain string hello");
-        await using var router = await BenchRouter.Start();
-        await using var traefik = Traefik(folder, ports[1], servers);
-        await using var haproxy =
-            HaProxy(folder, [ports[2]], ["option forwardfor", .. servers.Select(port => $"server s{port} 127.0.0.1:{port}")]);
+        var sinkPort = FreePorts.Next();
+        await using var sink = await UploadBench.StartSink(sinkPort);
+        await using var router = await BenchRouter.Start(await CompileNative(cancel));
+        await using var traefik = Traefik(folder, ports[1], servers, sinkPort);
+        await using var haproxy = HaProxy(folder, [ports[2]],
+        [
+            "option forwardfor", .. servers.Select(port => $"server s{port} 127.0.0.1:{port}"),
+            $"use-server sink if {{ path {UploadBench.Path} }}", $"server sink 127.0.0.1:{sinkPort} weight 0",
+        ]);
         List<(string Name, double Value)> figures = [];
         foreach (var (name, protocol) in new[] { ("tcp", RouteProtocol.Tcp), ("http", RouteProtocol.Http) })
         {
@@ -39,12 +44,19 @@ internal static class RouterBench
         }
 
         figures.AddRange(("traefik_idle_mb", Megabytes(traefik.Pid)), ("haproxy_idle_mb", Megabytes(haproxy.Pid)));
+        var uploads = BenchRouter.Service("/sink", [sinkPort], new PublishedRoute(ports[0], RouteProtocol.Http, "", UploadBench.Path, ""));
+        await router.Client.Send(new([uploads], []), cancel);
         foreach (var port in ports) await Load(port, flags.Get(Seconds));
         for (var run = 0; run < flags.Get(Runs); run++)
         {
             cancel.ThrowIfCancellationRequested();
             foreach (var (port, name) in ports.Zip(["router", "traefik", "haproxy"]))
+            {
                 figures.Add(($"{name}_requests_per_second", await Load(port, flags.Get(Seconds))));
+                figures.Add(($"{name}_http2_requests_per_second", await LoadHttp2(port, flags.Get(Seconds))));
+                figures.Add(($"{name}_http2_upload_kb_per_second", await UploadBench.KilobytesPerSecond(port, cancel)));
+            }
+
             foreach (var services in (int[])[10, 1000]) figures.Add(($"change_with_{services}_us", await RouteChangeBench.Run(services)));
         }
 
@@ -56,6 +68,22 @@ internal static class RouterBench
         }
 
         return result;
+    }
+
+    /// <summary>Builds the program that a release ships, and returns its directory.</summary>
+    private static async Task<string> CompileNative(CancellationToken cancel)
+    {
+        var directory = $"{Repository.Root}/artifacts/router";
+        await PeersBench.Script("deploy/router.sh", directory, cancel);
+        return directory;
+    }
+
+    private static async Task<double> LoadHttp2(int port, int seconds)
+    {
+        var report = await new PeerProgram("h2load").Run("-t1", "-c4", "-m16", $"-D{seconds}", $"http://127.0.0.1:{port}/");
+        return report.Contains(" 0 failed, 0 errored", StringComparison.Ordinal)
+            ? double.Parse(report.Split(" req/s")[0].Split(' ')[^1], CultureInfo.InvariantCulture)
+            : throw new BenchException($"requests failed:\n{report}");
     }
 
     private static double Megabytes(int pid)
@@ -88,13 +116,17 @@ internal static class RouterBench
         return TestProgram.StartCommand(["/usr/sbin/haproxy", "-db", "-f", folder.File($"{ports[0]}.cfg", string.Join('\n', lines))]);
     }
 
-    private static TestProgram Traefik(TemporaryFolder folder, int port, int[] servers)
+    private static TestProgram Traefik(TemporaryFolder folder, int port, int[] servers, int sink)
     {
         var urls = string.Join(',', servers.Select(one => $"{{url: 'http://127.0.0.1:{one}'}}"));
         var routes = $$"""
             http:
-              routers: { web: { rule: "PathPrefix(`/`)", service: web } }
-              services: { web: { loadBalancer: { servers: [{{urls}}] } } }
+              routers:
+                web: { rule: "PathPrefix(`/`)", service: web }
+                sink: { rule: "PathPrefix(`{{UploadBench.Path}}`)", service: sink }
+              services:
+                web: { loadBalancer: { servers: [{{urls}}] } }
+                sink: { loadBalancer: { servers: [{ url: 'http://127.0.0.1:{{sink}}' }] } }
             """;
         return TestProgram.StartCommand(
         [

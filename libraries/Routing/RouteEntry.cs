@@ -16,7 +16,22 @@ public sealed record RouteEntry(string Key, TaskEndpoint[] Tasks, string[] Ports
 }
 
 public sealed record TaskEndpoint(
-    string Framework, string Name, string TaskId, string AgentId, string AgentIp, string? ContainerIp, int? Index, TaskPort[] Ports);
+    string Framework, string Name, string TaskId, string AgentId, string AgentIp, string? ContainerIp, int? Index, TaskPort[] Ports)
+{
+    /// <summary>What the copy's own version publishes. It is null in the rows of an earlier release.</summary>
+    public CopyRoute[]? Routes { get; init; }
+
+    /// <summary>True if every machine has a network of its own with this <see cref="ContainerIp"/>, as with a bridge.</summary>
+    public bool IsAddressLocal { get; init; }
+}
+
+/// <summary>How one copy wants the traffic of a published address.</summary>
+public sealed record CopyRoute(int Port, RouteProtocol Protocol, string Host, string Path, string PortName)
+{
+    public bool StripsPath { get; init; }
+
+    public bool SendsProxyHeader { get; init; }
+}
 
 /// <summary>A port on the agent's address, or else on the container's.</summary>
 public sealed record TaskPort(string Name, string Protocol, int Number, bool IsOnHost);
@@ -31,6 +46,7 @@ public enum RouteProtocol
 
     /// <summary>The copies speak HTTP/2 without TLS, as gRPC servers do.</summary>
     Http2,
+    Udp,
 }
 
 /// <summary>An empty host matches any name, and an empty port name means the first TCP port.</summary>
@@ -40,6 +56,24 @@ public sealed record PublishedRoute(int Port, RouteProtocol Protocol, string Hos
 
     /// <summary>When the route was defined. A restore can bring two claims together, and the later one wins.</summary>
     public long Since { get; init; }
+
+    public bool StripsPath { get; init; }
+
+    public bool SendsProxyHeader { get; init; }
+
+    public bool IsSticky { get; init; }
+
+    public bool LogsAccess { get; init; }
+
+    /// <summary>If not 0, the route only redirects to HTTPS on this port.</summary>
+    public int RedirectsTo { get; init; }
+
+    /// <summary>The thumbprint of the cluster's ACME account, with which the router answers the host's HTTP-01 challenges.</summary>
+    public string? AcmeThumbprint { get; init; }
+
+    /// <summary>For a copy whose own version does not publish this address.</summary>
+    public CopyRoute ForAnyCopy() =>
+        new(Port, Protocol, Host, Path, PortName) { StripsPath = StripsPath, SendsProxyHeader = SendsProxyHeader };
 }
 
 /// <summary>The PEM text holds a key and its chain. It is null if the secret cannot be read.</summary>

@@ -24,6 +24,13 @@ public sealed class RouterClient : IDisposable
         ["DOTNET_EnableDiagnostics"] = "0",
     };
 
+    /// <summary>The words that start the router beside an agent. Only a release has the native program.</summary>
+    public static string[] CommandIn(string agentDirectory, string dotnet)
+    {
+        var native = Path.Combine(agentDirectory, "mesos-router");
+        return File.Exists(native) ? [native] : [dotnet, Path.Combine(agentDirectory, "MesosOrleans.Router.dll")];
+    }
+
     /// <summary>Waits until the process listens. The path leads through /proc, because a socket's path has at most 107 bytes.</summary>
     public static async Task<RouterClient> Connect(int pid, CancellationToken cancel)
     {

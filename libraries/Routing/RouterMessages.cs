@@ -18,7 +18,32 @@ public sealed record RouterCommand(RouteEntry[] Entries, string[] Removed, strin
 /// <param name="Forwarders">The DNS servers for other domains.</param>
 public sealed record RouterSettings(
     string PublishIp, int MaxConnections, ServiceLink[] Links, string[] LocalNetworks, PortRange[] ReservedPorts, string[] Dns,
-    string[] Forwarders);
+    string[] Forwarders)
+{
+    public const int DefaultMaxHeaderBytes = 64 << 10;
+
+    /// <summary>The router's own agent. Without it, every task counts as one of this machine.</summary>
+    public RouterMachine? Machine { get; init; }
+
+    /// <summary>The subnets of the load balancers that may name a client's address and scheme.</summary>
+    public string[]? TrustedProxies { get; init; }
+
+    /// <summary>Whether those begin each connection with the PROXY protocol's header.</summary>
+    public bool ExpectsProxyHeader { get; init; }
+
+    /// <summary>The port that tells load balancers whether to send traffic, or 0.</summary>
+    public int HealthPort { get; init; }
+
+    /// <summary>Why they should not, or null.</summary>
+    public string? Unready { get; init; }
+
+    public int? MaxHeaderBytes { get; init; }
+
+    public string? AccessLogDirectory { get; init; }
+}
+
+/// <summary>An agent. Routers try the same port on other machines, to learn whether those are up.</summary>
+public sealed record RouterMachine(string? AgentId, string Ip, int Port);
 
 public sealed record PortRange(int First, int Last);
 
@@ -33,6 +58,9 @@ public sealed record ServiceTraffic(string Service, long Errors, long Rejected, 
 {
     /// <summary>The upper bounds of the latency buckets, in seconds. The counts are not cumulative.</summary>
     public static readonly IReadOnlyList<double> Bounds = [0.001, 0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 10, double.PositiveInfinity];
+
+    /// <summary>The failures that the router itself has met, by cause.</summary>
+    public Dictionary<string, long>? Failures { get; init; }
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]

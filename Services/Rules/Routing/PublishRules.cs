@@ -46,7 +46,7 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
     }
 
     private static IEnumerable<(ServiceDefinition, Publication)> PublicationsOf(ServiceDefinition version) =>
-        version.Publish.Select(one => (version, one));
+        Publication.WithRedirects(version.Publish).Select(one => (version, one));
 
     private static IEnumerable<(ServiceDefinition, Publication)> ClaimsOf(ServiceState service) =>
         RouteExport.InForceOrRevertible(service).SelectMany(PublicationsOf);
@@ -59,8 +59,8 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
         table.Services.GetValueOrDefault(claim.Version.Id) is not { } service
         || !ClaimsOf(service).Any(old => KeyOf(old) == KeyOf(claim) && old.Item2.Agents.SequenceEqual(claim.One.Agents));
 
-    private static (string, int, bool, string, string) KeyOf((ServiceDefinition Version, Publication One) claim) =>
-        (claim.Version.Task.Role, claim.One.Port, claim.One.IsTcp, claim.One.Host, claim.One.Path);
+    private static (string, int, bool, bool, string, string) KeyOf((ServiceDefinition Version, Publication One) claim) =>
+        (claim.Version.Task.Role, claim.One.Port, claim.One.IsTcp, claim.One.IsUdp, claim.One.Host, claim.One.Path);
 
     private string? Denial(string? principal, ServiceDefinition version, Publication one)
     {

@@ -32,14 +32,38 @@ internal sealed record CertificateLookup(RouteCertificate Certificate, string? P
     private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(14);
 
     /// <summary>Why clients refuse the certificate for this host, or soon will.</summary>
-    public string? Check(string host, DateTimeOffset now)
+    public string? Check(string host, DateTimeOffset now) => Check(host, now, ExpiryWarning);
+
+    /// <summary>Certificate authorities advise a renewal when a third of the lifetime is left.</summary>
+    public bool NeedsRenewal(string host, DateTimeOffset now)
+    {
+        if (Certificate.Pem is null) return true;
+
+        using var leaf = X509Certificate2.CreateFromPem(Certificate.Pem);
+        return Check(host, now, (leaf.NotAfter - leaf.NotBefore) / 3) is not null;
+    }
+
+    public string? Check(string host, DateTimeOffset now, TimeSpan warning)
     {
         if (Certificate.Pem is null) return Problem;
         using var leaf = X509Certificate2.CreateFromPem(Certificate.Pem);
         var name = host.Replace("*", "any", StringComparison.Ordinal);
-        return Uri.CheckHostName(name) != UriHostNameType.Unknown && !leaf.MatchesHostname(name) ? $"the certificate is not for {host}"
-            : leaf.NotAfter - now < ExpiryWarning ? $"the certificate is valid only until {leaf.NotAfter.ToUniversalTime():u}"
+        return Uri.CheckHostName(name) != UriHostNameType.Unknown && !IsFor(leaf, name) ? $"the certificate is not for {host}"
+            : leaf.NotAfter - now < warning ? $"the certificate is valid only until {leaf.NotAfter.ToUniversalTime():u}"
             : null;
+    }
+
+    /// <summary>One team's certificate with malformed names must not stop the renewals of the others.</summary>
+    private static bool IsFor(X509Certificate2 leaf, string name)
+    {
+        try
+        {
+            return leaf.MatchesHostname(name);
+        }
+        catch (System.Security.Cryptography.CryptographicException)
+        {
+            return false;
+        }
     }
 }
 
@@ -51,6 +75,9 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
 {
     private const int AgentsShown = 5;
 
+    /// <summary>With this name, an older router answers 503. Without the route, it would choose a wider one of another service.</summary>
+    private const string NoPort = "(upgrade this agent)";
+
     /// <summary>An agent pulls every 5 s while it has a router, and otherwise every 30 s.</summary>
     private static readonly TimeSpan Liveness = TimeSpan.FromSeconds(35), UsualDelay = TimeSpan.FromSeconds(0.5);
 
@@ -59,6 +86,8 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     private string[]? _unknownAgents;
 
     public Dictionary<string, RouteSubscriber> Subscribers { get; } = [];
+
+    public AcmeRenewals Renewals { get; } = new();
 
     public bool NeedsNames => Subscribers.Values.Any(one => one.Last is { ServesDns: true });
 
@@ -127,6 +156,58 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         return [.. found.Row.Claims.Select(claim => AddressOf(service, claim, now)), .. inDns];
     }
 
+    /// <summary>The certificates that the cluster must get now.</summary>
+    public IEnumerable<AcmeOrder> DueOrders(DateTimeOffset now) =>
+        from row in _rows.Values
+        from claim in row.Row.Claims
+        where claim.Publication is { UsesAcme: true, TlsSecret: not null }
+        let order = new AcmeOrder(claim.Role, claim.Publication.Host)
+        where Renewals.MayTry(order, now) && CertificateOf(claim)!.NeedsRenewal(order.Host, now)
+        select order;
+
+    /// <summary>The authority may ask any of the host's routers, so each must have the challenge's route, and one must serve it.</summary>
+    public bool AnswersChallenges(string host)
+    {
+        var routers =
+            from row in _rows
+            from claim in row.Value.Row.Claims
+            where claim.Publication is { UsesAcme: true, TlsSecret: null } && claim.Publication.Host == host
+            from agent in Subscribers.Values
+            where claim.Publication.IsServedBy(agent.Place)
+            select (IsBehind: agent.Stream.Awaits(row.Key), Problem: ProblemOf(agent, claim.Publication));
+        var all = routers.ToList();
+        return !all.Exists(router => router.IsBehind) && all.Exists(router => router.Problem is null);
+    }
+
+    /// <summary>The agents that write a service's access log.</summary>
+    public IEnumerable<string> AgentsLogging(string service)
+    {
+        var routes = _rows.GetValueOrDefault(service).Row?.Claims.Select(claim => claim.Publication).Where(one => one.LogsAccess) ?? [];
+        return Subscribers.Where(agent => routes.Any(route => route.IsServedBy(agent.Value.Place))).Select(agent => agent.Key);
+    }
+
+    private static bool Understands(RouteSubscriber agent, Publication route) =>
+        !route.NeedsEdgeFeatures || agent.Last is { HasEdgeFeatures: true };
+
+    private static string? ProblemOf(RouteSubscriber agent, Publication route) => Understands(agent, route)
+        ? agent.Last!.Problems.GetValueOrDefault(route.Port) ?? agent.Last.Problems.GetValueOrDefault(0)
+        : $"the agent on {agent.Info.Hostname} is too old for this entry of 'publish'; upgrade it";
+
+    /// <summary>A first certificate is on its way until an order fails, and a short-lived one is no reason for a warning.</summary>
+    private string? CertificateProblem(RouteClaim claim, DateTimeOffset now)
+    {
+        var host = claim.Publication.Host;
+        if (CertificateOf(claim) is not { } lookup) return null;
+        if (!claim.Publication.UsesAcme) return lookup.Check(host, now);
+        if (!lookup.NeedsRenewal(host, now)) return null;
+
+        var isFirst = lookup.Certificate.Pem is null;
+        if (Renewals.FailureOf(new(claim.Role, host)) is { } failure)
+            return $"{(isFirst ? "no certificate could be ordered" : "the certificate could not be renewed")}: {failure}";
+
+        return isFirst ? null : lookup.Check(host, now, TimeSpan.Zero);
+    }
+
     private bool MayBegin(RouteSubscriber agent) =>
         !agent.Stream.HasBegun && _awaitedServices is { Count: 0 } && (agent.Last is not { ServesDns: true } || _unknownAgents is not null);
 
@@ -155,9 +236,17 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         var routes =
             from claim in row.Claims
             let one = claim.Publication
-            where one.IsServedBy(agent.Place)
-            select new PublishedRoute(one.Port, Enum.Parse<RouteProtocol>(one.Protocol, ignoreCase: true), one.Host, one.Path, one.PortName)
+            let protocol = Enum.Parse<RouteProtocol>(one.Protocol, ignoreCase: true)
+            let isUnderstood = Understands(agent, one)
+            where one.IsServedBy(agent.Place) && (isUnderstood || protocol is RouteProtocol.Http or RouteProtocol.Http2)
+            select new PublishedRoute(one.Port, protocol, one.Host, one.Path, isUnderstood ? one.PortName : NoPort)
             {
+                StripsPath = one.StripsPath,
+                SendsProxyHeader = one.SendsProxyHeader,
+                IsSticky = one.IsSticky,
+                LogsAccess = one.LogsAccess,
+                RedirectsTo = one.RedirectsTo,
+                AcmeThumbprint = one.UsesAcme ? Renewals.Thumbprint : null,
                 Tls = CertificateOf(claim)?.Certificate,
                 Since = claim.Since,
             };
@@ -169,7 +258,8 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         var route = claim.Publication;
         var chosen =
             Subscribers.Values.Where(one => route.IsServedBy(one.Place)).OrderBy(one => one.Address, StringComparer.Ordinal).ToList();
-        var serving = chosen.Where(one => !one.Stream.Awaits(service) && ProblemOf(one) is null).Select(one => one.Address).ToHashSet();
+        var serving = chosen.Where(one => !one.Stream.Awaits(service) && ProblemOf(one, route) is null)
+            .Select(one => one.Address).ToHashSet();
 
         // Agents that share an address, as those of 'mesos local' do, need only one router on the port.
         var others = chosen.FindAll(one => !serving.Contains(one.Address));
@@ -180,12 +270,12 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
                 ? "a service from after the restored backup has this address"
             : route.TlsSecret is { } secret && chosen.Exists(one => one.Last!.NewerCertificates?.Contains(service) == true)
                 ? $"the routers' certificate is newer than the secret '{secret}', and a reboot loses it; set the secret again"
-            : CertificateOf(claim)?.Check(route.Host, now) ?? others.Select(ProblemOf).FirstOrDefault(one => one is not null);
+            : CertificateProblem(claim, now) ?? others.Select(one => ProblemOf(one, route)).FirstOrDefault(one => one is not null);
+        if (problem is null && route.UsesAcme && CertificateOf(claim) is { Certificate.Pem: null })
+            return new(route.UrlOn("*"), [], 0, Pending: true);
+
         return new(
             route.UrlOn(serving.FirstOrDefault("*")), [.. serving.Take(AgentsShown)], serving.Count, problem,
             others.Exists(one => one.Stream.Awaits(service)));
-
-        string? ProblemOf(RouteSubscriber agent) =>
-            agent.Last!.Problems.GetValueOrDefault(route.Port) ?? agent.Last.Problems.GetValueOrDefault(0);
     }
 }

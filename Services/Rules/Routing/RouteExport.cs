@@ -50,10 +50,13 @@ internal sealed class RouteExport(ServiceTable table)
     private static RouteRow RowOf(ServiceState service)
     {
         List<RouteClaim> claims = [];
-        foreach (var (version, one) in InForce(service).SelectMany(version => version.Publish, (version, one) => (version, one)))
+        foreach (var version in InForce(service))
         {
-            if (!claims.Exists(newer => newer.Publication.ConflictsWith(one)))
-                claims.Add(new(one, version.Task.Role, version.ConfigVersion.ToUnixTimeMilliseconds()));
+            foreach (var one in Publication.WithRedirects(version.Publish))
+            {
+                if (!claims.Exists(newer => newer.Publication.ConflictsWith(one)))
+                    claims.Add(new(one, version.Task.Role, version.ConfigVersion.ToUnixTimeMilliseconds()));
+            }
         }
 
         return new(new(service.Id, [.. service.Serving.Select(EndpointOf)], [.. RoutingFields.TcpPorts(service.Definition.Task)], [], []),
@@ -67,5 +70,9 @@ internal sealed class RouteExport(ServiceTable table)
                let port = HealthRules.PortAt(copy.Definition, copy.Task, index)!.Value
                from protocol in port.Protocols
                select new TaskPort(port.Declared.Name ?? "", protocol, port.Outside, port.Host is not null),
-        ]);
+        ])
+    {
+        Routes = [.. copy.Definition.Publish.Select(one => one.ToCopyRoute())],
+        IsAddressLocal = Protocol.ContainerNetworks.IsOnBridge(copy.Definition.Task.Container),
+    };
 }

@@ -30,6 +30,8 @@ internal static class MarathonEndpoints
             "services", "Apps with the fields that Marathon lacks. POST applies or plans definitions, and POST /ID/rollback goes back.",
             request => new ServiceRoutes(request).Answer());
         app.MapWork(
+            "access-logs", "GET /ID has the newest lines of a service's access log, from since=TIME on.", Routes.AccessLogRoute.Answer);
+        app.MapWork(
             "jobs", "Scheduled jobs: GET, POST and PUT; below /ID also DELETE, /pause, /resume and /runs.",
             request => new Jobs.JobRoutes(request).Answer());
         app.MapV2(

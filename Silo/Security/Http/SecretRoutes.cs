@@ -14,7 +14,7 @@ namespace MesosOrleans.Silo.Security.Http;
 
 /// <summary>Serves <c>/v2/secrets</c>. A principal may change the secrets of the roles in which it may launch tasks.</summary>
 internal sealed class SecretRoutes(
-    ApiRequest request, SecretStore store, SecretUse use, ServiceAccess access, AuthorizationService acls, SiloSyncService sync,
+    ApiRequest request, SecretStore store, SecretUse use, ServiceAccess access, AuthorizationService acls, SecretWriter writer,
     ClusterReader reader, IGrainFactory grains, SiloIdentity? identity = null)
 {
     public async Task<IResult> Answer()
@@ -31,9 +31,6 @@ internal sealed class SecretRoutes(
             _ => throw request.NoRoute(),
         };
     }
-
-    private static StoredSecret Seal(StoredSecret secret, byte[] value, SealingKey key) =>
-        secret with { KeyId = key.Id, Sealed = key.Seal(value, secret.Context) };
 
     /// <summary>The secret that the route names, without a value. A member with one role need not name it.</summary>
     private StoredSecret Named(string? role)
@@ -56,18 +53,7 @@ internal sealed class SecretRoutes(
         if (!store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
         store.Keys.Reload();
         await ProtectCertificate(secret, value);
-        var first = (await store.Refresh()).Head.ActiveKeyId is null ? await Distribute(store.Keys.Last ?? SealingKey.Create()) : null;
-        var stored = await store.Change((catalog, records) =>
-        {
-            var keyId = catalog.Head.ActiveKeyId ?? first!.Id;
-            var key = store.Keys.Find(keyId) ?? throw new ApiException(409, store.Keys.Missing(keyId));
-            var old = catalog.Secrets.GetValueOrDefault(secret.Key);
-            if (old is not null && value.SequenceEqual(catalog.Decrypt(old).Value)) return catalog.Head;
-            var next = Seal(secret with { Version = AccessRules.NextRevision(old?.Version ?? 0, request.Now) }, value, key);
-            if (catalog.ValidateRoom(next) is { } full) throw new ApiException(409, full);
-            records.Put(RecordKinds.Secret, next.Key, next);
-            return catalog.Head with { ActiveKeyId = keyId };
-        });
+        var stored = await writer.Put(secret, value);
         await request.Publish($"Set the secret {secret.Name} of role {secret.Role}.");
         return (await Describe(stored, one => one.Key == secret.Key))[0];
     }
@@ -112,7 +98,7 @@ internal sealed class SecretRoutes(
         var force = request.Flag("force");
         if (SecretKeyChange.Validate(await store.Refresh(), force) is { } refusal) throw refusal.ToException();
 
-        var key = await Distribute(SealingKey.Create());
+        var key = await writer.Distribute(SealingKey.Create());
         var change = new KeyChangeRequest(key.Id, (secret, value) => key.Seal(value, secret.Context), force);
         await store.Change((catalog, records) =>
         {
@@ -121,15 +107,6 @@ internal sealed class SecretRoutes(
             return next.Head;
         });
         return await request.Publish($"Secrets now use the key {key.Id}. Keep a new copy of {store.Keys.Path}, which later backups need.");
-    }
-
-    /// <summary>A key seals nothing until every silo has it on its disk.</summary>
-    private async Task<SealingKey> Distribute(SealingKey key)
-    {
-        store.Keys.Add(key);
-        await store.Change((catalog, _) => SecretKeyChange.Announce(catalog.Head, key.Id));
-        return await sync.Spread(key) ? key : throw new ApiException(
-            503, "A silo has not stored the new key, so no secret was changed. Check that all silos run this version, and try again");
     }
 
     private async Task<SecretAnswer[]> Describe(SecretCatalog catalog, Func<StoredSecret, bool> selects)

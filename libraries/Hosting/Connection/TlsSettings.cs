@@ -10,8 +10,9 @@ namespace MesosOrleans.Connection;
 /// </summary>
 internal static class TlsSettings
 {
-    /// <summary>Verifies the server's chain and name against the system's CAs.</summary>
-    public static SslClientAuthenticationOptions PublicClient() => new() { CertificateChainPolicy = Policy(authorities: null) };
+    /// <summary>Verifies the server's chain and name against the given CAs, or else the system's.</summary>
+    public static SslClientAuthenticationOptions PublicClient(X509Certificate2Collection? authorities = null) =>
+        new() { CertificateChainPolicy = Policy(authorities) };
 
     /// <summary>Accepts any server. The caller must send no secret.</summary>
     [SuppressMessage("Security", "CA5359", Justification = "Checks send no secret, and a join verifies the answer against its pin.")]

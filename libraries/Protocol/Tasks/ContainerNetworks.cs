@@ -18,6 +18,10 @@ internal static class ContainerNetworks
     public static ImmutableArray<NetworkInfo> Named(ContainerInfo? container) =>
         container is { Docker: null, NetworkInfos.IsEmpty: false } ? container.NetworkInfos.RemoveAll(IsHost) : [];
 
+    /// <summary>Whether its address is valid only on its machine, whatever an operator's own networks may be.</summary>
+    public static bool IsOnBridge(ContainerInfo? container) =>
+        container?.Docker?.Network == DockerNetwork.Bridge || Named(container) is [{ Name: Bridge }, ..];
+
     /// <summary>As <see cref="Named"/>, and also the network of a DOCKER container, for a backend without Docker's networks.</summary>
     public static ImmutableArray<NetworkInfo> WithoutDocker(ContainerInfo? container) => container?.Docker switch
     {

@@ -135,6 +135,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
             6 => current with { Task = task, Instances = Count(id, random) },
             _ => current with { Task = task },
         };
+        if (id == Web && next?.Task == task) next = RouteChecks.WithRoute(next, _releases);
         return new() { Id = id, Definition = next, ExpectedVersion = status.Definition.Version };
     }
 

@@ -60,6 +60,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
 
     private void Finish(Turn turn)
     {
+        services.Routes.Follow(this);
         Machine.Decide(turn);
         if (Machine.Session.MustSubscribe(turn.Now))
             Machine.Session.PrepareSubscription(Machine.Session.FrameworkId ?? services.NewFramework().Value, turn);
@@ -73,6 +74,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
     {
         WhenStored.Clear();
         Snapshot = Machine.Services.Publish(World.GetUtcNow()).Snapshot;
+        services.Routes.Follow(this);
         if (Machine.Session.Send(_driver, turn) is { } framework)
         {
             _driver?.End();

@@ -20,6 +20,7 @@ internal sealed class SimulatedServices : IServiceAccess
         (Tasks, Users, Troubles) = (new(cluster, this), new(cluster, this), new(cluster, this));
         (Volumes, Runs, Copies, _aftermath) = (new(cluster, this), new(cluster, this), new(cluster, this), new(cluster, this));
         _spread = new(cluster, this);
+        Routes = new(cluster, this);
         cluster.World.After(TimeSpan.FromSeconds(1), KeepSchedulerActive);
         cluster.World.After(ServiceUsers.FirstChange, Users.CreateAll);
         if (cluster.Scenario.Services!.HasHungFramework)
@@ -43,6 +44,8 @@ internal sealed class SimulatedServices : IServiceAccess
     public RunChecks Runs { get; }
 
     public CopyChecks Copies { get; }
+
+    public RouteChecks Routes { get; }
 
     public string DefaultUser => "nobody";
 

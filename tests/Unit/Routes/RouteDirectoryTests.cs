@@ -79,6 +79,48 @@ public sealed class RouteDirectoryTests
         }
     }
 
+    [Fact]
+    public void An_older_agent_gets_no_route_that_it_would_serve_wrongly_and_is_named()
+    {
+        var route = new Publication { Port = 53, Protocol = "udp" };
+        _directory.ApplyServices(new(default, new() { ["/dns"] = Row("/dns", 1, new RouteClaim(route, "*", 0)) }, ["/dns"]), Now);
+
+        Assert.Contains("\"Routes\":[]", Pull("old")!.Rows["/dns"], StringComparison.Ordinal);
+        Assert.Contains("the agent on old is too old", _directory.Addresses("/dns", Now)[0].Problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_older_agent_keeps_an_HTTP_address_from_other_services_and_finds_no_copy_for_it()
+    {
+        var route = new Publication { Port = 80, Protocol = "http", Path = "/shop", StripsPath = true };
+        _directory.ApplyServices(new(default, new() { ["/web"] = Row("/web", 1, new RouteClaim(route, "*", 0)) }, ["/web"]), Now);
+
+        var sent = Assert.Single(JsonSerializer.Deserialize<RouteEntry>(Pull("old")!.Rows["/web"]!)!.Routes);
+
+        Assert.Equal("/shop", sent.Path);
+        Assert.Empty(CopyPorts.Serving(sent, [new("f", "web", "t", "a", "10.0.0.1", null, 0, [new("", "tcp", 31000, true)])]));
+    }
+
+    [Theory, InlineData(59, false), InlineData(61, true)]
+    public void A_certificate_is_renewed_in_the_last_third_of_its_life_and_a_failure_is_a_problem(int day, bool isDue)
+    {
+        var issued = Now.AddYears(50);
+        var pem = TestCertificates.SelfSigned("shop.test", issued, issued.AddDays(90));
+        var directory = new RouteDirectory((_, name) => new(new(name, 1, pem)));
+        var route = new Publication { Port = 443, Protocol = "http", Host = "shop.test", TlsSecret = "acme/shop.test", UsesAcme = true };
+        var now = issued.AddDays(day);
+        directory.ApplyServices(new(default, new() { ["/web"] = Row("/web", 1, new RouteClaim(route, "shop", 0)) }, ["/web"]), now);
+        directory.Pull(directory.Subscribers["a"] = new(new() { Hostname = "a" }, Guid.Empty), new(default, [], false, []), now);
+
+        var orders = directory.DueOrders(now).ToList();
+        orders.ForEach(order => directory.Renewals.RecordFailure(order, "refused", now));
+
+        Assert.Equal(isDue ? [new AcmeOrder("shop", "shop.test")] : [], orders);
+        Assert.Equal(isDue, directory.Addresses("/web", now)[0].Problem!.StartsWith("the certificate could not", StringComparison.Ordinal));
+        Assert.Empty(directory.DueOrders(now.AddMinutes(1)));
+        Assert.Equal(orders, directory.DueOrders(now.AddMinutes(3)));
+    }
+
     private static string Row(string id, int port, params RouteClaim[] claims) =>
         JsonSerializer.Serialize(new RouteRow(BenchRouter.Service(id, [port]), claims));
 

@@ -86,7 +86,7 @@ public sealed class RouterTests : IAsyncLifetime
         });
         await Set(Service("/a", [((IPEndPoint)server.LocalEndpoint).Port], Http()));
 
-        for (var i = 0; i < 5; i++) Assert.Equal(status + " ", await Get("a"));
+        for (var i = 0; i < 5; i++) Assert.StartsWith(status + " ", await Get("a"), StringComparison.Ordinal);
         Assert.Equal(5, received);
 
         async Task Serve(Socket socket)

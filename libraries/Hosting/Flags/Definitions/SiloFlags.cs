@@ -155,7 +155,7 @@ public static class SiloFlags
         RegistryFetchTimeout, RegistryStoreTimeout, LogReplicas, LogName, Quorum, LogAutoInitialize, RootSubmissions, SiloPort, GatewayPort, MaxRequestBody, ProcessFlags.MaxOpenPerClient, OrleansDashboard,
         .. PartitionFlags.All, .. DomainFlags.OfSilo, GpuHeadroomFlag.Share,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All, .. LibprocessFlags.OfSilo,
-        .. ZooKeeperFlags.All, JoinFlags.Join, JoinFlags.CertificateLifetime, JoinFlags.AgentsEnforceLimits,
+        .. AcmeFlags.All, .. ZooKeeperFlags.All, JoinFlags.Join, JoinFlags.CertificateLifetime, JoinFlags.AgentsEnforceLimits,
         .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework, PublishPerFrameworkMetrics,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)

@@ -17,6 +17,12 @@ public sealed class RoutingRulesTests
     [InlineData("'publish':[{'host':'a','protocol':'tcp'}]", "must be http or http2")]
     [InlineData("'publish':[{'port':80,'portName':'admin'}]", "no TCP port has that name")]
     [InlineData("'publish':[{'port':80},{'host':'a'}]", "a second time")]
+    [InlineData("'publish':[{'port':53,'protocol':'udp'}]", "needs a UDP port")]
+    [InlineData("'publish':[{'host':'*.a.test','acme':true}]", "without a wildcard")]
+    [InlineData("'publish':[{'host':'a','redirectPort':81}]", "needs tls or acme")]
+    [InlineData("'publish':[{'host':'a','stripPath':true}]", "needs a path")]
+    [InlineData("'publish':[{'host':'a','proxyProtocol':true}]", "is for tcp")]
+    [InlineData("'publish':[{'host':'a','acme':true},{'port':80}]", "publishes for TCP or TLS")]
     [InlineData("'uses':['a/b','a-b']", "A_B_HOST a second time")]
     [InlineData("'labels':{'mesos_service_uses':'/db'}", "is reserved")]
     public void A_bad_field_is_named(string fields, string error) =>
@@ -27,6 +33,7 @@ public sealed class RoutingRulesTests
     [InlineData("{'host':'A','path':'/x/'}", "{'host':'a','path':'/x'}", true)]
     [InlineData("{'host':'a'}", "{'host':'a','path':'/x'}", false)]
     [InlineData("{'port':80}", "{'port':81}", false)]
+    [InlineData("{'host':'a','acme':true}", "{'host':'a'}", true)]
     public void Two_services_cannot_claim_one_port_or_route(string first, string second, bool conflicts)
     {
         _world.Deploy(App("a", $"'publish':[{first}]"));

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace MesosOrleans.Router;
+namespace MesosOrleans.Router.Network;
 
 /// <summary>Accepts TCP connections up to a limit. Disposing it frees the port, and lets open connections finish.</summary>
 internal sealed class Listener : IDisposable
@@ -16,6 +16,9 @@ internal sealed class Listener : IDisposable
         _socket = Sockets.Bind(address, SocketType.Stream);
         _ = Task.Run(() => Accept(serve, limit));
     }
+
+    /// <summary>The clients that are served beyond the limit too, so that strangers cannot shut them out.</summary>
+    public Func<Socket, bool>? IsExempt { get; init; }
 
     public void Dispose() => _socket.Dispose();
 
@@ -43,7 +46,7 @@ internal sealed class Listener : IDisposable
     {
         try
         {
-            if (Interlocked.Increment(ref _open) <= limit) await serve(client);
+            if (Interlocked.Increment(ref _open) <= limit || IsExempt?.Invoke(client) == true) await serve(client);
         }
         catch (Exception e) when (Sockets.IsBroken(e))
         {

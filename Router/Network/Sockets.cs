@@ -1,17 +1,17 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace MesosOrleans.Router;
+namespace MesosOrleans.Router.Network;
 
 internal static class Sockets
 {
-    private const int TcpUserTimeout = 18, UnacknowledgedMilliseconds = 60_000;
-
     /// <summary>This allows for one lost SYN.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1.5);
 
     public static bool IsBroken(Exception e) =>
         e is SocketException or IOException or ObjectDisposedException or OperationCanceledException;
+
+    public static IPAddress Unmapped(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     public static Socket Bind(IPEndPoint address, SocketType type)
     {
@@ -20,9 +20,12 @@ internal static class Sockets
         {
             if (address.Address.Equals(IPAddress.IPv6Any)) socket.DualMode = true;
             socket.Bind(address);
+            if (type != SocketType.Stream) return socket;
 
-            // Accepted connections inherit the options.
-            if (type == SocketType.Stream) Configure(socket).Listen();
+            // Accepted connections inherit the options. A client's network may be away for a minute, as a phone's can.
+            socket.NoDelay = true;
+            KeepAlive(socket, idleSeconds: 15, intervalSeconds: 5, count: 12);
+            socket.Listen();
             return socket;
         }
         catch
@@ -35,13 +38,12 @@ internal static class Sockets
     /// <exception cref="SocketException">The peer has refused, or has not answered in time.</exception>
     public static async Task<Socket> Connect(string host, int port)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         using var timeout = new CancellationTokenSource(ConnectTimeout);
         try
         {
             await socket.ConnectAsync(host, port, timeout.Token);
-            socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpUserTimeout, BitConverter.GetBytes(UnacknowledgedMilliseconds));
-            return Configure(socket);
+            return socket;
         }
         catch (Exception e) when (IsBroken(e))
         {
@@ -50,13 +52,21 @@ internal static class Sockets
         }
     }
 
-    /// <summary>Idle connections have no time limit, so only keepalive probes find a machine that has vanished.</summary>
-    private static Socket Configure(Socket socket)
+    /// <summary>Only these probes find that the machine behind an idle connection has vanished.</summary>
+    public static void KeepAlive(Socket socket, int idleSeconds, int intervalSeconds, int count)
     {
-        socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
-        return socket;
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, intervalSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, count);
+    }
+
+    public static async ValueTask SendAll(Socket socket, ReadOnlyMemory<byte> data)
+    {
+        while (!data.IsEmpty)
+        {
+            var sent = await socket.SendAsync(data);
+            data = data[sent..];
+        }
     }
 }

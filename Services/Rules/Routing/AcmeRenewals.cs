@@ -1,0 +1,39 @@
+namespace MesosOrleans.Services;
+
+/// <summary>A certificate for one host, to be kept as a secret of a role.</summary>
+internal sealed record AcmeOrder(string Role, string Host);
+
+/// <summary>Spaces out the orders for each host, because authorities limit both failures and duplicates.</summary>
+internal sealed class AcmeRenewals
+{
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(2), MaxDelay = TimeSpan.FromHours(2);
+
+    private readonly Dictionary<AcmeOrder, Attempt> _latest = [];
+
+    /// <summary>That of the cluster's account, once it is known.</summary>
+    public string? Thumbprint { get; set; }
+
+    public static string SecretOf(string host) => "acme/" + host;
+
+    public bool MayTry(AcmeOrder order, DateTimeOffset now) => !_latest.TryGetValue(order, out var last) || now >= last.At + last.Delay;
+
+    /// <summary>Null unless the latest order has failed.</summary>
+    public string? FailureOf(AcmeOrder order) => _latest.GetValueOrDefault(order) is { Failure: { } failure } last
+        ? $"{failure}; the next attempt is at {(last.At + last.Delay).UtcDateTime:u}"
+        : null;
+
+    /// <summary>The delay also stops a loop of orders if the new certificate seems due at once, as it does with a wrong clock.</summary>
+    public void RecordSuccess(AcmeOrder order, DateTimeOffset now) => Record(order, null, now);
+
+    public void RecordFailure(AcmeOrder order, string reason, DateTimeOffset now) => Record(order, reason, now);
+
+    private void Record(AcmeOrder order, string? failure, DateTimeOffset now)
+    {
+        foreach (var forgotten in _latest.Where(one => now - one.Value.At > 2 * MaxDelay).ToList()) _latest.Remove(forgotten.Key);
+
+        var delay = _latest.TryGetValue(order, out var last) ? 2 * last.Delay : FirstDelay;
+        _latest[order] = new(now, delay < MaxDelay ? delay : MaxDelay, failure);
+    }
+
+    private sealed record Attempt(DateTimeOffset At, TimeSpan Delay, string? Failure);
+}
