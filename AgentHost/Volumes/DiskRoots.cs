@@ -27,7 +27,6 @@ internal sealed partial class DiskRoots : IDisposable
             throw new VolumeException($"another agent has adopted the volumes in {adopted}; stop it, and go on with its --work_dir");
         }
 
-        Record(layout, configured, adopted);
         if (!configured.HasDetails) return;
         var work = Mounts.RealPath(layout.RootOf(null));
         var disks = configured.List.Select(entry => entry.Disk?.Source).OfType<DiskSource>()
@@ -56,7 +55,8 @@ internal sealed partial class DiskRoots : IDisposable
     public static bool Contains(string outer, string inner) =>
         (inner + "/").StartsWith(outer.TrimEnd('/') + "/", StringComparison.Ordinal);
 
-    private static void Record(VolumeLayout layout, Resources configured, string? adopted)
+    /// <summary>Tells the containerizer where volumes lie, so that no member's image can cover them.</summary>
+    public static void Record(VolumeLayout layout, Resources configured, string? adopted)
     {
         var sources = configured.List.Select(entry => entry.Disk?.Source).OfType<DiskSource>().Distinct();
         var directories = sources.Select(disk => layout.RootOf(disk) + (disk.Type == DiskSourceType.Mount ? "" : "/volumes")).ToList();

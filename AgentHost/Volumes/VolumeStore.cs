@@ -40,6 +40,7 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
         }
 
         _roots = new DiskRoots(_layout, configured, Checkpoint.AdoptedFrom);
+        DiskRoots.Record(_layout, configured, Checkpoint.AdoptedFrom);
         attachments.SetErasing(Checkpoint.Erasing.Select(_layout.DirectoryOf));
         foreach (var directory in VolumesOf(Checkpoint).Keys.Where(directory => !Directory.Exists(directory)))
         {
