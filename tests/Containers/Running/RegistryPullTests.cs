@@ -21,7 +21,8 @@ public sealed class RegistryPullTests(TestRegistry registry) : IClassFixture<Tes
         var results = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => _scene.Launch(_scene.Oci(), _scene.TaskOf(image))));
 
         Assert.Equal($"pulling {image}\n", string.Concat(results.Select(result => result.Errors)));
-        Assert.Equal("zstd\n", await Run($"{image}@sha256:{Path.GetFileName(Assert.Single(Stored("images")))}"));
+        Assert.Equal("zstd\n", await Run($"{image}@{await registry.DigestOf("zstd")}"));
+        Assert.Single(Stored("images"));
     }
 
     [Fact]

@@ -81,6 +81,14 @@ public sealed class TestRegistry : IAsyncLifetime
         return $"{Host}/app:{tag}";
     }
 
+    public async Task<string> DigestOf(string tag)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{Host}/v2/app/manifests/{tag}");
+        request.Headers.Accept.Add(new(Oci + "manifest.v1+json"));
+        using var answer = await _http.SendAsync(request);
+        return Digest(await answer.Content.ReadAsByteArrayAsync());
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var server in _servers)
