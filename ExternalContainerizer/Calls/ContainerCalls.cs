@@ -18,8 +18,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         var launch = CallStreams.Read(ContainerizerLaunchCodec.Instance);
         var asked = LaunchRules.Plan(launch, Environment.GetEnvironmentVariable, settings);
 
-        // The agent has given the sandbox to the task's user (rule 18.8).
-        var owner = launch.User is null ? new FileOwner(0, 0) : FileOwner.Of(asked.Directory);
+        var owner = UserOf(launch, asked.Directory);
         if (Rlimit.CheckCeilings(asked.Rlimits, settings.MaxRlimits, owner.IsRoot ? null : Native.HardLimit) is { } refusal)
             throw new ContainerizerException(refusal);
         if (asked.Limits.MemoryReservation is { } request)
@@ -113,6 +112,14 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         await backend.Recover(CancellationToken.None);
         MountStaging.RemoveAll(settings.WorkDirectory);
         return 0;
+    }
+
+    private static FileOwner UserOf(ContainerizerLaunch launch, string sandbox)
+    {
+        if (launch is { UserId: { } user, GroupId: { } group }) return new(user, group);
+
+        // An agent that sends no numbers has given the sandbox to the task's user (rule 18.8).
+        return launch.User is null ? new FileOwner(0, 0) : FileOwner.Of(sandbox);
     }
 
     private async Task Start(AdmittedPlan admitted, FileCredentials user, CancellationToken agentGone)

@@ -16,7 +16,7 @@ internal static class TaskUserRules
 {
     /// <summary>Asks the gate, and gives the plan its user.</summary>
     /// <param name="plan">With the users that options name, or none.</param>
-    /// <param name="owner">Who owns the sandbox. Root stands for the agent's own user too.</param>
+    /// <param name="owner">The task's user. Root stands for the agent's own user too.</param>
     /// <param name="granted">The privileges from the masters and from this program's flags.</param>
     /// <exception cref="ContainerizerException">The gate refuses.</exception>
     public static AdmittedPlan Admit(ContainerPlan plan, FileOwner owner, params ImmutableArray<string> granted)

@@ -32,7 +32,11 @@ internal sealed class ExternalCalls(ExternalSettings settings)
         if (spec.Network is { } network) variables[ContainerNetworks.Variable] = network.Directory;
         variables["MESOS_CONTAINERIZER_REPORT"] = $"{ExternalProcessClient.Report}";
         var launch = LaunchRequest.Of(spec, settings.ExecutorPath);
-        if (owner is not null) launch = launch with { Groups = owner.Groups.RemoveAll(group => group == owner.GroupId) };
+        if (owner is not null)
+        {
+            var supplementary = owner.Groups.RemoveAll(group => group == owner.GroupId);
+            launch = launch with { UserId = owner.UserId, GroupId = owner.GroupId, Groups = supplementary };
+        }
 
         return new ExternalCall
         {
@@ -92,6 +96,14 @@ internal sealed class ExternalCalls(ExternalSettings settings)
         variables["MESOS_LIBEXEC_DIRECTORY"] = settings.LibexecDirectory;
         variables["MESOS_WORK_DIRECTORY"] = settings.WorkDirectory;
         variables[CallMark.Variable] = CallMark.Of(command, id);
+        if (variables.TryGetValue("PATH", out var path)) variables["PATH"] = WithoutRelativeEntries(path);
         return variables;
+    }
+
+    /// <summary>A call runs as root in a sandbox, where a relative or empty entry would find the task's own programs.</summary>
+    private static string WithoutRelativeEntries(string searchPath)
+    {
+        var absolute = searchPath.Split(':').Where(entry => entry.StartsWith('/'));
+        return string.Join(':', absolute.DefaultIfEmpty("/usr/bin"));
     }
 }

@@ -55,6 +55,14 @@ public sealed record ContainerizerLaunch
     [Id(92)]
     internal ImmutableArray<uint> Groups { get; init; } = [];
 
+    /// <summary>An extension: the number of <see cref="User"/>.</summary>
+    [Id(93)]
+    internal uint? UserId { get; init; }
+
+    /// <summary>An extension: the primary group of <see cref="User"/>.</summary>
+    [Id(94)]
+    internal uint? GroupId { get; init; }
+
     /// <summary>An extension: how far the whole container may burst above its resources.</summary>
     [Id(98)]
     internal ImmutableArray<TaskLimit> Limits { get; init; } = [];

@@ -198,6 +198,29 @@ public sealed class ExternalProtocolTests
         Assert.Empty(scene.Processes());
     }
 
+    [Theory]
+    [InlineData(":/bin:.:bin:/usr/bin:", "/bin:/usr/bin"), InlineData(".", "/usr/bin")]
+    public async Task A_call_finds_no_program_in_the_sandbox(string agentsPath, string expected)
+    {
+        await using var scene = new ExternalScene();
+        var settings = scene.Settings with { Environment = scene.Settings.Environment.SetItem("PATH", agentsPath) };
+
+        var call = new ExternalCalls(settings).Usage(scene.Spec("true"), owner: null);
+
+        Assert.Equal(expected, call.Environment["PATH"]);
+    }
+
+    [Fact]
+    public async Task A_launch_has_the_numbers_of_its_user()
+    {
+        await using var scene = new ExternalScene();
+
+        var call = new ExternalCalls(scene.Settings).Launch(scene.Spec("true", "ada"), new("ada", 7, 8, [8, 9]));
+
+        var launch = HostFrame.Read(ContainerizerLaunchCodec.Instance, call.Input.ToArray());
+        Assert.Equal((7u, 8u, 9u), (launch.UserId, launch.GroupId, Assert.Single(launch.Groups)));
+    }
+
     private static string Environment(IEnumerable<JsonNode> calls, string command)
     {
         // A shell adds words of its own, and so does Python's.
