@@ -68,6 +68,9 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
             foreach (var (directory, volume) in after.Where(one => !before.ContainsKey(one.Key) && !erasing.Contains(one.Key)))
             {
                 ResourceCheckpointFile.CreateDurably(directory);
+
+                // The disk's last user may have left itself an entry, if an earlier release has emptied the disk.
+                if (IsMount(volume)) AccessControlList.Clear(directory);
                 if (Environment.IsPrivilegedProcess || !IsMount(volume))
                     File.SetUnixFileMode(directory, volume.IsShared ? Readable : Private);
             }

@@ -14,7 +14,17 @@ internal sealed class OciExec(Settings settings, string containerId) : IExecTarg
 {
     private readonly OciLayout _layout = new(settings.WorkDirectory);
 
-    public async Task<string> DescribeNetwork() => (await File.ReadAllTextAsync(_layout.BundleOf(containerId).PidFile)).Trim();
+    public async Task<string> DescribeNetwork()
+    {
+        var pid = (await File.ReadAllTextAsync(_layout.BundleOf(containerId).PidFile)).Trim();
+
+        // The file outlives the process, whose ID may be another task's by now. Only root has cgroups, and only root uses the ID.
+        var processes = new ContainerProcesses(OciSpecRules.CgroupOf(containerId));
+        if (Environment.IsPrivilegedProcess && !processes.Contains(int.Parse(pid, CultureInfo.InvariantCulture)))
+            throw new ContainerizerException("it is not running");
+
+        return pid;
+    }
 
     public async Task<int> Run(ExecRequest request, Task stop)
     {

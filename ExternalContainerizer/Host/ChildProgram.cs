@@ -61,8 +61,13 @@ internal static unsafe class ChildProgram
     /// <exception cref="ContainerizerException">It cannot be opened.</exception>
     public static int Open(string path, bool toAppend)
     {
-        var fd = Native.Open(path, toAppend ? Native.WriteOnly | Native.Create | Native.Append | Native.NoFollow : 0);
-        return fd >= 0 ? fd : throw new ContainerizerException($"{path} cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
+        // A task can put a pipe there that nobody reads, and a blocking open would then never return.
+        var forOutput = Native.WriteOnly | Native.Create | Native.Append | Native.NoFollow | Native.NonBlocking;
+        var fd = Native.Open(path, toAppend ? forOutput : 0);
+        if (fd < 0) throw new ContainerizerException($"{path} cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
+
+        if (toAppend) Descriptors.SetStatusFlags(fd, Native.Append);
+        return fd;
     }
 
     private static List<string> OwnEnvironment()

@@ -12,6 +12,10 @@ internal sealed class DiskRootsFile(string workDirectory)
         if (Read().SequenceEqual(directories, StringComparer.Ordinal)) return;
 
         Directory.CreateDirectory(workDirectory);
-        File.WriteAllText(_path, string.Join('\0', directories));
+
+        // A containerizer may read the list at any time, and a short one would protect too little.
+        var next = _path + ".new";
+        File.WriteAllText(next, string.Join('\0', directories));
+        File.Move(next, _path, overwrite: true);
     }
 }

@@ -50,6 +50,7 @@ public sealed class ImageRulesTests
     [InlineData("index.docker.io/a/b:1@sha256:ab", "docker.io/a/b@sha256:ab", false)]
     [InlineData("localhost:5000/a", "localhost:5000/a:latest", true)]
     [InlineData("127.example.org/a:1", "127.example.org/a:1", false)]
+    [InlineData("LOCALHOST/a", "localhost/a:latest", true)]
     public void A_name_is_completed_and_only_loopback_needs_no_certificate(string name, string reference, bool isInsecure)
     {
         var image = RemoteImage.Of(ImageName.Parse(name)!);

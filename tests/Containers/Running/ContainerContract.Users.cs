@@ -64,6 +64,30 @@ public abstract partial class ContainerContract
     }
 
     [Fact]
+    public async Task A_pipe_in_place_of_an_output_fails_the_launch_and_does_not_hold_it_up()
+    {
+        var launch = ContainerizerProgram.Launch(Program.NewSandbox(), Command("echo mine"));
+        await ImageScene.Tool("mkfifo", launch.Directory + "/stdout");
+
+        var result = await Program.Launch(launch);
+
+        Assert.Contains("/stdout cannot be opened", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_container_runs_as_the_user_that_the_agent_names_whoever_owns_the_sandbox()
+    {
+        var sandbox = Program.NewSandbox();
+        await ImageScene.Tool("chmod", "777", sandbox);
+        var launch = ContainerizerProgram.Launch(sandbox, Command("id -u; id -g")) with { User = "ada", UserId = 4242, GroupId = 4243 };
+
+        var task = await Launched(launch);
+        await Program.Termination(task);
+
+        Assert.Equal(["4242", "4243"], await Lines(task, "stdout"));
+    }
+
+    [Fact]
     public async Task Nobody_comes_through_a_volume_where_he_may_not_go_himself()
     {
         var closed = Directory.CreateDirectory(Folder + "/closed", UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute).FullName;

@@ -59,6 +59,48 @@ public sealed class OciContainerTests : ContainerContract
     }
 
     [Fact]
+    public async Task A_member_with_the_hooks_of_a_GPU_writes_only_to_volumes_that_it_owns()
+    {
+        await ImageScene.Tool("sh", "-c", $"cd {Folder}; mkdir -m 777 common; mkdir own; chown 4242 own; chmod 711 .");
+        var hooks = new DeviceEdits { Hooks = [new("createRuntime", "/bin/true") { Arguments = ["true"] }] };
+
+        var refused = await LaunchAsMember(Command("true", "-v", Folder + "/common:/etc/x"), hooks);
+        var readOnly = await LaunchAsMember(Command("true", "-v", Folder + "/common:/etc/x:ro"), hooks);
+        var owned = await LaunchAsMember(Command("true", "-v", Folder + "/own:/etc/x"), hooks);
+
+        Assert.Contains("a task with a GPU needs mode RO", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal((0, 0), (readOnly.Code, owned.Code));
+    }
+
+    [Fact]
+    public async Task A_members_image_cannot_cover_a_disk_with_volumes()
+    {
+        var image = Folder + "/images/busybox";
+        await ImageScene.Tool("chmod", "755", Folder, Folder + "/images", image);
+        var command = new CommandInfo { Value = "true", Container = new() { Image = "file://" + image } };
+        Assert.Equal(0, (await LaunchAsMember(command)).Code);
+
+        new FileTrees.DiskRootsFile(Program.WorkDirectory).Write([image + "/disk"]);
+        var refused = await LaunchAsMember(command);
+
+        Assert.Contains("overlaps the agent's sandboxes or volumes", refused.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_check_is_not_sent_into_the_network_of_a_process_that_has_taken_over_the_ID()
+    {
+        var id = (await Launched("sleep 1000")).ContainerId.Value;
+        Assert.Equal(0, (await Program.Ask($"network {id}")).Code);
+        var pid = await File.ReadAllTextAsync($"{Bundles}/{id}/pid");
+
+        await File.WriteAllTextAsync($"{Bundles}/{id}/pid", $"{Environment.ProcessId}");
+        var answer = await Program.Ask($"network {id}");
+        await File.WriteAllTextAsync($"{Bundles}/{id}/pid", pid);
+
+        Assert.Contains("it is not running", answer.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_monitor_has_no_name_that_another_user_could_take()
     {
         var task = await Launched("sleep 1000");
@@ -126,6 +168,13 @@ public sealed class OciContainerTests : ContainerContract
     private string State => Program.WorkDirectory + "/containerizer/state";
 
     private string Bundles => Program.WorkDirectory + "/containerizer/bundles";
+
+    private async Task<CallResult> LaunchAsMember(CommandInfo command, DeviceEdits? devices = null)
+    {
+        var launch = ContainerizerProgram.Launch(Program.NewSandbox(), command) with { User = "4242", Devices = devices };
+        await ImageScene.Tool("chown", "4242:4242", launch.Directory!);
+        return await Program.Launch(launch);
+    }
 
     /// <summary>The program with another runtime: a script of a shell.</summary>
     private ContainerizerProgram With(string script)

@@ -26,6 +26,18 @@ public sealed class RegistryPullTests(TestRegistry registry) : IClassFixture<Tes
     }
 
     [Fact]
+    public async Task An_image_never_stands_in_for_that_of_another_registry_with_its_digest()
+    {
+        var image = await registry.Push("twin", Says("twin"));
+        var other = await registry.Serve("");
+
+        await Run(image);
+        await Run($"{other}/app@{await registry.DigestOf("twin")}");
+
+        Assert.Equal(2, Stored("images").Length);
+    }
+
+    [Fact]
     public async Task An_index_gives_the_image_for_this_machine()
     {
         var here = TestRegistry.ThisArchitecture;

@@ -174,6 +174,24 @@ public sealed class VolumeStoreTests : IDisposable
         Assert.Equal([_agent.Folder + "/a disk", _agent.Work + "/ssd/volumes"], new FileTrees.DiskRootsFile(_agent.Work).Read().Order());
     }
 
+    [Fact]
+    public void A_new_volume_on_a_mount_disk_gives_the_disks_last_user_nothing()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "mounting needs root");
+        var root = _agent.Folder + "/disk";
+        using var disk = new SmallDisk(root);
+        var mount = Disk(4).WithSource(new(DiskSourceType.Mount, root));
+        _agent.Restart(Resources.Of(mount));
+        FileTrees.AccessControlList.Admit(root, 4242, rights: 7);
+
+        _agent.Fill(mount.AsVolume("m", "data"));
+        File.SetUnixFileMode(root, (UnixFileMode)0b111_111_000);
+
+        var lastUser = new FileTrees.FileCredentials(4242, 4242, []);
+        using var handle = FileTrees.PathHandle.OpenDirectory(root);
+        Assert.ThrowsAny<Exception>(() => lastUser.Run(() => FileTrees.DirectoryHandle.Open(handle.ProcPath)).Dispose());
+    }
+
     [Theory]
     [InlineData(DiskSourceType.Mount, "..", "contains --work_dir")]
     [InlineData(DiskSourceType.Mount, "../plain", "is not a mount point")]
