@@ -17,7 +17,7 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
     public static TaskNetwork Host { get; } = new(null, []);
 
     /// <summary>The process that <see cref="Namespace"/> names. After its end, that path may lead into another task's network.</summary>
-    private (int Pid, long? StartTime)? Holder { get; init; }
+    public (int Pid, long? StartTime)? Holder { get; init; }
 
     /// <summary>Reads <c>PID HOST:CONTAINER...</c>. Only root can enter a namespace, so another agent uses the published ports.</summary>
     public static TaskNetwork Parse(string text)

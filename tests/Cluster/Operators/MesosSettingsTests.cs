@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
 using MesosOrleans.Tests.Support;
 using Xunit;
 
@@ -58,6 +59,17 @@ public sealed class MesosSettingsTests(MesosSettingsTests.Installation site) : I
 
         Assert.Equal((1, 1), (await agent.Exit(), await anonymous.Exit()));
         Assert.Contains("register_agents", agent.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_who_may_be_an_agent_learns_the_rights_of_other_logins()
+    {
+        await using var connection = await MasterConnection.Connect(site.Cluster.Master, new() { Credential = GuardedCluster.Bob });
+        var madeUp = connection.Client.Slave(new("made-up")).AsReference<Exec.IExecAccessGrain>();
+
+        var refusal = await Assert.ThrowsAsync<NotAuthorizedException>(() => madeUp.AuthorizeExec(new() { Principal = "ada", User = "x" }));
+
+        Assert.Contains("register_agents", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
