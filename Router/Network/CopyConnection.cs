@@ -18,6 +18,8 @@ internal sealed class CopyConnection : IDisposable
     private static readonly Lazy<Timer> Sweeper = new(() => new(_ => Sweep(), null, SweepInterval, SweepInterval));
 
     private readonly Backend _backend;
+    private readonly Lock _gate = new();
+    private Action? _failureCallback;
     private volatile bool _isSession;
     private long _deadline = long.MaxValue;
 
@@ -64,6 +66,12 @@ internal sealed class CopyConnection : IDisposable
     /// <summary>Ends the connection after this time, unless the call is repeated.</summary>
     public void EndAfter(TimeSpan time) => Volatile.Write(ref _deadline, Environment.TickCount64 + (long)time.TotalMilliseconds);
 
+    /// <summary>Sets what is called when the router itself ends the connection. The former callback cannot run after this.</summary>
+    public void SetFailureCallback(Action? callback)
+    {
+        lock (_gate) _failureCallback = callback;
+    }
+
     /// <summary>Sends a reset, which tells the copy that the exchange is incomplete.</summary>
     public void Abort()
     {
@@ -87,12 +95,19 @@ internal sealed class CopyConnection : IDisposable
         {
             Failure = Table.Failure.Timeout;
             Dispose();
+            RunFailureCallback();
         }
         else if (TcpInfo.Of(Socket).Silence > (_isSession ? SessionPatience : RequestPatience))
         {
             Failure = Table.Failure.MachineSilent;
             _backend.RecordFailure(now);
             Abort();
+            RunFailureCallback();
         }
+    }
+
+    private void RunFailureCallback()
+    {
+        lock (_gate) _failureCallback?.Invoke();
     }
 }

@@ -67,6 +67,10 @@ internal sealed class Http1Forwarder
         {
             isReusable = await Converse();
         }
+        catch (Exception e) when (Sockets.IsBroken(e) && _connection.Transport.Failure is not null && _exchange.AnsweredAt is not null)
+        {
+            throw _connection.Broken(e);
+        }
         catch (Exception e) when (Sockets.IsBroken(e) && (_clientError is not null || _http.RequestAborted.IsCancellationRequested))
         {
             EndForClientsFault();
@@ -78,6 +82,7 @@ internal sealed class Http1Forwarder
         }
         finally
         {
+            _connection.Transport.SetFailureCallback(null);
             isReusable &= leaving.Unregister() && _connection.Unread.IsEmpty;
             await Release(isReusable);
         }
@@ -107,6 +112,9 @@ internal sealed class Http1Forwarder
         if (head.Status >= 300) _mayContinue?.TrySetCanceled();
         _response.CopyHead(head);
         _exchange.RecordAnswer();
+
+        // A client that has stopped reading would otherwise keep its place among the service's open requests for ever.
+        _connection.Transport.SetFailureCallback(_http.Abort);
         if (switches)
         {
             await upgrade!.Run(head, _connection);

@@ -58,6 +58,44 @@ public sealed class DeadMachineTests
     }
 
     [Fact]
+    public async Task A_client_that_has_stopped_reading_loses_its_place_when_the_copys_machine_dies()
+    {
+        const string Endless = """
+            const part = Buffer.alloc(1 << 20);
+            require('http').createServer((_, answer) => {
+              const pour = () => answer.write(part);
+              answer.on('drain', pour);
+              pour();
+            }).listen(9001, () => console.log('listens'));
+            """;
+        Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");
+        await using var network = await TestNetwork.Start(2);
+        var here = network.Machines[0];
+        var there = network.Machines[1];
+        await using var copy = TestProgram.StartCommand([.. there.Enter, "node", "-e", Endless]);
+        await copy.Says("listens");
+        await using var router = await BenchRouter.Start(enter: here.Enter);
+        var settings = BenchRouter.Settings with { PublishIp = "0.0.0.0" };
+        await router.Client.Send(new([RowOf([there])], [], null, settings));
+        using var http = new HttpClient();
+        using var unread = await http.GetAsync($"http://{here.Address}:{Http1}/", HttpCompletionOption.ResponseHeadersRead);
+        await Eventually.Holds("the buffers on the way are full", async () =>
+        {
+            await using var sockets = TestProgram.StartCommand([.. there.Enter, "ss", "-tno", "sport = :9001"]);
+            await sockets.Exit();
+            return sockets.Printed.Contains("persist", StringComparison.Ordinal);
+        });
+
+        await network.Isolate(there);
+
+        await Eventually.Holds("the request has ended with its cause", async () =>
+        {
+            var traffic = (await router.Client.Send(new([], [], null, settings))).Traffic.Single();
+            return traffic.Open == 0 && traffic.Failures!.ContainsKey("machine_silent");
+        });
+    }
+
+    [Fact]
     public async Task A_silent_forwarder_is_skipped_and_then_no_longer_asked_first()
     {
         using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));

@@ -121,6 +121,15 @@ public sealed class RouteDirectoryTests
         Assert.Equal(orders, directory.DueOrders(now.AddMinutes(3)));
     }
 
+    [Fact]
+    public void A_certificate_with_malformed_names_is_a_problem_of_its_own_service_alone()
+    {
+        var issued = Now.AddYears(50);
+        var lookup = new CertificateLookup(new("broken", 1, TestCertificates.WithMalformedNames(issued, issued.AddDays(90))));
+
+        Assert.Equal("the certificate is not for shop.test", lookup.Check("shop.test", issued, TimeSpan.Zero));
+    }
+
     private static string Row(string id, int port, params RouteClaim[] claims) =>
         JsonSerializer.Serialize(new RouteRow(BenchRouter.Service(id, [port]), claims));
 

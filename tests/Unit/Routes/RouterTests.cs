@@ -74,6 +74,16 @@ public sealed class RouterTests : IAsyncLifetime
         Assert.True(Assert.Single((await Set()).Traffic) is { Retries: > 0, Errors: 0 });
     }
 
+    [Fact]
+    public async Task A_refused_connection_of_HTTP2_goes_to_another_copy_with_its_body()
+    {
+        await Set(Service("/a", [FreePorts.Next(), _http2], Http() with { Protocol = RouteProtocol.Http2 }));
+
+        for (var i = 0; i < 4; i++) Assert.Matches("^200 .* body$", await Get("a", body: "body"));
+
+        Assert.True(Assert.Single((await Set()).Traffic) is { Retries: > 0, Errors: 0 });
+    }
+
     [Theory, InlineData("", "502"), InlineData("HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n", "200")]
     public async Task A_request_that_reached_a_copy_is_never_sent_again(string answer, string status)
     {

@@ -12,6 +12,16 @@ internal static class TestCertificates
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 
+    /// <summary>Its list of names is cut off.</summary>
+    public static string WithMalformedNames(DateTimeOffset from, DateTimeOffset until)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=malformed", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509Extension("2.5.29.17", [0x30, 0x05, 0x82], critical: false));
+        using var certificate = request.CreateSelfSigned(from, until);
+        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+
     /// <summary>Returns the root, and a secret with the leaf, its issuers below the root and its key.</summary>
     public static (X509Certificate2 Root, string Pem) Chain(string host, int intermediates, bool keyFirst)
     {
