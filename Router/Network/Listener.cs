@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.Router.Logs;
 
 namespace MesosOrleans.Router.Network;
 
@@ -9,12 +10,15 @@ internal sealed class Listener : IDisposable
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Socket _socket;
-    private int _open;
+    private readonly int _port;
+    private readonly ConnectionLimit _limit;
 
     public Listener(IPEndPoint address, Func<Socket, Task> serve, int limit = int.MaxValue)
     {
         _socket = Sockets.Bind(address, SocketType.Stream);
-        _ = Task.Run(() => Accept(serve, limit));
+        _port = address.Port;
+        _limit = new(limit);
+        _ = Task.Run(() => Accept(serve));
     }
 
     /// <summary>The clients that are served beyond the limit too, so that strangers cannot shut them out.</summary>
@@ -22,13 +26,13 @@ internal sealed class Listener : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private async Task Accept(Func<Socket, Task> serve, int limit)
+    private async Task Accept(Func<Socket, Task> serve)
     {
         while (true)
         {
             try
             {
-                _ = Serve(await _socket.AcceptAsync(), serve, limit);
+                _ = Serve(await _socket.AcceptAsync(), serve);
             }
             catch (SocketException)
             {
@@ -42,11 +46,11 @@ internal sealed class Listener : IDisposable
         }
     }
 
-    private async Task Serve(Socket client, Func<Socket, Task> serve, int limit)
+    private async Task Serve(Socket client, Func<Socket, Task> serve)
     {
         try
         {
-            if (Interlocked.Increment(ref _open) <= limit || IsExempt?.Invoke(client) == true) await serve(client);
+            await (IsExempt?.Invoke(client) == true ? serve(client) : ServeWithinLimit(client, serve));
         }
         catch (Exception e) when (Sockets.IsBroken(e))
         {
@@ -54,8 +58,26 @@ internal sealed class Listener : IDisposable
         }
         finally
         {
-            Interlocked.Decrement(ref _open);
             client.Dispose();
+        }
+    }
+
+    private async Task ServeWithinLimit(Socket client, Func<Socket, Task> serve)
+    {
+        var address = ClientConnection.Of(client).Source.Address;
+        if (!_limit.TryEnter(address))
+        {
+            FailureLog.Write($"full {_port}", $"port {_port} has all the connections that it takes, and has closed a new one of {address}");
+            return;
+        }
+
+        try
+        {
+            await serve(client);
+        }
+        finally
+        {
+            _limit.Leave(address);
         }
     }
 }

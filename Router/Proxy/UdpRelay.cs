@@ -15,6 +15,11 @@ internal sealed class UdpRelay : IDisposable
     /// <summary>A session of one question, as for DNS, soon makes room. The limits are those of Linux's connection tracking.</summary>
     private const long ShortIdleMilliseconds = 30_000, LongIdleMilliseconds = 120_000;
 
+    /// <summary>A session that has been quiet for this long gives way when the service has all that it may have.</summary>
+    private const long QuietMilliseconds = 1000;
+
+    private const int EvictedShare = 16, EvictionPauseMilliseconds = 20;
+
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<Flow, Session> _sessions = [];
@@ -22,6 +27,7 @@ internal sealed class UdpRelay : IDisposable
     private readonly IPEndPoint _address;
     private readonly Socket _socket;
     private readonly Timer _sweeper;
+    private long _nextEviction;
 
     public UdpRelay(IPEndPoint address, RouterContext context)
     {
@@ -86,7 +92,8 @@ internal sealed class UdpRelay : IDisposable
         }
 
         if (_context.Table.FindUdp(_address.Port) is not { } route) return null;
-        if (!route.Upstream.Counters.TryEnter(_context.MaxConnections))
+        if (!route.Upstream.Counters.HasRoomForUdp(_context.MaxConnections)) EvictQuietSessions();
+        if (!route.Upstream.Counters.TryEnterUdp(_context.MaxConnections))
         {
             route.Upstream.Report(Failure.Overloaded);
             return null;
@@ -96,13 +103,28 @@ internal sealed class UdpRelay : IDisposable
         route.Upstream.Counters.Record(TimeSpan.Zero, isError: session is null);
         if (session is null)
         {
-            route.Upstream.Counters.Leave();
+            route.Upstream.Counters.LeaveUdp();
             return null;
         }
 
         _sessions[flow] = session;
         _ = Answer(session);
         return session;
+    }
+
+    /// <summary>Ends a part of the sessions that are quiet. Those of one or two questions go first, and then the longest quiet.</summary>
+    private void EvictQuietSessions()
+    {
+        // A flood must not cause a search for each of its datagrams.
+        var now = Environment.TickCount64;
+        if (now < _nextEviction) return;
+
+        var quiet = _sessions.Values.Where(session => now - session.ActiveAt >= QuietMilliseconds).ToList();
+        var count = Math.Max(1, _context.MaxConnections / EvictedShare);
+        if (quiet.Count < count) _nextEviction = now + EvictionPauseMilliseconds;
+
+        var inOrder = quiet.OrderBy(session => session.IsConversation).ThenBy(session => session.ActiveAt);
+        foreach (var session in inOrder.Take(count)) End(session);
     }
 
     private Session? Open(Flow flow, Route route)
@@ -174,7 +196,7 @@ internal sealed class UdpRelay : IDisposable
 
         session.Socket.Dispose();
         var upstream = session.Route.Upstream;
-        upstream.Counters.Leave();
+        upstream.Counters.LeaveUdp();
         if (!session.Route.Published.LogsAccess) return true;
 
         var client = Sockets.Unmapped(session.Flow.Client.Address);
@@ -204,6 +226,11 @@ internal sealed class UdpRelay : IDisposable
         public Backend Backend => backend;
 
         public Socket Socket => socket;
+
+        public long ActiveAt => _activeAt;
+
+        /// <summary>A resolver asks for A and AAAA from one port.</summary>
+        public bool IsConversation => _datagrams > 2;
 
         public TimeSpan Length => TimeSpan.FromMilliseconds(_activeAt - _beganAt);
 

@@ -8,22 +8,21 @@ internal sealed class TrafficCounters
     private readonly long[] _buckets = new long[ServiceTraffic.Bounds.Count];
     private readonly ConcurrentDictionary<string, long> _failures = [];
     private long _errors, _rejected, _retries, _ticks;
-    private int _open;
+    private int _open, _udpSessions;
 
     public bool IsUsed { get; private set; }
 
     /// <summary>A caller that gets true must call <see cref="Leave"/>.</summary>
-    public bool TryEnter(int limit)
-    {
-        IsUsed = true;
-        if (Interlocked.Increment(ref _open) <= limit) return true;
-        Leave();
-        Interlocked.Increment(ref _rejected);
-        Record(TimeSpan.Zero, isError: true);
-        return false;
-    }
+    public bool TryEnter(int limit) => TryCount(ref _open, limit);
 
     public void Leave() => Interlocked.Decrement(ref _open);
+
+    /// <summary>UDP sessions have a bound of their own, because each lasts long after its last datagram.</summary>
+    public bool TryEnterUdp(int limit) => TryCount(ref _udpSessions, limit);
+
+    public void LeaveUdp() => Interlocked.Decrement(ref _udpSessions);
+
+    public bool HasRoomForUdp(int limit) => Volatile.Read(ref _udpSessions) < limit;
 
     public void RecordRetry() => Interlocked.Increment(ref _retries);
 
@@ -39,8 +38,19 @@ internal sealed class TrafficCounters
     }
 
     public ServiceTraffic Read(string service) =>
-        new(service, _errors, _rejected, _retries, _open, TimeSpan.FromTicks(_ticks).TotalSeconds, [.. _buckets])
+        new(service, _errors, _rejected, _retries, _open + _udpSessions, TimeSpan.FromTicks(_ticks).TotalSeconds, [.. _buckets])
         {
             Failures = new(_failures),
         };
+
+    private bool TryCount(ref int count, int limit)
+    {
+        IsUsed = true;
+        if (Interlocked.Increment(ref count) <= limit) return true;
+
+        Interlocked.Decrement(ref count);
+        Interlocked.Increment(ref _rejected);
+        Record(TimeSpan.Zero, isError: true);
+        return false;
+    }
 }

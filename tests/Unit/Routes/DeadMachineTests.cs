@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
 using MesosOrleans.Bench.Routes;
 using MesosOrleans.Routing;
 using MesosOrleans.Tests.Support;
@@ -81,9 +82,9 @@ public sealed class DeadMachineTests
         using var unread = await http.GetAsync($"http://{here.Address}:{Http1}/", HttpCompletionOption.ResponseHeadersRead);
         await Eventually.Holds("the buffers on the way are full", async () =>
         {
-            await using var sockets = TestProgram.StartCommand([.. there.Enter, "ss", "-tno", "sport = :9001"]);
+            await using var sockets = TestProgram.StartCommand([.. there.Enter, "ss", "-tni", "sport = :9001"]);
             await sockets.Exit();
-            return sockets.Printed.Contains("persist", StringComparison.Ordinal);
+            return Regex.IsMatch(sockets.Printed, "backoff:[2-9]");
         });
 
         await network.Isolate(there);

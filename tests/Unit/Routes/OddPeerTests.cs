@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using MesosOrleans.Bench.Routes;
 using MesosOrleans.Routing;
 using MesosOrleans.Tests.Support;
 using Xunit;
@@ -100,6 +101,66 @@ public sealed class OddPeerTests(SharedRouter router) : IClassFixture<SharedRout
         finally
         {
             strangers.ForEach(stranger => stranger.Dispose());
+        }
+    }
+
+    [Fact]
+    public async Task A_client_that_fills_a_port_is_logged_and_leaves_room_for_the_others()
+    {
+        var route = SharedRouter.Route(RouteProtocol.Http);
+        await router.Apply(router.Settings with { MaxConnections = 2 }, BenchRouter.Service("/full", [_copy.Port], route));
+        List<NetworkStream> idle = [];
+        try
+        {
+            await Eventually.Holds("the port is full", async () =>
+            {
+                idle.Add(await SharedRouter.Connect(route.Port, "127.0.0.66"));
+                return router.Output.Contains($"port {route.Port} has all the connections", StringComparison.Ordinal);
+            });
+
+            var (answer, _) = await Wire.Ask(route.Port, Wire.Get("/"));
+
+            Assert.Contains(" 200 ", answer.StartLine, StringComparison.Ordinal);
+            Assert.Contains("a new one of 127.0.0.66", router.Output, StringComparison.Ordinal);
+        }
+        finally
+        {
+            idle.ForEach(connection => connection.Dispose());
+        }
+    }
+
+    [Fact]
+    public async Task Finished_UDP_exchanges_give_way_to_new_ones_and_take_no_room_from_HTTP_or_from_a_conversation()
+    {
+        using var copy = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var udp = SharedRouter.Route(RouteProtocol.Udp);
+        var http = SharedRouter.Route(RouteProtocol.Http);
+        TaskPort[] ports = [new("", "udp", ((IPEndPoint)copy.Client.LocalEndPoint!).Port, true), new("", "tcp", _copy.Port, true)];
+        var row = new RouteEntry("/both", [new("", "", "t", "a", "127.0.0.1", null, 0, ports)], [], [udp, http], []);
+        var settings = router.Settings with { MaxConnections = 2 };
+        await router.Apply(settings, row);
+        using var talker = new UdpClient("127.0.0.1", udp.Port);
+        using var first = new UdpClient("127.0.0.1", udp.Port);
+        using var second = new UdpClient("127.0.0.1", udp.Port);
+        HashSet<IPEndPoint> talkersSources = [await Relay(talker), await Relay(talker), await Relay(talker)];
+        await Relay(first);
+
+        var (answer, _) = await Wire.Ask(http.Port, Wire.Get("/"));
+        await Eventually.Holds("a quiet session has given way", async () =>
+        {
+            talkersSources.Add(await Relay(talker));
+            await second.SendAsync(new byte[2]);
+            await talker.SendAsync(new byte[1]);
+            return (await copy.ReceiveAsync().WaitAsync(TimeSpan.FromMinutes(1))).Buffer.Length == 2;
+        });
+
+        Assert.Contains(" 200 ", answer.StartLine, StringComparison.Ordinal);
+        Assert.Single(talkersSources);
+
+        async Task<IPEndPoint> Relay(UdpClient client)
+        {
+            await client.SendAsync(new byte[1]);
+            return (await copy.ReceiveAsync().WaitAsync(TimeSpan.FromMinutes(1))).RemoteEndPoint;
         }
     }
 
