@@ -118,7 +118,7 @@ internal sealed class RouteStore
     {
         var known = _rows.GetValueOrDefault(entry.Key)?.Routes.Select(route => route.Tls) ?? [];
         _ = entry.Routes.Any(one => Newest(one.Tls) != one.Tls) ? NewerCertificates.Add(entry.Key) : NewerCertificates.Remove(entry.Key);
-        return entry with { Routes = [.. entry.Routes.Select(route => route with { Tls = Newest(route.Tls) })] };
+        return entry with { Routes = SharedCertificates.OmitRepeats(entry.Routes.Select(route => route with { Tls = Newest(route.Tls) })) };
 
         RouteCertificate? Newest(RouteCertificate? sent) =>
             known.FirstOrDefault(one => one?.Secret == sent?.Secret && one?.Version > sent?.Version, sent);

@@ -87,11 +87,17 @@ internal sealed record ServiceAddress(
     [property: Id(3)] string? Problem = null,
     [property: Id(4)] bool Pending = false)
 {
+    /// <summary>What else a user should know about the address, such as what it waits for.</summary>
+    [Id(5)]
+    public string? Note { get; init; }
+
     public override string ToString() => Address
         + (Agents is [] || (Agents is [var only] && Address.Contains(only, StringComparison.Ordinal)) ? ""
             : $" on {string.Join(", ", Agents)}")
         + (AgentCount > Agents.Length ? $" and {AgentCount - Agents.Length} more" : "")
-        + (Problem is not null ? $" ({Problem})" : Pending && AgentCount == 0 ? " (waiting for the routers)" : "");
+        + (Remark() is { } remark ? $" ({remark})" : "");
+
+    private string? Remark() => Problem ?? Note ?? (Pending && AgentCount == 0 ? "waiting for the routers" : null);
 }
 
 internal static class EndpointsGrainKey

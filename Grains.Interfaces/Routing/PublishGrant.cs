@@ -32,7 +32,11 @@ internal sealed record PublishGrant(
     public bool AppliesTo(string role) => role == Role || role.StartsWith(Role + "/", StringComparison.Ordinal);
 
     public bool Allows(int port, string host) => host == "" ? Has(Ports, port) : (Has(Ports, port) || Has(SharedPorts, port))
-        && Hosts.Any(allowed => allowed == host || (allowed[0] == '*' && host.EndsWith(allowed[1..], StringComparison.Ordinal)));
+        && Hosts.Any(allowed => Covers(allowed, host));
+
+    /// <summary>How closely the grant names a host: 0 if not at all, more for a longer wildcard, and most for the name itself.</summary>
+    public int SpecificityFor(string host) =>
+        Hosts.Where(allowed => Covers(allowed, host)).Select(allowed => allowed == host ? int.MaxValue : allowed.Length).Append(0).Max();
 
     public bool SharesPort(int port) => Has(SharedPorts, port);
 
@@ -41,6 +45,9 @@ internal sealed record PublishGrant(
         Ports is [] ? null : $"the ports {string.Join(',', Ports)}",
         Hosts is [] ? null : $"the hosts {string.Join(',', Hosts)} on the ports {string.Join(',', SharedPorts.Union(Ports))}",
     }.OfType<string>());
+
+    private static bool Covers(string allowed, string host) =>
+        allowed == host || (allowed[0] == '*' && host.EndsWith(allowed[1..], StringComparison.Ordinal));
 
     private static bool Has(string[] ranges, int port) =>
         ranges.Select(ParseRange).Any(range => range?.First <= port && port <= range?.Last);

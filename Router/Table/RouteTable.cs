@@ -21,7 +21,7 @@ internal sealed class RouteTable
     public bool Set(string key, RouteEntry? entry, LocalView view)
     {
         var (upstream, before) = _services.GetValueOrDefault(key, (new(key), []));
-        var published = entry?.Routes ?? [];
+        var published = SharedCertificates.Restore(entry?.Routes ?? []);
         var local = entry is null ? null : view.Of(entry);
         upstream.Update(local?.Tasks ?? [], published, hasOthers: !ReferenceEquals(local, entry));
 

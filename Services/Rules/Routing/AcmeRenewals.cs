@@ -3,12 +3,14 @@ namespace MesosOrleans.Services;
 /// <summary>A certificate for one host, to be kept as a secret of a role.</summary>
 internal sealed record AcmeOrder(string Role, string Host);
 
-/// <summary>Spaces out the orders for each host, because authorities limit both failures and duplicates.</summary>
+/// <summary>Spaces out the orders for each host, because authorities limit both failures and duplicates. Teams take turns.</summary>
 internal sealed class AcmeRenewals
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(2), MaxDelay = TimeSpan.FromHours(2);
 
     private readonly Dictionary<AcmeOrder, Attempt> _latest = [];
+    private readonly Dictionary<string, long> _lastTurns = [];
+    private long _turns;
 
     /// <summary>That of the cluster's account, once it is known.</summary>
     public string? Thumbprint { get; set; }
@@ -16,6 +18,9 @@ internal sealed class AcmeRenewals
     public static string SecretOf(string host) => "acme/" + host;
 
     public bool MayTry(AcmeOrder order, DateTimeOffset now) => !_latest.TryGetValue(order, out var last) || now >= last.At + last.Delay;
+
+    /// <summary>The team with the lowest number has waited longest.</summary>
+    public long LastTurnOf(string role) => _lastTurns.GetValueOrDefault(Teams.Of(role));
 
     /// <summary>Null unless the latest order has failed.</summary>
     public string? FailureOf(AcmeOrder order) => _latest.GetValueOrDefault(order) is { Failure: { } failure } last
@@ -30,6 +35,9 @@ internal sealed class AcmeRenewals
     private void Record(AcmeOrder order, string? failure, DateTimeOffset now)
     {
         foreach (var forgotten in _latest.Where(one => now - one.Value.At > 2 * MaxDelay).ToList()) _latest.Remove(forgotten.Key);
+
+        _turns++;
+        _lastTurns[Teams.Of(order.Role)] = _turns;
 
         var delay = _latest.TryGetValue(order, out var last) ? 2 * last.Delay : FirstDelay;
         _latest[order] = new(now, delay < MaxDelay ? delay : MaxDelay, failure);

@@ -33,7 +33,8 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
         var (principal, taken) = (plan.Change.Principal, table.Routed.SelectMany(ClaimsOf).Concat(added).ToLookup(one => one.Item2.Port));
         foreach (var (version, one) in added)
         {
-            if (Denial(principal, version, one) is { } denial) return Refusals.Of(ServiceRefusal.Forbidden, denial);
+            if ((Denial(principal, version, one) ?? HostDenial(version, one)) is { } denial)
+                return Refusals.Of(ServiceRefusal.Forbidden, denial);
             foreach (var (other, its) in taken[one.Port].Where(claim => claim.Item1.Id != version.Id && claim.Item2.ConflictsWith(one)))
             {
                 var holder = access.Shows(principal, other.Task) ? $"{other.Id} has {its}" : "another team's service has it";
@@ -61,6 +62,19 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
 
     private static (string, int, bool, bool, string, string) KeyOf((ServiceDefinition Version, Publication One) claim) =>
         (claim.Version.Task.Role, claim.One.Port, claim.One.IsTcp, claim.One.IsUdp, claim.One.Host, claim.One.Path);
+
+    /// <summary>A wildcard leaves out what another team is granted more closely, because a path there would get its cookies.</summary>
+    private string? HostDenial(ServiceDefinition version, Publication one)
+    {
+        var role = version.Task.Role;
+        var covering = _grants.Values.Where(grant => one.Host != "" && grant.Allows(one.Port, one.Host)).ToList();
+        var own = covering.Where(grant => grant.AppliesTo(role)).Select(grant => grant.SpecificityFor(one.Host)).ToList();
+        var ofOthers = covering.Where(grant => Teams.Of(grant.Role) != Teams.Of(role));
+        if (own is [] || !ofOthers.Any(grant => grant.SpecificityFor(one.Host) > own.Max())) return null;
+
+        return $"{version.Id} may not publish {one}, because role '{role}' has that host only by a wildcard, and another team's grant "
+            + $"names it more closely. An operator can add the name to the role's hosts with 'mesos publish allow {role}'.";
+    }
 
     private string? Denial(string? principal, ServiceDefinition version, Publication one)
     {

@@ -82,6 +82,8 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     private static readonly TimeSpan Liveness = TimeSpan.FromSeconds(35), UsualDelay = TimeSpan.FromSeconds(0.5);
 
     private readonly Dictionary<string, (string Json, RouteRow Row)> _rows = [];
+    private HashSet<string> _overBudget = [];
+    private bool _isBudgetStale;
     private HashSet<string>? _awaitedServices;
     private string[]? _unknownAgents;
 
@@ -107,6 +109,8 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
             Set(key, json, now);
             _awaitedServices?.Remove(key);
         }
+
+        if (_isBudgetStale) CheckBudget(now);
     }
 
     /// <summary>Takes all rows for DNS. A null stands for an agent that has not reported, whose last row stays.</summary>
@@ -121,6 +125,7 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
 
     public void RefreshCertificates(DateTimeOffset now)
     {
+        CheckBudget(now);
         foreach (var (key, (_, row)) in _rows.Where(one => one.Value.Row.Claims.Any(claim => claim.Publication.TlsSecret is not null)))
             Announce(key, row, null, now);
     }
@@ -156,13 +161,14 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         return [.. found.Row.Claims.Select(claim => AddressOf(service, claim, now)), .. inDns];
     }
 
-    /// <summary>The certificates that the cluster must get now.</summary>
+    /// <summary>The certificates that the cluster must get now, in the order of their turns.</summary>
     public IEnumerable<AcmeOrder> DueOrders(DateTimeOffset now) =>
         from row in _rows.Values
         from claim in row.Row.Claims
         where claim.Publication is { UsesAcme: true, TlsSecret: not null }
         let order = new AcmeOrder(claim.Role, claim.Publication.Host)
         where Renewals.MayTry(order, now) && CertificateOf(claim)!.NeedsRenewal(order.Host, now)
+        orderby Renewals.LastTurnOf(order.Role), CertificateOf(claim)!.Certificate.Pem is null
         select order;
 
     /// <summary>The authority may ask any of the host's routers, so each must have the challenge's route, and one must serve it.</summary>
@@ -218,7 +224,26 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         var row = json is null ? null : JsonSerializer.Deserialize<RouteRow>(json);
         if (row is null) _rows.Remove(key);
         else _rows[key] = (json!, row);
+        _isBudgetStale |= !SecretsOf(before.Row).SequenceEqual(SecretsOf(row));
         Announce(key, before.Row, row, now);
+    }
+
+    private static IEnumerable<(string Role, string? Name)> SecretsOf(RouteRow? row) =>
+        (row?.Claims ?? []).Select(claim => (claim.Role, Name: claim.Publication.TlsSecret)).Where(secret => secret.Name is not null);
+
+    private void CheckBudget(DateTimeOffset now)
+    {
+        var changed = _overBudget;
+        _overBudget = CertificateBudget.FindExcess(_rows.Values.Select(one => one.Row), CertificateOf);
+        _isBudgetStale = false;
+        changed.SymmetricExceptWith(_overBudget);
+        foreach (var key in changed) Announce(key, _rows.GetValueOrDefault(key).Row, null, now);
+    }
+
+    private RouteCertificate? CertificateToSend(string service, RouteClaim claim)
+    {
+        var certificate = CertificateOf(claim)?.Certificate;
+        return certificate is not null && _overBudget.Contains(service) ? certificate with { Pem = null } : certificate;
     }
 
     private void Announce(string key, RouteRow? before, RouteRow? after, DateTimeOffset now)
@@ -247,10 +272,11 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
                 LogsAccess = one.LogsAccess,
                 RedirectsTo = one.RedirectsTo,
                 AcmeThumbprint = one.UsesAcme ? Renewals.Thumbprint : null,
-                Tls = CertificateOf(claim)?.Certificate,
+                Tls = CertificateToSend(row.Entry.Key, claim),
                 Since = claim.Since,
             };
-        return JsonSerializer.Serialize(row.Entry with { Routes = [.. routes] }, RoutingJson.Default.RouteEntry);
+        var sent = agent.Last is { HasEdgeFeatures: true } ? SharedCertificates.OmitRepeats(routes) : [.. routes];
+        return JsonSerializer.Serialize(row.Entry with { Routes = sent }, RoutingJson.Default.RouteEntry);
     }
 
     private ServiceAddress AddressOf(string service, RouteClaim claim, DateTimeOffset now)
@@ -263,19 +289,35 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
 
         // Agents that share an address, as those of 'mesos local' do, need only one router on the port.
         var others = chosen.FindAll(one => !serving.Contains(one.Address));
-        var problem = Subscribers.Count == 0 ? "no agent has asked the masters for routes; 'mesos agents' shows whether any is connected"
-            : chosen is [] ? "no connected agent matches 'agents'"
-            : _rows.Any(one =>
-                one.Key != service && one.Value.Row.Claims.Any(its => its.Since > claim.Since && its.Publication.ConflictsWith(route)))
-                ? "a service from after the restored backup has this address"
-            : route.TlsSecret is { } secret && chosen.Exists(one => one.Last!.NewerCertificates?.Contains(service) == true)
-                ? $"the routers' certificate is newer than the secret '{secret}', and a reboot loses it; set the secret again"
-            : CertificateProblem(claim, now) ?? others.Select(one => ProblemOf(one, route)).FirstOrDefault(one => one is not null);
+        var problem = ClaimProblem(service, claim, chosen, now)
+            ?? others.Select(one => ProblemOf(one, route)).FirstOrDefault(one => one is not null);
         if (problem is null && route.UsesAcme && CertificateOf(claim) is { Certificate.Pem: null })
-            return new(route.UrlOn("*"), [], 0, Pending: true);
+            return new(route.UrlOn("*"), [], 0, Pending: true) { Note = "waiting for its certificate" };
 
         return new(
             route.UrlOn(serving.FirstOrDefault("*")), [.. serving.Take(AgentsShown)], serving.Count, problem,
-            others.Exists(one => one.Stream.Awaits(service)));
+            others.Exists(one => one.Stream.Awaits(service)))
+        {
+            Note = route.RedirectsTo != 0 && serving.Count > 0 ? "redirects to HTTPS" : null,
+        };
+    }
+
+    private string? ClaimProblem(string service, RouteClaim claim, List<RouteSubscriber> chosen, DateTimeOffset now)
+    {
+        if (Subscribers.Count == 0) return "no agent has asked the masters for routes; 'mesos agents' shows whether any is connected";
+        if (chosen is []) return "no connected agent matches 'agents'";
+
+        var route = claim.Publication;
+        var ofOthers = _rows.Where(one => one.Key != service).SelectMany(one => one.Value.Row.Claims);
+        if (ofOthers.Any(its => its.Since > claim.Since && its.Publication.ConflictsWith(route)))
+            return "a service from after the restored backup has this address";
+        if (route.TlsSecret is not { } secret) return null;
+        if (_overBudget.Contains(service)) return CertificateBudget.Problem;
+
+        // The cluster itself renews a restored certificate of ACME in time.
+        if (!route.UsesAcme && chosen.Exists(one => one.Last!.NewerCertificates?.Contains(service) == true))
+            return $"the routers' certificate is newer than the secret '{secret}', and a reboot loses it; set the secret again";
+
+        return CertificateProblem(claim, now);
     }
 }

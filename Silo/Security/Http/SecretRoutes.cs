@@ -128,8 +128,17 @@ internal sealed class SecretRoutes(
         var scheduler = new SchedulerClient(request);
         var services = (await scheduler.Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
         var jobs = (await scheduler.Ask(_ => grains.Jobs().ReadAll())).Select(one => one.Definition);
-        return services.Select(one => (Kind: "service", one.Id, one.Task)).Concat(jobs.Select(one => (Kind: "job", one.Id, one.Task)))
-            .SelectMany(work => SecretUse.Of(work.Task, catalog), (work, secret) => (secret.Key, work))
-            .ToLookup(one => one.Key, one => (one.work.Kind, one.work.Id, access.Shows(request.Principal, one.work.Task)));
+        var work = services.Select(one => (Kind: "service", one.Id, one.Task)).Concat(jobs.Select(one => (Kind: "job", one.Id, one.Task)));
+        var declared = work.SelectMany(one => SecretUse.Of(one.Task, catalog), (one, secret) => (secret.Key, Work: one));
+
+        // A definition does not declare the secret of its ACME certificate.
+        var ofAcme =
+            from service in services
+            from name in service.Publish.Where(one => one.UsesAcme).Select(one => one.TlsSecret).OfType<string>().Distinct()
+            let secret = catalog.Find(service.Task.Role, name, isService: true)
+            where secret is not null
+            select (secret.Key, Work: (Kind: "service", service.Id, service.Task));
+        return declared.Concat(ofAcme)
+            .ToLookup(one => one.Key, one => (one.Work.Kind, one.Work.Id, access.Shows(request.Principal, one.Work.Task)));
     }
 }

@@ -41,7 +41,9 @@ public sealed class EdgeClusterTests
         var root = mesos.Write("root.crt", await Curl("--cacert", $"{mesos.Folder}/pebble.crt", "https://127.0.0.1:15000/roots/0"));
         await Eventually.Holds("the redirect leads to a certified page", async () =>
             (await Curl("--cacert", root, "-L", "http://www.shop.test/?from=test")).Contains("stdout", StringComparison.Ordinal));
-        Assert.Contains("acme/www.shop.test", await mesos.Run("secret list", "ada"), StringComparison.Ordinal);
+        Assert.Matches("acme/www.shop.test .*web", await mesos.Run("secret list", "ada"));
+        await mesos.Refused("is in use by service", "secret remove acme/www.shop.test", "ada");
+        Assert.Matches(@"http://www.shop.test/ .*\(redirects to HTTPS\)", await mesos.Run("service status web", "ada"));
         Assert.DoesNotContain("acme-account", await mesos.Run("secret list", "ada"), StringComparison.Ordinal);
         await Eventually.Holds("the failed order is a problem", async () =>
             (await mesos.Try("status", "ada")).Printed.Contains("no certificate could be ordered", StringComparison.Ordinal));

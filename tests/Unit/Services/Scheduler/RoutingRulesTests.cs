@@ -60,6 +60,20 @@ public sealed class RoutingRulesTests
         ServiceResult Grant(PublishGrant? grant) => _world.Ask(_ => _world.Book.Publishing.SetGrant("shop", grant));
     }
 
+    [Theory]
+    [InlineData("news.shop.test", "news.shop.test", false), InlineData("*.news.shop.test", "a.news.shop.test", false)]
+    [InlineData("news.shop.test", "www.shop.test", true), InlineData("*.shop.test", "news.shop.test", true)]
+    [InlineData("news.shop.test", "*.shop.test", true)]
+    public void A_wildcard_leaves_out_what_another_team_is_granted_more_closely(string ofBlog, string host, bool isAllowed)
+    {
+        _world.Ask(_ => _world.Book.Publishing.SetGrant("shop", new("shop", [], ["*.shop.test"], ["80"])));
+        _world.Ask(_ => _world.Book.Publishing.SetGrant("blog", new("blog", [], [ofBlog], ["80"])));
+
+        var result = AsGuest("/a", App("a", $"'role':'shop','user':'u','publish':[{{'host':'{host}','path':'/login'}}]"));
+
+        Assert.Equal(isAllowed ? null : ServiceRefusal.Forbidden, result.Refusal);
+    }
+
     [Fact]
     public void A_used_name_must_exist_and_cannot_pass_to_another_team()
     {
