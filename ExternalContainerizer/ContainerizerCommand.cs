@@ -52,7 +52,7 @@ internal static class ContainerizerCommand
                     return BadUsage;
             }
         }
-        catch (ContainerizerException e)
+        catch (Exception e) when (e is ContainerizerException or Docker.DockerRefusalException or HttpRequestException or IOException)
         {
             await errors.WriteLineAsync("mesos-external-containerizer: " + e.Message);
             return Failed;

@@ -45,7 +45,10 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
             // Who runs as the task's user owns the sandbox.
             if (!plan.GainsNoPrivileges && (plan.User ?? image.Config?.User) is { Length: > 0 } user)
             {
-                var uid = AccountText.Find(user.Split(':')[0], await _engine.ReadFile(name, "/etc/passwd", cancellation), "").User.Uid;
+                // The engine mounts the volumes for this read, so their faults show here first.
+                var accounts = await Asked(
+                    () => _engine.ReadFile(name, "/etc/passwd", cancellation), $"container '{plan.Id}' cannot be prepared");
+                var uid = AccountText.Find(user.Split(':')[0], accounts, "").User.Uid;
                 SandboxAccess.Admit(plan.Directory, uid);
                 VolumeOwnership.Give(plan, uid);
             }

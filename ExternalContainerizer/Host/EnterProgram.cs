@@ -35,7 +35,7 @@ internal static unsafe partial class EnterProgram
         if (Native.chdir(Strings([directory])[0]) == 0) return Become(command);
 
         var reason = Marshal.GetPInvokeErrorMessage(Native.Errno);
-        Complain($"cannot enter the working directory {directory}: {reason}; choose one that the task's user can reach");
+        Complain($"cannot enter the working directory {directory}: {reason}; choose one that exists and that the task's user can reach");
         return NotExecutable;
     }
 

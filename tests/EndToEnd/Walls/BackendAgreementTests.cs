@@ -14,7 +14,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
 
     private static readonly string[] RelativePlaces = ["in", "in/deep/er", "./other/"];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12), 120, 129];
 
     public static TheoryData<int> MoreSeeds => [.. Enumerable.Range(100, 60)];
 
@@ -216,7 +216,7 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
         var end = await TeamsCluster.Run(team, backend, TaskOf(id, team, backend, ScriptFor(volumes), [.. volumes]));
         if (end.State != TaskState.Finished)
         {
-            Assert.Contains("read-only file system", end.Message, StringComparison.OrdinalIgnoreCase);
+            Assert.True(end.Message!.Contains("read-only file system", StringComparison.OrdinalIgnoreCase), $"{backend}: {end.Message}");
             return "a mount point is missing in a read-only volume";
         }
 
