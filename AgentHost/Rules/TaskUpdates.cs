@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Executors;
 using MesosOrleans.Protocol;
@@ -128,10 +129,17 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
         else
         {
             var outcome = TaskOutcome.Of(end.Exit, task.KillWanted, errors);
-            // The reason tells the scheduler that the command's own result is unknown.
-            var isUnknown = end.Exit is { ExitCode: null, Signal: null } && outcome.State == TaskState.Failed;
-            Change(executor, task, outcome.State, outcome.Message, isUnknown ? TaskStatusReason.ExecutorTerminated : null, now, effects);
+            var reason = outcome.State == TaskState.Failed ? ReasonOfFailure(end.Exit) : null;
+            Change(executor, task, outcome.State, outcome.Message, reason, now, effects);
         }
+    }
+
+    /// <summary>The reason tells the scheduler that the command has no result of its own, or that its result is unknown.</summary>
+    private static TaskStatusReason? ReasonOfFailure(TaskExit exit)
+    {
+        if (exit.NeverStarted) return TaskStatusReason.ContainerLaunchFailed;
+
+        return exit is { ExitCode: null, Signal: null } ? TaskStatusReason.ExecutorTerminated : null;
     }
 
     /// <summary>The framework is gone, so these statuses are only shown and counted. They are not sent or checkpointed.</summary>

@@ -96,7 +96,7 @@ internal sealed class LaunchedTask : IDisposable
     {
         // Who only waits for the end hears of it there.
         if (_started.TrySetException(failure)) _ = _started.Task.Exception;
-        return TaskExit.Lost($"Command could not be started: {failure.Message}");
+        return TaskExit.NotStarted(failure.Message);
     }
 
     /// <summary>Its children are now those of init: what stayed in the command's session can still be found.</summary>

@@ -11,6 +11,9 @@ internal sealed record TaskExit
 
     public required string Message { get; init; }
 
+    /// <summary>The launcher has failed before the command, so nothing of it has run.</summary>
+    public bool NeverStarted { get; private init; }
+
     /// <summary>Decodes a status as waitpid gives it: the signal in the low seven bits, or 0 there and the exit code above them.</summary>
     public static TaskExit OfRawStatus(int status)
     {
@@ -20,6 +23,8 @@ internal sealed record TaskExit
             ? new TaskExit { ExitCode = code, Message = $"Command exited with status {code}" }
             : new TaskExit { Signal = signal, Message = $"Command terminated with signal {SignalName.Of(signal)}" };
     }
+
+    public static TaskExit NotStarted(string cause) => new() { Message = $"Command could not be started: {cause}", NeverStarted = true };
 
     /// <summary>The status of the command is not known.</summary>
     public static TaskExit Lost(string message) => new() { Message = message };

@@ -147,6 +147,16 @@ public sealed class AgentMachineCommandTests
     }
 
     [Fact]
+    public void A_mount_that_fails_after_the_launcher_has_reported_the_start_is_no_unknown_end()
+    {
+        _agent.Launch(ATask.With());
+        _agent.Started(1);
+        _agent.Ended(1, ContainerTermination.Of(TaskExit.NotStarted("cannot mount /data")));
+
+        Assert.Equal(TaskStatusReason.ContainerLaunchFailed, _agent.Reports[^1].Status.Reason);
+    }
+
+    [Fact]
     public void A_start_that_takes_longer_than_the_registration_timeout_is_ended_and_the_task_fails()
     {
         _agent.Launch(ATask.With());
