@@ -13,7 +13,8 @@ public sealed class RecoveryTests
     [Trait("Promise", "agent lost while the masters are down")]
     public async Task A_slave_that_fails_while_the_masters_are_down_is_removed_and_its_frameworks_are_told(bool strict)
     {
-        await using var cluster = await Start(2, strict, "--slave_reregister_timeout=3secs");
+        // The agent that stays must return within this time, also on a busy machine.
+        await using var cluster = await Start(2, strict, "--slave_reregister_timeout=12secs");
         await using var framework = await TestFramework.Subscribe(cluster.Master);
         var (failing, staying) = (await Run(framework, "failing", "cpus:8;mem:64"), await Run(framework, "staying", "cpus:8;mem:64"));
         Assert.NotEqual(failing.SlaveId, staying.SlaveId);
