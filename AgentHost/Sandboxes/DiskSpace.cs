@@ -23,6 +23,15 @@ internal static partial class DiskSpace
                 || (disk[Inodes] > 0 && disk[AvailableInodes] < MinFreeInodes));
     }
 
+    /// <summary>The used part, 0 to 1, of the inodes. It is 0 for a file system that has no fixed number of them.</summary>
+    public static decimal InodesUsed(string path)
+    {
+        Span<ulong> disk = stackalloc ulong[Words];
+        if (StatVfs(path, disk) != 0 || disk[Inodes] == 0) return 0;
+
+        return 1 - ((decimal)Math.Min(disk[AvailableInodes], disk[Inodes]) / disk[Inodes]);
+    }
+
     public static bool IsReadOnly(string path)
     {
         const ulong ReadOnly = 1;

@@ -12,6 +12,9 @@ internal sealed record CollectorSettings(string WorkDirectory, TimeSpan Delay, d
 {
     /// <summary>So many paths are kept in memory, two for a task; a survey is made at most once for so many that go.</summary>
     public int Held { get; init; } = 4096;
+
+    /// <summary>Root deletes whatever the modes are, and must not change modes in a tree that a task controls.</summary>
+    public bool IsRoot { get; init; } = Environment.IsPrivilegedProcess;
 }
 
 /// <summary>
@@ -210,6 +213,10 @@ internal sealed partial class SandboxCollectorService(
                     Directory.CreateDirectory(_trash, OwnersOnly);
                     Directory.CreateDirectory(bin, OwnersOnly);
                 });
+
+                // Only root may move a directory that its task has made read-only.
+                if (!settings.IsRoot && Directory.Exists(path)) File.SetUnixFileMode(path, OwnersOnly);
+
                 Directory.Move(path, hasBin
                     ? Path.Combine(bin, moved.ToString(System.Globalization.CultureInfo.InvariantCulture))
                     : Path.Combine(settings.WorkDirectory, $"{Guid.NewGuid():N}{LooseTrashSuffix}"));
@@ -247,9 +254,8 @@ internal sealed partial class SandboxCollectorService(
 
         var said = Path.Combine(work, "gc.stderr");
         string[] remove = ["rm", "-rf", "--one-file-system", "--", .. loose, _trash];
-        // On a full disk the first attempt may fail to create its error file.
-        if (await programs.Run(remove, work, "/dev/null", said, stop) is { } failure
-            && await programs.Run(remove, work, "/dev/null", "/dev/null", stop) is not null)
+        var failure = await programs.Run(remove, work, "/dev/null", said, stop);
+        if (failure is not null && !await RemoveAgain(remove, [.. loose, _trash], stop))
         {
             LogCannotDelete(log, _trash, $"{failure}, see {said}");
             Failures++;
@@ -258,6 +264,20 @@ internal sealed partial class SandboxCollectorService(
         {
             File.Delete(said);
         }
+    }
+
+    /// <summary>On a full disk the first attempt may fail to create its error file. Tools such as Go leave read-only trees.</summary>
+    private async Task<bool> RemoveAgain(string[] remove, string[] trees, CancellationToken stop)
+    {
+        var work = settings.WorkDirectory;
+        if (!settings.IsRoot)
+        {
+            // Files keep their modes, because one may be a hard link to a file elsewhere.
+            string[] unlock = ["find", .. trees, "-xdev", "-type", "d", "!", "-perm", "-u=rwx", "-exec", "chmod", "u+rwx", "{}", ";"];
+            await programs.Run(unlock, work, "/dev/null", "/dev/null", stop);
+        }
+
+        return await programs.Run(remove, work, "/dev/null", "/dev/null", stop) is null;
     }
 
     private async Task Wait(CancellationToken stop)

@@ -63,6 +63,40 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_disk_counts_as_used_by_its_inodes_if_those_run_out_first()
+    {
+        using var disk = new SmallDisk(_work);
+        for (var i = 0; i < 400; i++) File.WriteAllText(Path.Combine(_work, $"{i}"), "");
+
+        Assert.InRange(DiskUsageStore.Used(_work), 0.8m, 0.9m);
+    }
+
+    [Fact]
+    public async Task An_agent_that_is_not_root_deletes_a_read_only_tree()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "giving up capabilities needs root");
+
+        // Without these capabilities root has only an owner's rights.
+        var programs = Directory.CreateDirectory(Path.Combine(_folder, "bin")).FullName;
+        File.WriteAllText(programs + "/rm", "#!/bin/sh\nexec setpriv --bounding-set=-dac_override,-dac_read_search /bin/rm \"$@\"\n");
+        File.SetUnixFileMode(programs + "/rm", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        await _collector.StopAsync(CancellationToken.None);
+        _collector.Dispose();
+        _collector = Collector(isRoot: false, path: programs + ":/usr/bin:/bin");
+        await _collector.StartAsync(TestContext.Current.CancellationToken);
+        var run = Run("a");
+        var module = Directory.CreateDirectory(run + "/go/module").FullName;
+        File.WriteAllText(module + "/source.go", "");
+        File.SetUnixFileMode(module, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        File.SetUnixFileMode(run + "/go", UnixFileMode.None);
+
+        _collector.Schedule(run, _time.GetUtcNow() - Delay);
+
+        await Eventually.Holds("the collection has ended", () => _collector.Removed == 1);
+        Assert.Equal((0, false), (_collector.Failures, Directory.Exists(_work + "/gc")));
+    }
+
+    [Fact]
     public async Task A_full_disk_brings_the_end_forward_to_the_next_look()
     {
         var run = Run("a");
@@ -245,10 +279,11 @@ public sealed class SandboxCollectorServiceTests : IAsyncLifetime
         return sandbox;
     }
 
-    private SandboxCollectorService Collector(int held = 1000) => new(
-        new CollectorSettings(_work, Delay, 0.1m, Look) { Held = held },
+    private SandboxCollectorService Collector(int held = 1000, bool isRoot = true, string path = "/usr/bin:/bin") => new(
+        new CollectorSettings(_work, Delay, 0.1m, Look) { Held = held, IsRoot = isRoot },
         new ProgramClient(
-            new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance), ImmutableSortedDictionary<string, string>.Empty.Add("PATH", "/usr/bin:/bin")),
+            new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance),
+            ImmutableSortedDictionary<string, string>.Empty.Add("PATH", path)),
         _ => Volatile.Read(ref _isFull) ? 1 : 0, _time, NullLogger<SandboxCollectorService>.Instance);
 
     private string Run(string name)
