@@ -20,6 +20,8 @@ internal sealed partial class ServiceScheduler(
     private static readonly TimeSpan EventsWait = TimeSpan.FromSeconds(3), RoutesWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromSeconds(3), SleepMax = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan MaxClockStep = TimeSpan.FromMinutes(1);
+
     private readonly Channel<Action<Turn>> _inputs = Channel.CreateUnbounded<Action<Turn>>();
     private readonly List<Action> _answers = [];
     private readonly FairQueue<Action<Turn>> _requests = new();
@@ -57,6 +59,7 @@ internal sealed partial class ServiceScheduler(
                     sleep is { } span ? Math.Clamp(span.TotalMilliseconds + 1, 0, SleepMax.TotalMilliseconds) : Timeout.Infinite;
                 timer.Change(TimeSpan.FromMilliseconds(milliseconds), Timeout.InfiniteTimeSpan);
                 await _inputs.Reader.WaitToReadAsync(cancel);
+                RestartIfClockWentBack(turn);
                 _machine.Begin(turn = NewTurn());
                 TakeInputs(turn);
             }
@@ -134,6 +137,19 @@ internal sealed partial class ServiceScheduler(
     public void ExcuseOutage() => Post(_ => _machine.Services.ExcuseOutage());
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The deadlines in memory would all be that far away, and a new scheduler sets them anew.</summary>
+    private void RestartIfClockWentBack(Turn last)
+    {
+        var step = last.Now - time.GetUtcNow();
+        if (step < MaxClockStep) return;
+
+        LogClockWentBack(log, step);
+        throw new ServicesUnavailableException("The service scheduler is restarting, because the clock has gone back. Try again.");
+    }
+
+    [LoggerMessage(6404, LogLevel.Warning, "This machine's clock has gone back by {Step}, so the service scheduler starts anew")]
+    private static partial void LogClockWentBack(ILogger log, TimeSpan step);
 
     private Turn NewTurn()
     {

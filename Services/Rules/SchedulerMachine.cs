@@ -34,6 +34,7 @@ internal sealed class SchedulerMachine
         _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses }];
         Services.Uses.Jobs = () => Jobs.Definitions;
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
+        Jobs.CorrectTimes(turn);
         if (_recovery.IsNew)
         {
             Services.Adoption.Restored();

@@ -67,6 +67,17 @@ internal sealed class JobBook : IWorkload
 
     public void Restored(Turn turn) => _jobs.Values.ToList().ForEach(job => Apply(job, () => RunAdoption.Restored(job, turn.Now), turn));
 
+    /// <summary>Call this when the book is loaded. The scheduler starts anew whenever it sees the clock go back.</summary>
+    public void CorrectTimes(Turn turn)
+    {
+        foreach (var job in _jobs.Values.ToList())
+        {
+            Job? repaired = null;
+            RuleFailure.Catch(() => repaired = ClockCorrection.Repair(job, turn.Now));
+            if (repaired is not null) Store(repaired, turn);
+        }
+    }
+
     public void Adopt(TaskSummary task, SlaveView agent, Turn turn)
     {
         if (RunAdoption.Adopt(task, agent, id => _jobs.GetValueOrDefault(id), turn.Now) is { } job)

@@ -75,6 +75,10 @@ internal static class JobRules
         return count + (due <= now ? (long)(now - due.Value).TotalSeconds + 1 : 0);
     }
 
+    /// <summary>A wrong clock can bring a planned time a second time.</summary>
+    public static bool HasRun(Job job, DateTimeOffset plannedAt) =>
+        job.History.Concat(job.Active).Any(run => run is { Manual: false, Launches: > 0 } && run.PlannedAt == plannedAt);
+
     public static Job WithRun(Job job, JobRun changed) => WithRuns(job, job.Active.Select(run => run.Id == changed.Id ? changed : run));
 
     // Of several due times only the latest can run, so an outage is not followed by a burst.
@@ -95,7 +99,7 @@ internal static class JobRules
         }
 
         job = job with { NextRunAt = schedule.Next(now) };
-        if (schedule.Last(due.AddSeconds(-1), now) is not { } latest)
+        if (schedule.Last(due.AddSeconds(-1), now) is not { } latest || HasRun(job, latest))
         {
             return job;
         }
@@ -130,7 +134,7 @@ internal static class JobRules
         }
     }
 
-    private static CronSchedule? ScheduleOf(JobDefinition job) =>
+    public static CronSchedule? ScheduleOf(JobDefinition job) =>
         CronSchedule.FindZone(job.TimeZone) is { } zone ? new CronSchedule(job.Cron!, zone) : null;
 
     /// <summary>The limit applies to real runs and to times without a run separately, so neither pushes the other out.</summary>

@@ -54,6 +54,8 @@ internal static class RunRules
         _ => run with { State = JobRunState.Running },
     };
 
+    public static TimeSpan MaxRetryDelay(JobDefinition job) => TimeSpan.FromSeconds(Math.Max(job.RetryDelaySeconds, MaxRetryDelaySeconds));
+
     /// <summary>When <see cref="Advance"/> next changes the run.</summary>
     public static DateTimeOffset? Deadline(JobDefinition job, JobRun run) =>
         run is { HasTask: true, State: not JobRunState.Stopping } && job.TimeLimitSeconds is { } limit
@@ -113,7 +115,7 @@ internal static class RunRules
 
     private static JobRun Fail(JobDefinition job, JobRun run, DateTimeOffset now)
     {
-        var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, run.Attempts - 1), Math.Max(job.RetryDelaySeconds, MaxRetryDelaySeconds));
+        var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, run.Attempts - 1), MaxRetryDelay(job).TotalSeconds);
         return run.Attempts > job.Retries || run.IsRestored ? End(run, JobRunState.Failed, now)
             : run with { State = JobRunState.Waiting, RetryAt = now.AddSeconds(delay) };
     }

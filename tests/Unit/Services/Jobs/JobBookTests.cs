@@ -83,6 +83,45 @@ public sealed class JobBookTests
         Assert.Equal((runs, Start.AddHours((minutes / 60) + 1)), (job.Runs, job.Book.NextWake));
     }
 
+    [Theory]
+    [InlineData("0 * * * *", 366 * 24, 1), InlineData("0 * * * *", 2, 3)]
+    [InlineData("0 5 * * *", 5, 29), InlineData("0 5 * * *", 4, 5), InlineData("0 5 * * *", 29, 5)]
+    public void After_a_correction_of_the_clock_a_job_neither_sleeps_nor_repeats_a_time(string cron, int hoursAhead, int nextHour)
+    {
+        var job = new JobHarness(Hourly with { Cron = cron });
+        job.At(hoursAhead * 60);
+
+        job.CorrectClock(1);
+
+        Assert.Equal(Start.AddHours(nextHour), job.Stored!.NextRunAt);
+    }
+
+    [Fact]
+    public void A_retry_does_not_wait_for_the_time_of_a_wrong_clock()
+    {
+        var job = new JobHarness(Hourly with { Retries = 1 });
+        job.At(366 * 24 * 60);
+        job.Report(TaskState.Failed);
+
+        job.CorrectClock(1);
+        job.At(1);
+
+        Assert.Equal(2, job.Launches.Count);
+    }
+
+    [Fact]
+    public void A_clock_that_is_behind_for_a_moment_neither_kills_a_run_nor_repeats_it()
+    {
+        var job = new JobHarness(Hourly with { TimeLimitSeconds = 600, Overlap = OverlapPolicy.Allow });
+        job.At(60);
+
+        job.CorrectClock(-24 * 60);
+        job.Report(TaskState.Running);
+        job.At(61);
+
+        Assert.Equal(("Running", 0), (job.Runs, job.Kills.Count));
+    }
+
     [Fact]
     public void A_run_that_ended_during_an_outage_neither_times_out_nor_skips_the_next()
     {

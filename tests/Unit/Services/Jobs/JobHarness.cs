@@ -46,6 +46,15 @@ internal sealed class JobHarness : IStoredRecords, IServiceAccess
 
     public void FailOver() => Book = new JobBook(this, this, new(this, new(_now, Random.Shared)), new());
 
+    /// <summary>The clock goes back, and the scheduler starts anew.</summary>
+    public void CorrectClock(double minutes)
+    {
+        var turn = new Turn(_now = Start.AddMinutes(minutes), Random.Shared);
+        FailOver();
+        Book.CorrectTimes(turn);
+        Commit(turn);
+    }
+
     public ServiceRefusal? Change(JobAction action, JobDefinition? definition = null, string? principal = null)
     {
         var turn = new Turn(_now, Random.Shared);
