@@ -91,7 +91,8 @@ public static class RegistryRules
         if (registry.Find(slave)?.Info is { } stored && (stored.Resources != info.Resources || !stored.Attributes.Equals(info.Attributes)
             || (stored.Domain, stored.IsRemote) != (info.Domain, info.IsRemote)
             || (stored.AssignsGpus, stored.NeedsGpuCapability) != (info.AssignsGpus, info.NeedsGpuCapability)
-            || stored.LibprocessAddress != info.LibprocessAddress || stored.MesosVersion != info.MesosVersion))
+            || stored.LibprocessAddress != info.LibprocessAddress || stored.MesosVersion != info.MesosVersion
+            || HasNewIdentity(stored, info)))
             return new RegistryVerdict.Mutated(slave);
         if (registry.IsRemoved(slave))
             return Removed(slave);
@@ -99,6 +100,10 @@ public static class RegistryRules
             return new RegistryVerdict.Unchanged(slave);
         return strict ? NotAdmitted(slave) : new RegistryVerdict.Mutated(slave);
     }
+
+    /// <summary>Passes and nodes follow the stored principal and address. As in Mesos 0.19, an anonymous agent changes neither.</summary>
+    private static bool HasNewIdentity(SlaveInfo stored, SlaveInfo info) =>
+        info.Principal is not null && (stored.Principal, stored.Hostname, stored.Ip) != (info.Principal, info.Hostname, info.Ip);
 
     private static RegistryVerdict Remove(RegistryDraft registry, SlaveId slave, bool strict)
     {

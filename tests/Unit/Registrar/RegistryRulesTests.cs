@@ -49,6 +49,18 @@ public sealed class RegistryRulesTests
         Assert.Equal(Info(1).Hostname, after.Slaves[Id(1)].Info.Hostname);
     }
 
+    [Fact]
+    public void An_agent_that_has_logged_in_is_stored_with_its_principal_and_its_new_address()
+    {
+        var joined = Info(1) with { Principal = "agent/1" };
+        var moved = joined with { Hostname = "10.0.0.9" };
+
+        var (afterJoin, _) = RegistryRules.Apply(Known, new RegistryOperation.Readmit(Number(9), joined), strict: true);
+        var (afterMove, _) = RegistryRules.Apply(afterJoin, new RegistryOperation.Readmit(Number(10), moved), strict: true);
+
+        Assert.Equal(("agent/1", "10.0.0.9"), (afterJoin.Slaves[Id(1)].Info.Principal, afterMove.Slaves[Id(1)].Info.Hostname));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
