@@ -12,7 +12,8 @@ namespace MesosOrleans.Machines;
 [GrainType("machines"), Reentrant]
 internal sealed partial class MachinesGrain(
     MachineSettings settings, ClusterSurveyor surveyor, ActionRunner actions, RegistryRecordsClient registry, RecordCodec codec,
-    MasterDowntime downtime, PartitionSupport upgrade, TimeProvider time, ILogger<MachinesGrain> log) : Grain, IMachinesGrain
+    MasterDowntime downtime, PartitionSupport upgrade, TimeProvider time, ILogger<MachinesGrain> log)
+    : Grain, IMachinesGrain, IRetirementGrain
 {
     /// <summary>A round calls every slave grain, so the pause after it grows by this much with each agent.</summary>
     private static readonly TimeSpan BusyPausePerAgent = TimeSpan.FromMilliseconds(0.2), PausePerAgent = TimeSpan.FromMilliseconds(1);
@@ -61,6 +62,10 @@ internal sealed partial class MachinesGrain(
     public Task<MachineRefusal?> Drain(DrainRequest request, string by) => Change(planner => planner.Drain(request, by));
 
     public Task<MachineRefusal?> Undrain(UndrainRequest request, string by) => Change(planner => planner.Undrain(request, by));
+
+    public Task Retire(Protocol.SlaveInfo agent, string by) => _planner?.IsKnownHealthy(agent.Hostname) == true
+        ? Task.CompletedTask
+        : Enqueue(new(time.GetTimestamp(), NeedsAgents: true) { BeforeStep = planner => planner.Retire(agent, by) });
 
     public Task<MachineRefusal?> StartRoll(RollRequest request, string by) => Change(planner => planner.StartRoll(request, by));
 

@@ -84,6 +84,43 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
         return null;
     }
 
+    /// <summary>
+    /// An operator has marked an agent gone. Without another agent its machine has left the cluster, and must not hold the budget. A roll
+    /// or a repair that is under way keeps the machine, because its own action may have marked the agent.
+    /// </summary>
+    public void Retire(SlaveInfo agent, string by)
+    {
+        var name = agent.Hostname.ToLowerInvariant();
+        var outage = table[name].Outage;
+        if (outage is { Owner: not OutageOwner.Operator, State: not MachineState.Failed }) return;
+
+        var covered = outage is null ? table.Survey.ByMachine[name] : table.AgentsOf(name, outage);
+        if (covered.Any(other => other.Id() != agent.Id) || (outage is null && table[name].Observations.IsEmpty)) return;
+
+        var keepsOtherAgents = table.Survey.ByMachine[name].Any(other => other.Id() != agent.Id);
+        if (!keepsOtherAgents) table.Put(table[name] with { Observations = [], RepairsTried = 0 });
+
+        table.Release(name, OutageOwner.Operator, by, $"agent {agent.Id} was marked gone");
+    }
+
+    /// <summary>A machine's name is often its address. An agent that returns under another one must not escape its drain.</summary>
+    public void FollowRenames(ClusterSurvey before)
+    {
+        foreach (var record in table.Outages.Where(one => one.Outage!.Owner == OutageOwner.Operator).ToList())
+        {
+            if (table.Survey.ByMachine.Contains(record.Name)) continue;
+
+            var agents = before.ByMachine[record.Name].Select(agent => table.Survey.ById.GetValueOrDefault(agent.Id()));
+            var name = agents.FirstOrDefault(agent => agent is not null)?.Machine();
+            if (name is null || table[name].Outage is not null) continue;
+
+            var outage = record.Outage!;
+            table.Put(table[name] with { Outage = outage, Attributes = record.Attributes });
+            table.Record(name, outage.State, outage.Owner, outage.By, $"the machine was named {record.Name}");
+            table.Release(record.Name, outage.Owner, outage.By, $"the machine is now named {name}");
+        }
+    }
+
     public void Admit(string name, Outage outage, MachineBudget budget)
     {
         var isDue = table.Now >= outage.Deadline;

@@ -83,6 +83,7 @@ internal sealed class MachinePlanner
         }
 
         _seenAt = now;
+        _drains.FollowRenames(before);
         RecordMesosStates(before);
         _volumes.Refresh();
         _table.Refresh(_settings.ObservationLifetime);
@@ -91,6 +92,8 @@ internal sealed class MachinePlanner
     public MachineRefusal? Drain(DrainRequest request, string by) => _drains.Drain(request, by);
 
     public MachineRefusal? Undrain(UndrainRequest request, string by) => _drains.Undrain(request, by, _reactivated);
+
+    public void Retire(SlaveInfo agent, string by) => _drains.Retire(agent, by);
 
     public MachineRefusal? StartRoll(RollRequest request, string by) => _rolls.Start(request, by);
 

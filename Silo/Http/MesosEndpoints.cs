@@ -44,7 +44,7 @@ internal static class MesosEndpoints
         services.AddSingleton<QuotaEndpoint>();
         services.AddSingleton<AgentPasses>();
         services.AddSingleton<ScheduleCalls>();
-        services.AddSingleton<OperatorWrites>();
+        services.AddSingleton<OperatorWrites>().AddSingleton<MesosOrleans.Machines.MachineRetirement>();
         services.AddSingleton<OperatorStreams>();
         return services;
     }

@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
+using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
@@ -13,7 +14,9 @@ using MesosOrleans.Web;
 namespace MesosOrleans.Silo.Http.Operators;
 
 /// <summary>What operators may change in the cluster; who asks is known (Mesos 1.x <c>src/master/http.cpp</c>).</summary>
-internal sealed partial class OperatorWrites(IGrainFactory grains, IHttpCallers callers, MasterSettings settings, TimeProvider time, ILogger<OperatorWrites> log)
+internal sealed partial class OperatorWrites(
+    IGrainFactory grains, IHttpCallers callers, MasterSettings settings, MachineRetirement retirement, TimeProvider time,
+    ILogger<OperatorWrites> log)
 {
     /// <summary>A registry that is not written by then is waiting for its log.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -66,6 +69,8 @@ internal sealed partial class OperatorWrites(IGrainFactory grains, IHttpCallers 
 
             await Task.Delay(Look, time, http.RequestAborted);
         }
+
+        await retirement.Announce(admitted, http.User.Identity!.Name ?? "operator");
     }
 
     /// <summary>Roles share by other weights from now on.</summary>

@@ -21,6 +21,48 @@ public sealed class DrainRulesTests
     }
 
     [Fact]
+    public void A_drained_machine_whose_agent_is_marked_gone_leaves_the_budget_to_the_next()
+    {
+        var fleet = new AFleet().Drain("a", "b");
+
+        fleet.Planner.Retire(fleet.Agents["a"].Info, "ada");
+        fleet.Agents.Remove("a");
+
+        Assert.Equal(("b", MachineState.Drained), (fleet.Pass().FailOver().Cordoned, fleet["b"].State));
+    }
+
+    [Fact]
+    public void A_drain_follows_a_machine_that_returns_under_another_name()
+    {
+        var fleet = new AFleet().Drain("a").Change("a", agent => agent with { Info = agent.Info with { Hostname = "10.0.0.9" } });
+
+        Assert.Equal(("10.0.0.9", MachineState.Drained), (fleet.FailOver().Cordoned, fleet["10.0.0.9"].State));
+    }
+
+    [Fact]
+    public void A_drain_goes_on_for_the_other_agent_of_the_machine()
+    {
+        var fleet = new AFleet();
+        fleet.Agents["a2"] = fleet.Agents["a"] with { Info = fleet.Agents["a"].Info with { Id = new("S-a2") } };
+        fleet.Pass().Drain("a");
+
+        fleet.Planner.Retire(fleet.Agents["a"].Info, "ada");
+        fleet.Agents.Remove("a");
+
+        Assert.Equal("a", fleet.Pass().Cordoned);
+    }
+
+    [Fact]
+    public void A_roll_keeps_a_machine_whose_agent_its_action_has_marked_gone()
+    {
+        var fleet = new AFleet().Start(new() { Action = "reimage", Machines = ["a"] });
+
+        fleet.Planner.Retire(fleet.Agents["a"].Info, "script");
+
+        Assert.Equal(("a:reimage", "a"), (fleet.Actions, fleet.Pass().Cordoned));
+    }
+
+    [Fact]
     public void A_rack_has_its_own_limit_in_which_a_machine_without_an_agent_still_counts()
     {
         var fleet = new AFleet(Roomy with { MaxOutPer = ImmutableDictionary<string, CountOrPercent>.Empty.Add("rack", new(1)) });
