@@ -67,6 +67,7 @@ internal static class AgentHosting
             using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
             if (flags.Folder is { } folder) await new AgentEnrollment(flags, folder).JoinIfNeeded();
             using var tls = TlsFlags.IdentityOf(flags);
+            if (flags.Folder is not null) await new AgentEnrollment(flags, flags.Folder).RenewIfMoved(tls!, reserved.Ports[0]);
             adoption.Run(ResourcesOf(flags, work.Path, gpus));
             using var limits = DefaultLimits.Apply(flags, work.Path, AgentEnrollment.ClusterEnforcesLimits(flags.Folder));
             flags = limits.Flags;

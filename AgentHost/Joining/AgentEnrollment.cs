@@ -32,6 +32,30 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         }
     }
 
+    /// <summary>After a change of its address or name, the agent tries once to get a certificate before it registers.</summary>
+    /// <exception cref="JoinException">The work directory is a copy of one that is in use.</exception>
+    public async Task RenewIfMoved(TlsIdentity tls, int port)
+    {
+        if (Certificates.Names(tls.Own!).ToHashSet(StringComparer.OrdinalIgnoreCase).IsSupersetOf(Names)) return;
+        if (await CloneCheck.FindOriginal(tls.Own!, Names, port) is { } original)
+        {
+            var work = Path.GetDirectoryName(folder.Root);
+            throw new JoinException($"{work} is a copy of the work directory of the agent that runs at {original}. To join as a new "
+                + "machine, delete it with its copied volumes, and give --join. Make images only from machines that have not joined");
+        }
+
+        var former = string.Join(", ", Certificates.Names(tls.Own!));
+        await Console.Error.WriteLineAsync($"mesos agent: this agent was {former}, and is now {string.Join(", ", Names.Distinct())}");
+        try
+        {
+            await CheckIn(tls, CancellationToken.None);
+        }
+        catch (Exception e) when (e is MasterUnreachableException or JoinException)
+        {
+            // The renewals go on trying, and log the reason. The agent must recover its tasks meanwhile.
+        }
+    }
+
     /// <summary>The silo decides whether a new certificate is due. Returns when to ask again.</summary>
     public async Task<TimeSpan> CheckIn(TlsIdentity tls, CancellationToken cancel)
     {
@@ -62,7 +86,15 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         if (answer.Certificate is { } certificate) PrivateFile.Write(folder.Certificate, certificate);
         if (answer.EnforceLimits is { } enforces) PrivateFile.Write(folder.EnforceLimits, enforces ? "true\n" : "false\n");
         var settings = folder.ReadSettings();
-        var next = settings.SetItem("master", answer.Trust.Masters).SetItem("ip", $"{flags.Get(AgentFlags.Ip)}");
+        var next = settings.SetItem("master", answer.Trust.Masters);
+
+        // An address that only stands in for the saved one must not replace it: the saved one's interface may just be late.
+        var isChosenByOperator = flags.SourceOf(AgentFlags.Ip) != FlagSource.Settings;
+        var ip = $"{flags.Get(AgentFlags.Ip)}";
+        if (isChosenByOperator) File.Delete(folder.DetectedIp);
+        else if (!settings.ContainsKey("ip")) PrivateFile.Write(folder.DetectedIp, ip);
+
+        if (isChosenByOperator || !settings.ContainsKey("ip")) next = next.SetItem("ip", ip);
         if (next != settings) folder.WriteSettings(next);
     }
 }

@@ -56,6 +56,7 @@ internal static class SavedSettings
             saved.Fixed["master"] = string.Join(',', masters.Split(',', StringSplitOptions.RemoveEmptyEntries).Distinct()
                 .TakeWhile(address => !MasterLocator.IsZooKeeper(address)));
             saved.Fixed["credential"] = folder.Credential;
+            if (!values.IsGiven(ProcessFlags.Ip)) FollowAddress(saved);
             return saved;
         }
 
@@ -95,6 +96,30 @@ internal static class SavedSettings
 
     private static void AddTls(Dictionary<string, string> flags, SecurityFolder folder) =>
         (flags["tls_ca"], flags["tls_cert"], flags["tls_key"]) = (folder.Authority, folder.Certificate, folder.Key);
+
+    /// <summary>A machine may get another address, as by DHCP. The saved one stays in the file, and counts again if it returns.</summary>
+    private static void FollowAddress(FolderSettings saved)
+    {
+        var ip = saved.Defaults.GetValueOrDefault("ip");
+        if (!saved.Folder.IsComplete || Hosting.PrivateFile.ReadOrNull(saved.Folder.DetectedIp) != ip) return;
+
+        var isLost = IPAddress.TryParse(ip, out var address) && !IsOfThisMachine(address);
+        if (isLost && saved.Fixed["master"] is [_, ..] masters) saved.Defaults["ip"] = AddressToward(MasterAddress.Parse(masters)[0]);
+    }
+
+    private static bool IsOfThisMachine(IPAddress address)
+    {
+        try
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode != SocketError.AddressNotAvailable;
+        }
+    }
 
     private static string AddressToward(Uri master)
     {

@@ -17,6 +17,9 @@ internal sealed class CertificateAuthority(StoredAuthority stored, SealingKey ke
     /// <summary>Allows for clocks that are behind.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromHours(1);
 
+    /// <summary>A CA cannot be renewed, so its time must not depend on a clock that may be wrong at a machine's first boot.</summary>
+    private static readonly DateTimeOffset AuthorityStart = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     public X509Certificate2 Certificate { get; } = X509Certificate2.CreateFromPem(stored.Certificate);
 
     public static StoredAuthority Create(SealingKey key, DateTimeOffset now)
@@ -26,7 +29,10 @@ internal sealed class CertificateAuthority(StoredAuthority stored, SealingKey ke
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using var certificate = request.CreateSelfSigned(now - Backdating, now.AddYears(Years));
+        var isClockBehind = now - Backdating < AuthorityStart;
+        using var certificate = isClockBehind
+            ? request.CreateSelfSigned(now - Backdating, AuthorityStart.AddYears(Years))
+            : request.CreateSelfSigned(AuthorityStart, now.AddYears(Years));
         var pem = certificate.ExportCertificatePem() + "\n";
         return new(pem, key.Seal(pair.ExportPkcs8PrivateKey(), pem));
     }

@@ -29,6 +29,7 @@ internal sealed class SiloIdentity : IUserDirectory
         (Folder, Self, Lifetime) = (folder, self, lifetime);
         (Key, var state) = Read(folder);
         _view = new(state, Key, lifetime);
+        DemandValidAuthority(TimeProvider.System.GetUtcNow());
         using var pair = folder.OpenKey();
         (_publicKey, _certificate) = (new(pair), CertificateAuthority.ParseOrNull(PrivateFile.ReadOrNull(folder.Certificate)));
         Save(TimeProvider.System.GetUtcNow());
@@ -110,5 +111,15 @@ internal sealed class SiloIdentity : IUserDirectory
 
             return _view.State.Revision;
         }
+    }
+
+    /// <summary>The silo would otherwise report that it is ready, while no client could trust it.</summary>
+    private void DemandValidAuthority(DateTimeOffset now)
+    {
+        var start = _view.Signer.Certificate.NotBefore.ToUniversalTime();
+        if (start <= now.UtcDateTime) return;
+
+        throw new CredentialsException($"the cluster's CA is valid only from {start:u}, and this machine's clock shows {now:u}; "
+            + "set the clock right, or start the silo at that time if the clock was ahead during 'mesos init'");
     }
 }

@@ -25,7 +25,7 @@ public sealed class NetworkDefaultsTests
         ["X509ChainPolicy..ctor"] = ["TlsSettings"],
 
         // These pass the options of TlsSettings on.
-        ["SslStream.AuthenticateAsClientAsync"] = ["TlsIdentity", "FtpConnection"],
+        ["SslStream.AuthenticateAsClientAsync"] = ["TlsIdentity", "FtpConnection", "CloneCheck"],
         ["SslStream.AuthenticateAsServerAsync"] = ["TlsIdentity"],
         ["ListenOptionsHttpsExtensions.UseHttps"] = ["TlsListening", "HttpFrontend"],
         ["NpgsqlDataSourceBuilder..ctor"] = ["PostgresHost"],

@@ -1,6 +1,7 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Http;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
@@ -9,7 +10,8 @@ using MesosOrleans.Silo.Http.Api;
 
 namespace MesosOrleans.Silo.Security.Http;
 
-internal sealed class NodeRoutes(ApiRequest request, AccessStore store, IGrainFactory grains, ISiloGateways gateways)
+internal sealed class NodeRoutes(
+    ApiRequest request, AccessStore store, IGrainFactory grains, ISiloGateways gateways, MachineRetirement retirement)
 {
     public async Task<IResult> Answer()
     {
@@ -33,7 +35,7 @@ internal sealed class NodeRoutes(ApiRequest request, AccessStore store, IGrainFa
         {
             [] => throw ApiException.NotFound("Node", name),
             [{ Kind: JoinToken.Silo } silo] => await RemoveSilo(silo.Id),
-            [var node] => await Remove(node, stored.GetValueOrDefault(node.Id)?.Token, [.. agents[node.Id]]),
+            [var node] => await Remove(node, stored, [.. agents[node.Id]]),
             var all => throw new ApiException(409, $"{name} has several nodes; name one: {string.Join(" ", all.Select(n => n.Id))}"),
         });
     }
@@ -45,7 +47,7 @@ internal sealed class NodeRoutes(ApiRequest request, AccessStore store, IGrainFa
         return await request.Publish($"Removed the silo {address}. Erase its work directory, which still holds the cluster's keys.");
     }
 
-    private async Task<MessageAnswer> Remove(NodeAnswer node, string? token, SlaveInfo[] agents)
+    private async Task<MessageAnswer> Remove(NodeAnswer node, IReadOnlyDictionary<string, StoredNode> stored, SlaveInfo[] agents)
     {
         foreach (var agent in request.Flag("force") || node.Kind == "removed" ? [] : agents)
         {
@@ -58,18 +60,52 @@ internal sealed class NodeRoutes(ApiRequest request, AccessStore store, IGrainFa
             }
         }
 
-        // The machine knows its token, and could otherwise join again under a new key.
+        var record = stored.GetValueOrDefault(node.Id);
+        var token = record?.Token;
+        var mayBeConnected = await MayBeConnected(agents);
+        var revokes = true;
         await store.Change(
             (state, records) =>
             {
+                var holders = records.GetAll(RecordKinds.NodeName);
+                revokes = record is null || NodeRemoval.MustRevokeToken(
+                    record, name => stored.GetValueOrDefault(holders.GetValueOrDefault(name, "")), mayBeConnected);
                 foreach (var id in records.GetAll(RecordKinds.Node).Keys) records.Delete(RecordKinds.Node, id);
-                foreach (var (name, _) in records.GetAll(RecordKinds.NodeName).Where(one => one.Value == node.Id))
-                    records.Delete(RecordKinds.NodeName, name);
-                return Task.FromResult(AccessRules.Revoke(state, token) with { RemovedNodes = [.. state.RemovedNodes.Union([node.Id])] });
+                foreach (var (name, _) in holders.Where(one => one.Value == node.Id)) records.Delete(RecordKinds.NodeName, name);
+
+                var without = state with { RemovedNodes = [.. state.RemovedNodes.Union([node.Id])] };
+                return Task.FromResult(revokes ? AccessRules.Revoke(without, token) : without);
             },
             [(RecordKinds.Node.Name, node.Id), .. node.Names.Select(name => (RecordKinds.NodeName.Name, name))]);
-        foreach (var agent in agents) await grains.Slave(agent.Id!.Value).MarkGone(agent);
-        return await request.Publish($"Removed the node {node.Id} at {node.Names[0]}"
-            + (token is null ? ". Revoke any token that it knows." : $". The token {token} that it joined with is no longer valid."));
+        foreach (var agent in agents)
+        {
+            await grains.Slave(agent.Id!.Value).MarkGone(agent);
+            await retirement.Announce(agent, request.Principal ?? "operator");
+        }
+
+        return await request.Publish($"Removed the node {node.Id} at {node.Names[0]}. {DescribeToken(token, revokes)}");
+    }
+
+    /// <summary>A grain that does not answer must not keep a forced removal from ending the node's access.</summary>
+    private async Task<bool> MayBeConnected(SlaveInfo[] agents)
+    {
+        try
+        {
+            var shown = await Task.WhenAll(agents.Select(agent => grains.Slave(agent.Id!.Value).Summarize()));
+            return shown.Any(agent => agent.Connected);
+        }
+        catch (Exception e) when (ApiEndpoints.IsOutage(e))
+        {
+            return true;
+        }
+    }
+
+    private static string DescribeToken(string? token, bool isRevoked)
+    {
+        if (token is null) return "Revoke any token that it knows.";
+
+        return isRevoked
+            ? $"The token {token} that it joined with is no longer valid."
+            : $"Another node has joined at its address, so its token {token} was not revoked. If that is another machine, revoke it.";
     }
 }

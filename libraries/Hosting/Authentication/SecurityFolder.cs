@@ -26,6 +26,9 @@ internal sealed record SecurityFolder(string Root)
     /// <summary>An agent's copy of its cluster's default. It is apart from the settings, which belong to the machine's operator.</summary>
     public string EnforceLimits => In("enforce_limits");
 
+    /// <summary>An agent's saved address, if nobody chose it. Only such an address is replaced when the machine loses it.</summary>
+    public string DetectedIp => In("detected_ip");
+
     public bool IsComplete => File.Exists(Settings);
 
     public static SecurityFolder OfWorkDir(string workDir) => new(Path.Combine(Path.GetFullPath(workDir), "security"));

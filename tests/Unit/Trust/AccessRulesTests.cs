@@ -72,6 +72,31 @@ public sealed class AccessRulesTests
         Assert.True(authority.IsDue(issued, owner, ["b"], Now));
     }
 
+    [Theory, InlineData(1970), InlineData(2031), InlineData(2100)]
+    public void A_CA_is_valid_whatever_the_clock_showed_when_it_was_made(int year)
+    {
+        var stored = CertificateAuthority.Create(SealingKey.Create(), new(year, 1, 1, 12, 0, 0, TimeSpan.Zero));
+
+        using var authority = X509Certificate2.CreateFromPem(stored.Certificate);
+
+        Assert.InRange(Now.UtcDateTime, authority.NotBefore.ToUniversalTime(), authority.NotAfter.ToUniversalTime());
+    }
+
+    [Theory]
+    [InlineData("new", "new", false, false), InlineData("new", "new", true, true)]
+    [InlineData("new", "old", false, true), InlineData("old", "old", false, true), InlineData("new", null, false, true)]
+    [InlineData("stranger", "stranger", false, true)]
+    public void A_removal_spares_the_token_only_if_another_node_has_taken_the_place_of_a_stopped_one(
+        string ofAddress, string? ofName, bool isConnected, bool revokes)
+    {
+        var old = new StoredNode("old", ["db1", "10.0.0.2"], "10.0.0.2", "fleet", Now, [], "");
+        StoredNode[] nodes = [old, old with { Id = "new" }, old with { Id = "stranger", Token = "other" }];
+
+        Assert.Equal(revokes, NodeRemoval.MustRevokeToken(old, HolderOf, isConnected));
+
+        StoredNode? HolderOf(string name) => Array.Find(nodes, node => node.Id == (name == "db1" ? ofName : ofAddress));
+    }
+
     [Fact]
     public void Each_kind_of_login_has_only_its_own_rights()
     {
