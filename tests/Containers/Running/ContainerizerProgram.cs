@@ -90,7 +90,8 @@ internal sealed class ContainerizerProgram(string workDirectory, params string[]
     /// <summary>A call that is left to itself. Its input stays open, as an agent leaves it.</summary>
     public Process Start<T>(string call, MessageCodec<T>? codec, T? message, string? sandbox)
     {
-        var start = new ProcessStartInfo(TestProgram.StrictUmask[0], [.. TestProgram.StrictUmask.Skip(1), .. Words, .. flags, .. call.Split(' ')])
+        var start = new ProcessStartInfo(
+            TestProgram.StrictUmask[0], [.. TestProgram.StrictUmask.Skip(1), .. Words, .. flags, .. call.Split(' ')])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
