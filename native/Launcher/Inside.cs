@@ -11,7 +11,7 @@ namespace MesosOrleans.Launcher;
 /// </summary>
 internal sealed unsafe class Inside(LauncherArguments arguments)
 {
-    public const string Mark = "--inside";
+    public const string Mark = "--inside", StartReport = "started";
 
     private const int ReportFd = 3;
 
@@ -74,6 +74,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
             return 1;
         }
 
+        Report(StartReport);
         while (true)
         {
             int status;

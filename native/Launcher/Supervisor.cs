@@ -22,6 +22,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
     private bool _terminating;
     private bool _wasTold;
     private bool _refused;
+    private bool _hasReportedStart;
     private long _killAt = Never;
     private long _abandonedAt = Never;
 
@@ -47,7 +48,9 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
 
         if (home.Length > 0) _killAt = 0;
         if (arguments.Checkpoint) _run.Record("command.pid", _command);
-        _control.Send("started " + _command);
+
+        // A check or a session joins the namespaces of a started command, so they must be complete by then.
+        if (!arguments.HasInside || arguments.IsExec) ReportStart();
         _pidfd = Native.PidfdOpen(_command);
         while (_childrenRemain)
         {
@@ -60,6 +63,9 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         }
 
         if (_failure.Length > 0) return _failure;
+
+        // An inner process that was killed has reported nothing.
+        ReportStart();
         IsUndisturbed = home.Length == 0 && !_wasTold && _control == _first && _control.IsOpen;
         var (user, system) = Native.TimesOfChildren();
         return "exited " + _status + " " + user + " " + system;
@@ -103,6 +109,12 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         if (!_control.IsOpen) Abandon();
         _refused = _wasTold || !_control.MayStart;
         return _wasTold ? "it was killed before its start" : _refused ? "its agent ended before its start" : "";
+    }
+
+    private void ReportStart()
+    {
+        if (!_hasReportedStart) _control.Send("started " + _command);
+        _hasReportedStart = true;
     }
 
     private void Wait(Outputs outputs)
@@ -149,7 +161,8 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         _control.Close();
         _control = new ControlChannel(fd);
         _abandonedAt = Never;
-        _control.Send("started " + _command);
+        _hasReportedStart = false;
+        ReportStart();
     }
 
     /// <summary>How the command ended, of which the launcher is not the parent; a failure of what was to start it is one of the command.</summary>
@@ -160,9 +173,12 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         var line = stackalloc byte[size];
         var count = Native.read(Inside.Reports, line, size);
         if (count <= 0) return;
-        var text = Encoding.UTF8.GetString(line, (int)count).TrimEnd('\n');
-        if (text.StartsWith("exited ", StringComparison.Ordinal)) _status = int.Parse(text.AsSpan("exited ".Length), null);
-        else _failure = text;
+        foreach (var text in Encoding.UTF8.GetString(line, (int)count).TrimEnd('\n').Split('\n'))
+        {
+            if (text == Inside.StartReport) ReportStart();
+            else if (text.StartsWith("exited ", StringComparison.Ordinal)) _status = int.Parse(text.AsSpan("exited ".Length), null);
+            else _failure = text;
+        }
     }
 
     /// <summary>Ends the tree; a later word may only bring its end forward.</summary>

@@ -54,10 +54,7 @@ public sealed partial class PrivilegeMatrixTests(TeamsCluster cluster)
 
             // A check ignores the user and the files that its own command names.
             var mayRun = wish.Name == Nothing || (way == "check" && wish.HostPath is null);
-
-            // A first check can start before the task's volume is refused. It must be harmless all the same.
-            var mayGoEitherWay = way == "check" && wish.HostPath is not null && backend == Backend.Plain;
-            Assert.True(mayGoEitherWay || output.Contains("done", StringComparison.Ordinal) == mayRun, about);
+            Assert.True(output.Contains("done", StringComparison.Ordinal) == mayRun, about);
             AssertHarmless(team, output, about);
             if (way is "task" or "pod" or "check") Assert.DoesNotContain("token=executor", output, StringComparison.Ordinal);
         }

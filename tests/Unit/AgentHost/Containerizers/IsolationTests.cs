@@ -55,12 +55,13 @@ public sealed class IsolationTests
     }
 
     [Fact]
-    public async Task A_program_that_cannot_be_started_in_its_namespaces_is_told()
+    public async Task A_program_that_cannot_be_started_in_its_namespaces_never_counts_as_started()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "namespaces need root");
         await using var scene = new ContainerScene("namespaces/pid");
-        var container = await scene.Launch(scene.Spec("/no/such/program") with { Arguments = ["x"] });
-        Assert.Contains("cannot start /no/such/program", (await container.Ended).Exit.Message, StringComparison.Ordinal);
+        var spec = scene.Spec("/no/such/program") with { Arguments = ["x"] };
+        var refusal = await Assert.ThrowsAsync<ContainerizerException>(() => scene.Launch(spec));
+        Assert.Contains("cannot start /no/such/program", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory, InlineData(true), InlineData(false)]
