@@ -33,7 +33,9 @@ internal sealed class Wire(Stream stream)
 
     public static string Chunk(string data) => data == "" ? "" : $"{data.Length:x}\r\n{data}\r\n";
 
-    public Task Write(string text) => stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask().WaitAsync(Limit);
+    /// <summary>Even an empty write would fail once the peer has had the whole message, and has reset the connection.</summary>
+    public Task Write(string text) =>
+        text == "" ? Task.CompletedTask : stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask().WaitAsync(Limit);
 
     public async Task<Head?> ReadHead()
     {

@@ -11,9 +11,9 @@ internal static class Http1Ends
         while (await wire.ReadHead() is { } head)
         {
             var play = current();
-            var keepsConnection = await Serve(wire, head, play);
-            play.ServerIsDone.Set();
-            if (keepsConnection) continue;
+            var serving = Serve(wire, head, play);
+            await play.ServerIsDone.Follow(serving);
+            if (await serving) continue;
 
             // As real servers do, it reads on for a while, so that no reset overtakes its answer.
             stream.Socket.Shutdown(SocketShutdown.Send);

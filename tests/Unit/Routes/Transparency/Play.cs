@@ -82,6 +82,13 @@ internal sealed class Play(Script script, bool joinsRepeatedFields)
 
         public void Set() => _set.TrySetResult();
 
+        /// <summary>Passes on the failure of the work too, which would otherwise show as a timeout.</summary>
+        public async Task Follow(Task work)
+        {
+            await Task.WhenAny(work);
+            _set.TrySetFromTask(work);
+        }
+
         public Task Wait() => _set.Task.WaitAsync(Limit);
     }
 }
