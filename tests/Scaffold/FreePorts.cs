@@ -9,7 +9,9 @@ namespace MesosOrleans.Tests.Support;
 public static class FreePorts
 {
     private const int First = 12_000;
-    private const int Last = 32_000;
+
+    /// <summary>Agents offer the ports from here on to tasks, so their routers refuse to publish them.</summary>
+    private const int Last = 31_000;
 
     private static int _next = Random.Shared.Next(First, Last);
 

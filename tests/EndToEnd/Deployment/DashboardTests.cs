@@ -48,15 +48,13 @@ public sealed class DashboardTests
             "--resources=cpus:64;mem:4096;disk:4096",
             "--publish_ip=127.0.0.2", "--kill_tasks_on_exit", "--recovery_timeout=1secs");
         var (published, master) = (FreePorts.Next(), $"--master={cluster.Master}");
-        await Mesos.Run("service", "run", master, "--name=web", "--command=true", "--instances=0", $"--publish=http://:{published}");
+        var created = await Mesos.Run(
+            "service", "run", master, "--name=web", "--command=true", "--instances=0", $"--publish=http://:{published}");
+        Assert.True(created.Code == 0, created.Errors);
         await Mesos.Run("job", "run", master, "--name=report", "--command=true", "--cron=0 0 29 2 *");
         await Eventually.Holds("the job is measured", async () => await prometheus.Answer("max(job_runs_active)") == "0");
         using var client = new HttpClient();
-        await Eventually.Holds("the router is measured", async () =>
-        {
-            await Task.WhenAny(client.GetStringAsync($"http://127.0.0.2:{published}/"));
-            return await prometheus.Answer("sum(rate(router_requests_total[30s]))") is not null;
-        });
+        await AwaitRouterMetrics(prometheus, agent, client, $"http://127.0.0.2:{published}/");
 
         var silent = DashboardPanels.All.ToList();
         var answers = new Dictionary<PanelLine, string>();
@@ -108,5 +106,17 @@ public sealed class DashboardTests
     {
         await using var check = TestProgram.StartCommand(["promtool", "check", "config", Path.Combine(Repository.Root, "deploy/prometheus/prometheus.yml")]);
         Assert.Equal(0, await check.Exit());
+    }
+
+    private static async Task AwaitRouterMetrics(PrometheusServer prometheus, TestProgram agent, HttpClient client, string url)
+    {
+        Exception? answer = null;
+        var failure = await Record.ExceptionAsync(() => Eventually.Holds("the router is measured", async () =>
+        {
+            answer = await Record.ExceptionAsync(() => client.GetStringAsync(url));
+            return await prometheus.Answer("sum(rate(router_requests_total[30s]))") is not null;
+        }));
+        var isScraped = await prometheus.Answer("up{job=\"agent\"}");
+        Assert.True(failure is null, $"{failure?.Message}\n{url}: {answer?.Message}\nup: {isScraped}\n{agent.Output}");
     }
 }
