@@ -46,7 +46,7 @@ internal sealed class AcmeCertificates(FlagValues flags, SecretStore store, Secr
     private async Task<string> Fetch(Uri directory, string host, CancellationToken stop)
     {
         using var key = await AccountKey();
-        using var http = HttpClients.Create(HttpClients.ForCommands(Tls()), CallTimeout);
+        using var http = HttpClients.Create(HttpClients.ForOutsideServers(Tls()), CallTimeout);
         http.MaxResponseContentBufferSize = MaxAnswerBytes;
         http.DefaultRequestHeaders.UserAgent.ParseAdd("MesosOrleans");
         using var timeout = new CancellationTokenSource(OrderTimeout, time);

@@ -36,6 +36,14 @@ internal static class HttpClients
     /// <summary>For a user's command, whose machine may reach the cluster only through the proxy in its environment.</summary>
     public static SocketsHttpHandler ForCommands(SslClientAuthenticationOptions? tls)
     {
+        var handler = ForOutsideServers(tls);
+        handler.Proxy = new FallbackProxy(HttpClient.DefaultProxy, TimeProvider.System);
+        return handler;
+    }
+
+    /// <summary>For a server outside the cluster, to which the proxy variables apply as they are.</summary>
+    public static SocketsHttpHandler ForOutsideServers(SslClientAuthenticationOptions? tls)
+    {
         var handler = Direct(tls);
         handler.UseProxy = true;
         return handler;

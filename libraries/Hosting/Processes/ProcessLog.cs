@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text;
 using MesosOrleans.Flags;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -69,14 +68,15 @@ public static class ProcessLog
     private static string PathOf(string directory, string program) =>
         Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"{program}.{Environment.ProcessId}.log"));
 
-    private static StreamWriter Open(string directory, string program)
+    private static LogFileWriter Open(string directory, string program)
     {
         var path = PathOf(directory, program);
         try
         {
             Directory.CreateDirectory(directory);
-            var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
-            return new StreamWriter(file, new UTF8Encoding(false)) { AutoFlush = true };
+            var writer = new LogFileWriter(path);
+            writer.Write("");
+            return writer;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -117,7 +117,7 @@ internal sealed class LogProvider(IReadOnlyList<TextWriter> writers, TimeProvide
                 {
                     writer.WriteLine(line);
                 }
-                catch (IOException)
+                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
                 {
                     // A full disk loses the line, but must not fail the work that logs it.
                 }
