@@ -103,10 +103,19 @@ internal sealed class BatchPlan
         // A launch above the master's limit started nothing, so its lines come again in smaller launches and keep their retries.
         var splits = status.Message == Schedulers.HttpSchedulerClient.TooLarge && attempt.LaunchTasks > 1;
         _launchTasksMax = splits ? Math.Min(_launchTasksMax, attempt.LaunchTasks / 2) : _launchTasksMax;
-        if (splits || (status.State == TaskState.Lost && attempt.Number - attempt.Splits <= _retriesMax))
+        var isRefused = MesosOrleans.Tasks.AgentRefusals.IsRefusal(status) && attempt.Refusals < MesosOrleans.Tasks.AgentRefusals.MaxFree;
+
+        // Only retries say that a command may run twice.
+        var isEvicted = status is { State: TaskState.Killed, Reason: TaskStatusReason.SlaveDraining } && _retriesMax > 0;
+        var isFree = splits || isRefused || isEvicted;
+        if (isFree || (status.State == TaskState.Lost && attempt.Number - attempt.Free <= _retriesMax))
         {
             var wasIdle = _waiting.Count == 0;
-            _waiting.Enqueue(new Attempt(attempt.Line, attempt.Number + 1) { Splits = attempt.Splits + (splits ? 1 : 0) });
+            _waiting.Enqueue(new Attempt(attempt.Line, attempt.Number + 1)
+            {
+                Free = attempt.Free + (isFree ? 1 : 0),
+                Refusals = attempt.Refusals + (isRefused ? 1 : 0),
+            });
             return new BatchStep.Again(attempt.Line, attempt.Number + 1, status.Message, wasIdle);
         }
 
@@ -122,8 +131,11 @@ internal sealed class BatchPlan
 
         public int Number { get; } = number;
 
-        /// <summary>How many earlier attempts were part of a launch that was too large.</summary>
-        public int Splits { get; init; }
+        /// <summary>How many earlier attempts used up no retry, because the cluster was the cause of their end.</summary>
+        public int Free { get; init; }
+
+        /// <summary>How many of those an agent has refused.</summary>
+        public int Refusals { get; init; }
 
         public int LaunchTasks { get; set; }
 

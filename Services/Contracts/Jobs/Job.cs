@@ -133,5 +133,17 @@ internal sealed record JobRun
     [Id(20)]
     public long Repeats { get; init; }
 
+    /// <summary>A drain is killing the current attempt.</summary>
+    [Id(21)]
+    public bool IsEvicted { get; init; }
+
+    /// <summary>The attempts that a drain has ended. They use up no retry.</summary>
+    [Id(22)]
+    public int Evictions { get; init; }
+
+    /// <summary>The launches that agents have refused for their own trouble. They are no attempts.</summary>
+    [Id(23)]
+    public int Refusals { get; init; }
+
     public bool HasTask => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
 }

@@ -26,21 +26,33 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
 
     public void Update(CopyState copy, TaskStatus status)
     {
+        var isExcused = CountRefusal(copy, status);
         if (copy.Task.Containers.IsEmpty)
         {
-            UpdateWhole(copy, status, IsFailure(copy, status));
+            UpdateWhole(copy, status, !isExcused && IsFailure(copy, status));
             return;
         }
 
         // The failure counts at once, so that the replacement backs off although the other containers are still stopping.
         var hadFailed = copy.Task.Containers.Any(one => one.IsCause);
         table.Put(copy, PodStatusFold.Apply(copy, status, table.Now));
-        if (!hadFailed && copy.Task.Containers.FirstOrDefault(one => one.IsCause) is { } cause)
+        if (!hadFailed && !isExcused && copy.Task.Containers.FirstOrDefault(one => one.IsCause) is { } cause)
         {
             RecordFailure(copy, copy.Task with { State = cause.State, Message = PodStatusFold.Describe(cause) });
         }
 
         UpdateWhole(copy, PodStatusFold.StatusOf(copy.Task, status), isFailure: false);
+    }
+
+    /// <summary>Returns whether the status is an agent's refusal that costs the service nothing.</summary>
+    private static bool CountRefusal(CopyState copy, TaskStatus status)
+    {
+        if (status.State == TaskState.Running && copy.Task.StartedAt is null) copy.Service.Refusals = 0;
+        if (!AgentRefusals.IsRefusal(status)) return false;
+
+        // One launch may put many copies on the agent.
+        copy.Service.Refusals++;
+        return copy.Service.Refusals <= (long)AgentRefusals.MaxFree * Math.Max(1, copy.Service.Wanted);
     }
 
     private void UpdateWhole(CopyState copy, TaskStatus status, bool isFailure)

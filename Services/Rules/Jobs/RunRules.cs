@@ -1,6 +1,7 @@
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Services.Jobs;
 
@@ -30,12 +31,24 @@ internal static class RunRules
         Message = null,
         TimedOut = false,
         Interrupted = false,
+        IsEvicted = false,
         OutcomeUnknown = false,
         AgentSession = offer.SlaveEpoch.Number,
         FrameworkId = offer.FrameworkId.Value,
     };
 
-    public static JobRun Update(JobDefinition job, JobRun run, TaskStatus status, DateTimeOffset now) => (run.State, status.State) switch
+    public static JobRun Update(JobDefinition job, JobRun run, TaskStatus status, DateTimeOffset now)
+    {
+        if (run is { State: JobRunState.Starting, IsRestored: false, Refusals: < AgentRefusals.MaxFree } && AgentRefusals.IsRefusal(status))
+        {
+            return Relaunch(run) with { Refusals = run.Refusals + 1, Message = Describe(status) };
+        }
+
+        var isEvicted = status.Reason == TaskStatusReason.SlaveDraining && run.State != JobRunState.Stopping;
+        return Follow(job, isEvicted ? run with { IsEvicted = true } : run, status, now);
+    }
+
+    private static JobRun Follow(JobDefinition job, JobRun run, TaskStatus status, DateTimeOffset now) => (run.State, status.State) switch
     {
         (_, TaskState.Finished) when !run.Interrupted => End(run with { Message = null }, JobRunState.Succeeded, now),
         (JobRunState.Stopping, TaskState.Killing) => run with { Interrupted = true },
@@ -115,8 +128,15 @@ internal static class RunRules
 
     private static JobRun Fail(JobDefinition job, JobRun run, DateTimeOffset now)
     {
-        var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, run.Attempts - 1), MaxRetryDelay(job).TotalSeconds);
-        return run.Attempts > job.Retries || run.IsRestored ? End(run, JobRunState.Failed, now)
+        // Only retries say that the command may run twice.
+        if (run is { IsEvicted: true, IsRestored: false, TimedOut: false } && job.Retries > 0)
+        {
+            return run with { State = JobRunState.Waiting, Evictions = run.Evictions + 1 };
+        }
+
+        var failures = run.Attempts - run.Evictions;
+        var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, failures - 1), MaxRetryDelay(job).TotalSeconds);
+        return failures > job.Retries || run.IsRestored ? End(run, JobRunState.Failed, now)
             : run with { State = JobRunState.Waiting, RetryAt = now.AddSeconds(delay) };
     }
 

@@ -28,6 +28,9 @@ internal sealed class ServiceState(string id)
 
     public Dictionary<DateTimeOffset, (double Seconds, DateTimeOffset Until)> Backoffs { get; } = [];
 
+    /// <summary>How many copies agents have refused for their own trouble since a copy last started.</summary>
+    public int Refusals { get; set; }
+
     /// <summary>When an old copy that the scheduler had stopped last ended.</summary>
     public DateTimeOffset RoomFreedAt { get; set; }
 

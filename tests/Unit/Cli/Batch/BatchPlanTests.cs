@@ -94,6 +94,24 @@ public sealed class BatchPlanTests
         Assert.Equal(0, plan.Ended);
     }
 
+    [Theory]
+    [InlineData("refused", 0, MesosOrleans.Tasks.AgentRefusals.MaxFree + 1), InlineData("not found", 3, 1)]
+    [InlineData("drained", 0, 1), InlineData("drained", 1, 50)]
+    public void The_clusters_trouble_uses_up_no_retry(string end, int retries, int launches)
+    {
+        var plan = Plan(lines: 1, retries: retries);
+        var message = end == "refused" ? MesosOrleans.Tasks.AgentRefusals.FullDisk("/work") : end;
+        var count = 0;
+        for (; count < 50 && plan.Take(Offer("cpus:1;mem:100")).Tasks is [var task]; count++)
+        {
+            plan.Take(end == "drained"
+                ? Ended(task.TaskId.Value, TaskState.Killed) with { Reason = TaskStatusReason.SlaveDraining }
+                : Status(task.TaskId.Value, TaskState.Failed, 1, message) with { Reason = TaskStatusReason.ContainerLaunchFailed });
+        }
+
+        Assert.Equal(launches, count);
+    }
+
     [Fact]
     public void A_lost_line_needs_a_revive_if_nothing_else_waited()
     {

@@ -185,6 +185,34 @@ public sealed class JobBookTests
         Assert.Equal(("Succeeded", 2), (job.Runs, job.Launches.Count));
     }
 
+    [Theory, InlineData(0, "Failed", 1), InlineData(1, "Starting", 4)]
+    public void Drains_use_up_no_retry_but_repeat_only_a_job_that_has_retries(int retries, string runs, int launches)
+    {
+        var job = Launched(Hourly with { Retries = retries });
+        for (var drain = 0; drain < 3; drain++)
+        {
+            job.Report(TaskState.Killing, reason: TaskStatusReason.SlaveDraining);
+            job.Report(drain == 1 ? TaskState.Finished : TaskState.Killed);
+            job.At(60.01);
+        }
+
+        Assert.Equal((runs, launches), (job.Runs, job.Launches.Count));
+    }
+
+    [Fact]
+    public void An_agents_refusal_is_no_attempt_until_no_agent_takes_the_run()
+    {
+        var job = Launched(Hourly);
+        while (job.Runs == "Starting")
+        {
+            Assert.Equal(1, job.Stored!.Active[0].Attempts);
+            job.Report(TaskState.Failed, MesosOrleans.Tasks.AgentRefusals.FullDisk("/work"), TaskStatusReason.ContainerLaunchFailed);
+            job.At(60.01);
+        }
+
+        Assert.Equal(("Failed", MesosOrleans.Tasks.AgentRefusals.MaxFree + 1), (job.Runs, job.Launches.Count));
+    }
+
     [Fact]
     public void An_unreachable_run_blocks_others_until_its_time_limit_and_is_not_retried()
     {

@@ -120,6 +120,17 @@ public sealed class ServiceCopyTests
     }
 
     [Fact]
+    public void Agents_refusals_cost_no_backoff_until_no_agent_takes_the_copy()
+    {
+        _world.Refusals = int.MaxValue;
+
+        _world.Put(App("v1", 1) with { BackoffSeconds = 200 });
+        _world.Pass(100);
+
+        Assert.Equal(MesosOrleans.Tasks.AgentRefusals.MaxFree + 1, _world.Launches.Count);
+    }
+
+    [Fact]
     public void An_unreachable_copy_is_replaced_in_time_and_the_surplus_goes_when_it_returns()
     {
         _world.Deploy(App("v1", 1) with { Unreachable = new() { InactiveAfterSeconds = 30, ExpungeAfterSeconds = 100 } });

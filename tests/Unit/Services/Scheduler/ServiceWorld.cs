@@ -57,6 +57,9 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
     /// <summary>Unless this is set, a test reports the states of a pod's containers itself.</summary>
     public bool StartsPods { get; set; } = true;
 
+    /// <summary>So many of the next launches meet a full disk.</summary>
+    public int Refusals { get; set; }
+
     public bool AnswersKills { get; set; } = true;
 
     public List<TaskId> Kills { get; } = [];
@@ -149,6 +152,18 @@ internal sealed class ServiceWorld : IStoredRecords, IServiceAccess
         Running.Add(task);
         Launches.Add((Now, task));
         if (task.Group is not null && !StartsPods) return;
+        if (Refusals > 0)
+        {
+            Refusals--;
+            _updates.Enqueue(new()
+            {
+                TaskId = task.TaskId,
+                State = TaskState.Failed,
+                Reason = TaskStatusReason.ContainerLaunchFailed,
+                Message = MesosOrleans.Tasks.AgentRefusals.FullDisk("/work"),
+            });
+            return;
+        }
 
         Report(task, TaskState.Running);
         Report(task, task.Command!.Value == "crash" ? TaskState.Failed : TaskState.Running, task.Command.Value != "sick");
