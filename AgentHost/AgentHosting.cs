@@ -76,7 +76,8 @@ internal static class AgentHosting
             await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end, gpus);
             UmaskRepair.Run(work.Path, app.Logger);
             using var hangUp = end.StopOnHangUp(app.Lifetime.StopApplication);
-            ParentWatch.Start(app.Lifetime.StopApplication);
+            var isShortLived = ParentWatch.Start(app.Lifetime.StopApplication);
+            if (!isShortLived) TemporaryWorkDirectory.Warn(work.Path, app.Logger);
             // Only a started host heeds signals: who reads that the agent waits for a master can end it in order.
             await reserved.Guard(ProcessHost.Run(app, () => log.PassTo(app.Services.GetRequiredService<ILoggerFactory>())));
             return end.Code;
@@ -137,9 +138,8 @@ internal static class AgentHosting
             .AddSingleton(master)
             .AddRouter(flags, workDirectory)
             .AddSingleton<AgentService>()
-            .AddHostedService(services => new MachineReporter(
-                flags, workDirectory, services.GetRequiredService<AgentService>(), TimeProvider.System,
-                services.GetRequiredService<ILogger<MachineReporter>>()))
+            .AddSingleton<SiloClock>()
+            .AddHostedService(services => ActivatorUtilities.CreateInstance<MachineReporter>(services, flags, workDirectory))
             .AddHostedService(services => services.GetRequiredService<AgentService>());
 
         if (flags.Folder is { } folder && master.Connection.IsValueCreated)

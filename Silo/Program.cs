@@ -53,7 +53,7 @@ if (!ProgramFlags.Read(SiloFlags.Set, args, out var flags, out var exitCode))
 
 // The watch may cancel this source until the process ends, so it is not disposed.
 var stop = new CancellationTokenSource();
-ParentWatch.Start(stop.Cancel);
+var isShortLived = ParentWatch.Start(stop.Cancel);
 try
 {
     if (await SiloSetup.JoinIfNeeded(flags, stop.Token) && !ProgramFlags.Read(SiloFlags.Set, args, out flags, out exitCode))
@@ -111,6 +111,7 @@ try
     // What cannot be read is told before anything is served.
     _ = app.Services.GetRequiredService<CredentialsSource>();
     TlsFlags.CheckKey(flags, app.Logger);
+    if (!isShortLived) TemporaryWorkDirectory.Warn(work.Path, app.Logger);
     app.ObserveTls(tls);
     _ = app.Services.GetRequiredService<AuthorizationService>();
     WhitelistCheck.Run(app.Services.GetRequiredService<MesosOrleans.MasterSettings>().Whitelist, app.Logger);

@@ -20,7 +20,7 @@ internal sealed partial class EffectsService(
     private readonly List<AgentAction> _unsent = [];
     private Func<SlaveInfo> _slave = () => throw new InvalidOperationException("nothing comes before there is a slave");
     private volatile IMasterReports? _reports;
-    private volatile bool _hasBacklog;
+    private volatile bool _hasBacklog, _hasFoundFullDisk;
 
     /// <summary>Whose work this is; with its ID from the first launch on.</summary>
     public Func<SlaveInfo> Slave { set => _slave = value; }
@@ -31,17 +31,21 @@ internal sealed partial class EffectsService(
     /// <summary>True while checkpoints wait for disk space. Each group retries them, also an empty one.</summary>
     public bool HasBacklog => _hasBacklog;
 
+    /// <summary>What <see cref="CheckDisk"/> found last.</summary>
+    public bool HasFoundFullDisk => _hasFoundFullDisk;
+
     /// <summary>If the disk is full, starts to free space and returns why tasks are refused; else null. Safe for any thread.</summary>
     public string? CheckDisk()
     {
-        if (!_hasBacklog && !DiskSpace.IsFull(settings.WorkDirectory))
+        _hasFoundFullDisk = _hasBacklog || DiskSpace.IsFull(settings.WorkDirectory);
+        if (!_hasFoundFullDisk)
         {
             return null;
         }
 
         cache?.Clear();
         collector.Wake();
-        return $"The task could not be started: the disk of the agent's work directory {settings.WorkDirectory} is full";
+        return MesosOrleans.Tasks.AgentRefusals.FullDisk(settings.WorkDirectory);
     }
 
     /// <exception cref="IOException">A checkpoint failed, and not for lack of space. Nothing else of the group was done.</exception>

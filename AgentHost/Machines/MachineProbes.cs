@@ -10,6 +10,7 @@ namespace MesosOrleans.AgentHost.Machines;
 internal sealed class MachineProbes(ProgramDirectory programs, string workDirectory, TimeSpan timeout, TimeProvider time)
 {
     private const int MaxMessageLength = 200;
+    private const string Disk = "disk";
 
     /// <summary>A probe on a hung disk cannot be killed, and a probe's child may keep its output open.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(6);
@@ -19,8 +20,10 @@ internal sealed class MachineProbes(ProgramDirectory programs, string workDirect
     public async Task<ImmutableArray<Observation>> Run() =>
     [
         .. await Task.WhenAll(programs.Names().Select(name => Check($"probe:{name}", () => Probe(name)))
-            .Prepend(Check("disk", () => Task.Run(CheckDisk)))),
+            .Prepend(Check(Disk, () => Task.Run(CheckDisk)))),
     ];
+
+    public static bool IsDiskError(Observation seen) => seen is { Monitor: Disk, Level: ObservationLevel.Error };
 
     private static async Task<string> FirstLine(StreamReader output, CancellationToken cancel)
     {

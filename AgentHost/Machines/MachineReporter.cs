@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Detection;
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Flags;
 using MesosOrleans.Machines;
 using MesosOrleans.Sessions;
@@ -8,12 +9,16 @@ namespace MesosOrleans.AgentHost.Machines;
 
 /// <summary>Reports the machine's health and actions to the masters, and runs the action that they order in their answer.</summary>
 internal sealed partial class MachineReporter(
-    FlagValues flags, string workDirectory, AgentService agent, TimeProvider time, ILogger<MachineReporter> log) : BackgroundService
+    FlagValues flags, string workDirectory, AgentService agent, EffectsService effects, SiloClock clock, TimeProvider time,
+    ILogger<MachineReporter> log) : BackgroundService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>An agent with actions asks more often, because a roll waits until it does.</summary>
     private static readonly TimeSpan ActionsInterval = TimeSpan.FromSeconds(5), QuietInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>A smaller change of the clock's offset waits for the next report.</summary>
+    private static readonly TimeSpan OffsetStep = TimeSpan.FromSeconds(5);
 
     private readonly Guid _incarnation = Guid.NewGuid();
     private readonly ActionRunner _actions = new(new(flags.Get(MachineFlags.ActionsDir)), Path.Combine(workDirectory, "actions"));
@@ -26,6 +31,7 @@ internal sealed partial class MachineReporter(
     private long _probedAt;
     private (Epoch Epoch, MachineReport Report, long At)? _sent;
     private MachineWatch? _watch;
+    private bool _probedWhileFull;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -49,9 +55,17 @@ internal sealed partial class MachineReporter(
     {
         var run = _watch?.Order is { } order ? _actions.Status(order.Id) : null;
         TakeResults();
+
+        // Until the masters hear of a full disk, they send more work that is refused.
+        var hasJustFilled = effects.HasFoundFullDisk && !_probedWhileFull;
         if (_probing is not { } last || (last.Results.IsCompleted
-            && (run != last.After || time.GetElapsedTime(last.At) >= flags.Get(MachineFlags.ProbeInterval))))
+            && (hasJustFilled || run != last.After || time.GetElapsedTime(last.At) >= flags.Get(MachineFlags.ProbeInterval))))
         {
+            // A sick agent gets no launch, which would otherwise make it free space.
+            var wasSick = _report?.Observations.Any(MachineProbes.IsDiskError) == true;
+            if (wasSick) _ = effects.CheckDisk();
+
+            _probedWhileFull = effects.HasFoundFullDisk;
             _probing = (_probes.Run(), run, time.GetTimestamp());
             await Task.WhenAny(_probing.Value.Results, Task.Delay(Tick, time, cancel));
             TakeResults();
@@ -76,9 +90,20 @@ internal sealed partial class MachineReporter(
         }
 
         var before = _watch?.Order;
-        var report = _report with { Actions = _actions.Programs.Names(), ProbeAge = time.GetElapsedTime(_probedAt) };
-        _watch = await grain.ReportMachine(epoch, report);
-        _sent = (epoch, _report, time.GetTimestamp());
+        var report = _report with
+        {
+            Actions = _actions.Programs.Names(),
+            ProbeAge = time.GetElapsedTime(_probedAt),
+            WantsTime = true,
+            ClockOffset = clock.Offset,
+            Version = ProgramFlags.Version,
+        };
+        var askedAt = time.GetTimestamp();
+        var answer = await grain.ReportMachine(epoch, report);
+        if (answer?.SiloTime is { } siloTime) clock.Record(siloTime, askedAt);
+
+        _watch = answer is { IsOnlyTime: true } ? null : answer;
+        _sent = (epoch, report, time.GetTimestamp());
         if (_watch?.Order is { } order && order.Incarnation == _incarnation && order != before)
         {
             LogOrdered(log, order.Action, order.Id);
@@ -87,8 +112,11 @@ internal sealed partial class MachineReporter(
     }
 
     private bool IsDue(Epoch epoch, MachineReport report) => _watch is not null || _sent is not { } sent || sent.Epoch != epoch
-        || !sent.Report.Observations.SequenceEqual(report.Observations)
+        || !sent.Report.Observations.SequenceEqual(report.Observations) || HasClockNews(sent.Report.ClockOffset)
         || time.GetElapsedTime(sent.At) >= (flags.Get(MachineFlags.ActionsDir) is null ? QuietInterval : ActionsInterval);
+
+    private bool HasClockNews(TimeSpan? sent) =>
+        clock.Offset is { } offset && (sent is null || (offset - sent.Value).Duration() >= OffsetStep);
 
     [LoggerMessage(6110, LogLevel.Debug, "The machine's report did not reach the masters: {Reason}")]
     private static partial void LogNotReported(ILogger log, string reason);

@@ -28,6 +28,13 @@ public sealed record AllocationOrders
         && (Cordons.BinarySearch(slave.Value, StringComparer.Ordinal) >= 0
             || Cordons.BinarySearch(hostname.ToLowerInvariant(), StringComparer.Ordinal) >= 0);
 
+    /// <summary>The sick machines, of which only reservations are offered, sorted. Their tasks go on.</summary>
+    [Id(11)]
+    internal ImmutableArray<string> Withheld { get => field.IsDefault ? [] : field; init; }
+
+    internal bool IsWithheld(string hostname) =>
+        !Withheld.IsEmpty && Withheld.BinarySearch(hostname.ToLowerInvariant(), StringComparer.Ordinal) >= 0;
+
     internal AllocationOrders WithCordons(IEnumerable<string> cordons) =>
         this with { Cordons = [.. cordons.Order(StringComparer.Ordinal)] };
 

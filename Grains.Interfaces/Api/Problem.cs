@@ -10,13 +10,13 @@ internal sealed record Problem(
         "job_failed",
         AddressFailing = "address_failing", DrainBlocked = "drain_blocked", MachineLost = "machine_lost", MachineSick = "machine_sick",
         MachinesOut = "machines_out", LogDegraded = "log_degraded", OffersHoarded = "offers_hoarded",
-        CertificateExpiring = "certificate_expiring", Unknown = "unknown";
+        CertificateExpiring = "certificate_expiring", ClockSkew = "clock_skew", Unknown = "unknown";
 
     /// <summary>All kinds in the order of a list, in which causes come before their effects.</summary>
     public static readonly string[] Kinds =
     [
-        LogDegraded, Unknown, MachineLost, MachineSick, ServiceShort, CrashLoop, UpdateFailing, AddressFailing, JobFailed, DrainBlocked,
-        MachinesOut, OffersHoarded, CertificateExpiring,
+        LogDegraded, Unknown, ClockSkew, MachineLost, MachineSick, ServiceShort, CrashLoop, UpdateFailing, AddressFailing, JobFailed,
+        DrainBlocked, MachinesOut, OffersHoarded, CertificateExpiring,
     ];
 }
 

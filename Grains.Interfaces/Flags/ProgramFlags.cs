@@ -22,6 +22,9 @@ public static class ProgramFlags
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".config"),
         "mesos", SettingsFile);
 
+    /// <summary>The release without its commit, such as <c>0.2.0</c>.</summary>
+    internal static string Version => VersionLine.Split(' ')[1];
+
     /// <summary>The first line that <c>--version</c> prints: <c>mesos-orleans 0.1.0 (commit 0123456789ab)</c>, without a commit where it was not built from one.</summary>
     public static string VersionLine { get; } = VersionLineOf(
         typeof(ProgramFlags).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion);

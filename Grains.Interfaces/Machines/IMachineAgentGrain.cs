@@ -42,7 +42,16 @@ internal enum ActionOutcome
 
 /// <summary>The masters are working on a machine, so its agents report every second.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.MachineWatch")]
-internal sealed record MachineWatch([property: Id(0)] ActionOrder? Order);
+internal sealed record MachineWatch([property: Id(0)] ActionOrder? Order)
+{
+    /// <summary>Set in the answer to a report that <see cref="MachineReport.WantsTime"/>.</summary>
+    [Id(1)]
+    public DateTimeOffset? SiloTime { get; init; }
+
+    /// <summary>Nobody watches the machine, and the answer only carries <see cref="SiloTime"/>.</summary>
+    [Id(2)]
+    public bool IsOnlyTime { get; init; }
+}
 
 [GenerateSerializer, Immutable, Alias("mesos.ActionOrder")]
 internal sealed record ActionOrder
@@ -93,6 +102,17 @@ internal sealed record MachineReport
     /// <summary>How long before the report its probes began.</summary>
     [Id(5)]
     public TimeSpan ProbeAge { get; init; }
+
+    /// <summary>An agent without this takes any answer for a watch.</summary>
+    [Id(6)]
+    public bool WantsTime { get; init; }
+
+    /// <summary>How far the agent's clock is ahead of the silo's. Null until it has been measured.</summary>
+    [Id(7)]
+    public TimeSpan? ClockOffset { get; init; }
+
+    [Id(8)]
+    public string? Version { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.InspectedAgent")]
@@ -169,10 +189,25 @@ internal sealed record InspectedTask
     public ImmutableArray<Label> Labels { get; init; } = [];
 }
 
-/// <summary>How many of a framework's tasks have failed in a row on an agent. Zero means that its tasks work there.</summary>
+/// <summary>How many of a workload's tasks have failed in a row on an agent. Zero means that its tasks work there.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.FrameworkOutcome")]
 internal readonly record struct FrameworkOutcome(
-    [property: Id(0)] FrameworkId Framework, [property: Id(1)] int Failures, [property: Id(2)] DateTimeOffset? FailedAt);
+    [property: Id(0)] FrameworkId Framework, [property: Id(1)] int Failures, [property: Id(2)] DateTimeOffset? FailedAt)
+{
+    /// <summary>The service or job. These all share one framework.</summary>
+    [Id(3)]
+    public string? Work { get; init; }
+
+    /// <summary>The top-level role of the last task.</summary>
+    [Id(4)]
+    public string? Team { get; init; }
+
+    /// <summary>The Unix user of the last task.</summary>
+    [Id(5)]
+    public string? User { get; init; }
+
+    public (FrameworkId Framework, string? Work) Workload() => (Framework, Work);
+}
 
 [GenerateSerializer, Immutable, Alias("mesos.Eviction")]
 internal sealed record Eviction(

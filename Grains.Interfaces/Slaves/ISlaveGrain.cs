@@ -291,6 +291,18 @@ public sealed record SlaveView
     [Id(90)]
     internal DateTimeOffset? OfferedSince { get; init; }
 
+    /// <summary>When the agent last answered this activation. This and the next two fields are only in a summary.</summary>
+    [Id(91)]
+    internal DateTimeOffset? HeardAt { get; init; }
+
+    /// <inheritdoc cref="Machines.MachineReport.ClockOffset"/>
+    [Id(92)]
+    internal TimeSpan? ClockOffset { get; init; }
+
+    /// <summary>Null for an agent of a release that does not tell.</summary>
+    [Id(93)]
+    internal string? Version { get; init; }
+
     /// <inheritdoc cref="AgentRegistration.FirstNumber"/>
     [Id(71)]
     internal long? FirstSession { get; init; }

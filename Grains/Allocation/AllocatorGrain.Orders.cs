@@ -8,10 +8,11 @@ using Microsoft.Extensions.DependencyInjection;
 namespace MesosOrleans.Allocation;
 
 /// <summary>What operators order: kept, and told to the slaves that it is about.</summary>
-public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain
+public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, IWithholdingGrain
 {
     private readonly HashSet<SlaveId> _finishingDrains = [];
     private AllocationOrders? _applied;
+    private ImmutableArray<string> _withheld = [];
     private DateTimeOffset? _registrarElectedAt;
     private Task _refreshing = Task.CompletedTask;
 
@@ -45,6 +46,17 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain
     Task ICordonsGrain.Refresh(ImmutableArray<SlaveId> reactivated) =>
         Order(orders => reactivated.Aggregate(orders, (rest, slave) => rest.Forget(slave)));
 
+    Task IWithholdingGrain.Withhold(ImmutableArray<string> machines)
+    {
+        _withheld = machines;
+        if (_applied is null) return Task.CompletedTask;
+
+        _applied = _applied with { Withheld = machines };
+        _allocator.SetOrders(_applied);
+        Ask();
+        return Task.CompletedTask;
+    }
+
     Task IDrainRecordsGrain.Finish(ImmutableDictionary<SlaveId, SlaveDrain> drains) => Order(orders =>
         drains.Where(orders.Drains.Contains).Aggregate(orders, (rest, one) => rest.Drain(one.Key, one.Value with { IsDone = true })));
 
@@ -52,7 +64,7 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain
     private async Task Order(Func<AllocationOrders, AllocationOrders> change)
     {
         await _orders.Update(change, _downtime.IsDatabaseDown);
-        var (before, orders) = (_applied ?? new(), _orders.Current!);
+        var (before, orders) = (_applied ?? new(), _orders.Current! with { Withheld = _withheld });
         _allocator.SetOrders(_applied = orders);
         Ask();
         foreach (var slave in orders.Deactivated.Union(before.Deactivated))
@@ -128,7 +140,8 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain
             _ = Tell(report.SlaveId, grain => grain.Drain(orders.Drains.GetValueOrDefault(report.SlaveId)));
         }
 
-        if (orders.Deactivated.Contains(report.SlaveId) || orders.IsCordoned(report.SlaveId, report.Hostname))
+        if (orders.Deactivated.Contains(report.SlaveId) || orders.IsCordoned(report.SlaveId, report.Hostname)
+            || (orders.IsWithheld(report.Hostname) && report.Offers.Any(offer => !offer.Resources.Unreserved.IsEmpty)))
         {
             _ = Tell(report.SlaveId, grain => grain.RescindOffers());
         }

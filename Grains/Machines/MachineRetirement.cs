@@ -9,6 +9,10 @@ internal interface IRetirementGrain : IGrainWithStringKey
 {
     [Alias("Retire")]
     Task Retire(SlaveInfo agent, string by);
+
+    /// <summary>Drops the history of machines that have no agent left.</summary>
+    [Alias("Forget")]
+    Task Forget(string[] hosts);
 }
 
 /// <summary>Ends the drain of a machine whose last agent an operator has marked gone.</summary>

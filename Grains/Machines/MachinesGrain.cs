@@ -67,6 +67,9 @@ internal sealed partial class MachinesGrain(
         ? Task.CompletedTask
         : Enqueue(new(time.GetTimestamp(), NeedsAgents: true) { BeforeStep = planner => planner.Retire(agent, by) });
 
+    public Task Forget(string[] hosts) =>
+        Enqueue(new(time.GetTimestamp(), NeedsAgents: false) { BeforeStep = planner => Array.ForEach(hosts, planner.Forget) });
+
     public Task<MachineRefusal?> StartRoll(RollRequest request, string by) => Change(planner => planner.StartRoll(request, by));
 
     public Task<MachineRefusal?> Command(MachinesCommand command, string by) => Change(planner => planner.Command(command, by));
@@ -158,6 +161,7 @@ internal sealed partial class MachinesGrain(
         }
 
         await CarryOut(planner.Step(), survey);
+        await Withhold(planner.Withheld, survey);
         _brief = planner.View(brief: true);
         foreach (var request in requests)
         {
@@ -204,6 +208,27 @@ internal sealed partial class MachinesGrain(
         }
     }
 
+    private async Task Withhold(ImmutableArray<string> machines, ClusterSurvey survey)
+    {
+        if (machines.SequenceEqual(survey.Orders.Withheld)) return;
+
+        try
+        {
+            await GrainFactory.Allocator().AsReference<IWithholdingGrain>().Withhold(machines);
+        }
+        catch (Exception e)
+        {
+            // An older silo may host the allocator, and drains must go on meanwhile.
+            LogNotWithheld(log, e.Message);
+            return;
+        }
+
+        foreach (var agent in machines.SelectMany(name => survey.ByMachine[name]))
+        {
+            GrainFactory.Slave(agent.Id()).RescindOffers().Ignore();
+        }
+    }
+
     private void LogHistory(StoredMachines before, StoredMachines after)
     {
         foreach (var machine in after.Machines.Values)
@@ -222,6 +247,9 @@ internal sealed partial class MachinesGrain(
 
     [LoggerMessage(6101, LogLevel.Information, "Machine {Machine} is {State} ({By}): {Message}")]
     private static partial void LogState(ILogger log, string machine, MachineState state, string by, string message);
+
+    [LoggerMessage(6104, LogLevel.Debug, "Sick machines are still offered: {Reason}")]
+    private static partial void LogNotWithheld(ILogger log, string reason);
 
     private sealed record Request(long At, bool NeedsAgents)
     {

@@ -24,6 +24,8 @@ internal sealed class SlaveChannels(
 
     public AgentLine? Agent { get; private set; }
 
+    public DateTimeOffset? HeardAt { get; private set; }
+
     public Outboxes<FrameworkId, SlaveFact> Frameworks => field ??= new(MakeOutbox);
 
     public void OpenAgent(Epoch epoch, IAgentObserver agent)
@@ -86,7 +88,10 @@ internal sealed class SlaveChannels(
             grain.CarryOut();
         }
 
-        return result == HeartbeatResult.UnknownSession ? null : Agent;
+        if (result == HeartbeatResult.UnknownSession) return null;
+
+        HeardAt = time.GetUtcNow();
+        return Agent;
     }
 
     public async Task Ping(AgentLine agent)

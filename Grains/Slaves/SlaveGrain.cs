@@ -322,7 +322,14 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
     public Task<SlaveView> Summarize() => Task.FromResult(
-        Machine?.Summarize(_registeredAt, _reregisteredAt) is { } view ? view with { OfferedSince = _onOffer?.Since }
+        Machine?.Summarize(_registeredAt, _reregisteredAt) is { } view
+        ? view with
+        {
+            OfferedSince = _onOffer?.Since,
+            HeardAt = _channels.HeardAt,
+            ClockOffset = Mailbox.LastReport?.ClockOffset,
+            Version = Mailbox.LastReport?.Version,
+        }
         : new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
     public Task<bool> Wake(SlaveInfo info)

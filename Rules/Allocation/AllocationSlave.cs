@@ -9,6 +9,7 @@ namespace MesosOrleans.Allocation;
 internal sealed class AllocationSlave(SlaveId id)
 {
     private FreeReservations? _reserved;
+    private Resources _unreserved;
     private bool _isUnreservedOfUse;
     private ImmutableArray<FrameworkShare> _offers = [];
 
@@ -35,6 +36,17 @@ internal sealed class AllocationSlave(SlaveId id)
 
     /// <summary>Whether the whitelist has it, and no operator has deactivated it.</summary>
     public bool Allowed { get; set; } = true;
+
+    /// <summary>The machine is sick, so only its reservations are offered. Their work and their volumes have no other place.</summary>
+    public bool IsWithheld
+    {
+        get;
+        set
+        {
+            field = value;
+            SetUnreserved(_unreserved);
+        }
+    }
 
     /// <summary>
     /// The unreserved resources that are neither held nor proposed. Invariant: nothing in it is negative, though a slave that came back
@@ -120,7 +132,7 @@ internal sealed class AllocationSlave(SlaveId id)
     /// <param name="unreservedPart">See <see cref="OfferChooser.UnreservedPart"/>.</param>
     public void Propose(AllocationFramework framework, Resources offer, Resources? unreservedPart)
     {
-        SetUnreserved(Unreserved - (unreservedPart ?? offer));
+        SetUnreserved(_unreserved - (unreservedPart ?? offer));
         if (_reserved is not null && unreservedPart is { } part)
         {
             framework.Allocate(part + _reserved.RemoveOwn(framework.Role.Name));
@@ -174,5 +186,10 @@ internal sealed class AllocationSlave(SlaveId id)
     private static Resources SumOf(IEnumerable<FrameworkShare> shares, FrameworkRole holder) =>
         shares.Where(share => share.Holder == holder).Aggregate(Resources.Empty, (sum, share) => sum + share.Resources);
 
-    private void SetUnreserved(Resources unreserved) => (Unreserved, _isUnreservedOfUse) = (unreserved, IsOfUse(unreserved));
+    private void SetUnreserved(Resources unreserved)
+    {
+        _unreserved = unreserved;
+        Unreserved = IsWithheld ? Resources.Empty : unreserved;
+        _isUnreservedOfUse = IsOfUse(Unreserved);
+    }
 }

@@ -110,6 +110,7 @@ public sealed partial class HierarchicalAllocator
         slave.Restrictions = view.Restrictions;
         slave.Hostname = view.Hostname;
         slave.Allowed = Allows(slave);
+        slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
         var before = slave.Held.Count;
         var available = view.Total;
         foreach (var (holder, resources) in view.Shares)
@@ -194,10 +195,11 @@ public sealed partial class HierarchicalAllocator
     {
         foreach (var slave in _slaveList)
         {
-            if (slave.Allowed != Allows(slave))
+            if (slave.Allowed != Allows(slave) || slave.IsWithheld != _orders.IsWithheld(slave.Hostname))
             {
                 Count(slave, -1);
-                slave.Allowed = !slave.Allowed;
+                slave.Allowed = Allows(slave);
+                slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
                 Count(slave, 1);
                 Mark(slave);
             }

@@ -9,11 +9,15 @@ internal sealed class AgentMailbox
     /// <summary>Bounds what one agent can make the masters keep.</summary>
     private const int MaxActions = 256;
 
+    private static readonly TimeSpan MaxClockOffset = TimeSpan.FromDays(365 * 1000);
+
     private (MachineReport? Value, DateTimeOffset At) _report;
     private (MachineWatch? Value, DateTimeOffset At) _watch;
 
     /// <summary>The last report ends a problem, or shows one, which a new planner may not know.</summary>
     public bool HasNews { get; private set; }
+
+    public MachineReport? LastReport => _report.Value;
 
     public MachineWatch? Report(MachineReport report, DateTimeOffset now)
     {
@@ -25,8 +29,15 @@ internal sealed class AgentMailbox
             Observations = [.. worst.Select(Observations.Shortened)],
             ProbeAge = TimeSpan.FromTicks(Math.Clamp(report.ProbeAge.Ticks, 0, Flags.MachineFlags.Longest.Ticks)),
             Run = report.Run is { } run ? run with { Message = Observations.Shorten(run.Message) } : null,
+            Version = report.Version is null ? null : Observations.Shorten(report.Version),
+            ClockOffset = report.ClockOffset is { } offset
+                ? TimeSpan.FromTicks(Math.Clamp(offset.Ticks, -MaxClockOffset.Ticks, MaxClockOffset.Ticks))
+                : null,
         }, now);
-        return now - _watch.At < WatchLifetime ? _watch.Value : null;
+        var watch = now - _watch.At < WatchLifetime ? _watch.Value : null;
+        if (!report.WantsTime) return watch;
+
+        return (watch ?? new(null) { IsOnlyTime = true }) with { SiloTime = now };
     }
 
     public InspectedAgent Inspect(InspectedAgent agent, MachineWatch? watch, DateTimeOffset now)

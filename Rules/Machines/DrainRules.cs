@@ -103,6 +103,16 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
         table.Release(name, OutageOwner.Operator, by, $"agent {agent.Id} was marked gone");
     }
 
+    /// <summary>Drops the record of a retired machine, except for volumes that an agent is known to have left there.</summary>
+    public void Forget(string name)
+    {
+        var record = table[name];
+        var isInUse = table.Survey.ByMachine.Contains(name) || record.Outage is not null || record.MesosState == MachineState.Down;
+        if (isInUse || !table.State.Machines.ContainsKey(name)) return;
+
+        table.Forget(record with { Agents = record.Agents.RemoveAll(agent => agent.Volumes.IsEmpty) });
+    }
+
     /// <summary>A machine's name is often its address. An agent that returns under another one must not escape its drain.</summary>
     public void FollowRenames(ClusterSurvey before)
     {

@@ -58,6 +58,9 @@ internal sealed class MachinePlanner
     public IEnumerable<ActionOrder> SiloOrders =>
         _table.Records.Select(record => OrderOf(record.Outage)).OfType<ActionOrder>().Where(order => order.Incarnation is null);
 
+    /// <inheritdoc cref="SickMachines.ToWithhold"/>
+    public ImmutableArray<string> Withheld => SickMachines.ToWithhold(_table);
+
     public MachineWatch? WatchOf(SlaveInfo agent, AllocationOrders orders)
     {
         var outage = _table[agent.Hostname.ToLowerInvariant()].Outage;
@@ -94,6 +97,8 @@ internal sealed class MachinePlanner
     public MachineRefusal? Undrain(UndrainRequest request, string by) => _drains.Undrain(request, by, _reactivated);
 
     public void Retire(SlaveInfo agent, string by) => _drains.Retire(agent, by);
+
+    public void Forget(string host) => _drains.Forget(host.ToLowerInvariant());
 
     public MachineRefusal? StartRoll(RollRequest request, string by) => _rolls.Start(request, by);
 

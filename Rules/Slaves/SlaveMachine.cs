@@ -287,8 +287,9 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             return null;
         }
 
-        var tasks = Work.Tasks.Frameworks().SelectMany(framework => Work.Tasks.Of(framework)).Where(entry => !entry.Task.State.IsTerminal())
-            .Select(entry => entry.Inspect()).ToList();
+        var live = Work.Tasks.Frameworks().SelectMany(framework => Work.Tasks.Of(framework)).Where(entry => !entry.Task.State.IsTerminal())
+            .ToList();
+        var tasks = live.ConvertAll(entry => entry.Inspect());
         return new()
         {
             Info = Info,
@@ -299,7 +300,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
             HasOffers = OfferCount > 0,
             HasVolumes = !Total.Volumes.IsEmpty,
             Volumes = [.. Total.Volumes.List.Select(one => $"{one.Role}/{one.Disk!.Persistence!.Id}").Order(StringComparer.Ordinal)],
-            Outcomes = Work.Outcomes.With(tasks.Where(task => task.IsHealthy).Select(task => task.Framework)),
+            Outcomes = Work.Outcomes.With(live.Where((_, index) => tasks[index].IsHealthy).Select(entry => entry.Task)),
         };
     }
 

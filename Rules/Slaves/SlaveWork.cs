@@ -99,7 +99,7 @@ internal sealed class SlaveWork(SlaveId slave, SlaveLedger ledger, Func<Guid> ne
             if (entry.Enter(update) && ran && entry.Task.State.IsTerminal())
             {
                 ledger.Release(HolderOf(entry.Task), entry.Task.Resources);
-                Outcomes.RecordEnd(update.FrameworkId, entry.Task.State);
+                Outcomes.RecordEnd(entry.Task);
             }
         }
 

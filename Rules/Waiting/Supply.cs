@@ -35,6 +35,7 @@ internal sealed record Supply(ImmutableArray<SlaveView> Agents)
             : Orders.Deactivated.Contains(id) ? Obstacle.Is("maintenance", "deactivated", "deactivated")
             : agent.UnreachableSince is not null ? Obstacle.Is("connection", "unreachable", "unreachable")
             : !agent.Connected ? Obstacle.Is("connection", "disconnected", "disconnected")
+            : Orders.IsWithheld(host) ? Obstacle.Is("maintenance", "sick", "sick, as 'mesos machines' shows")
             : !Whitelist.Allows(host) ? Obstacle.Is("whitelist", "", "not in the silos' --whitelist")
             : null;
     }

@@ -21,7 +21,8 @@ namespace MesosOrleans.Silo.Problems;
 /// <summary>Gathers the facts for <see cref="ProblemRules"/>. It answers within seconds, also when parts of the masters do not.</summary>
 internal sealed class ProblemReader(
     IGrainFactory grains, SupplyReader supplies, ServicesWaker scheduler, RegistrarLogHomeStore log, ServiceAccess access,
-    AuthorizationService acls, AgentFiles files, WebOptions web, FlagValues flags, TimeProvider time, AccessStore? nodes = null)
+    AuthorizationService acls, AgentFiles files, WebOptions web, FlagValues flags, TimeProvider time, SiloSyncService sync,
+    AccessStore? nodes = null)
 {
     /// <summary>These bound the calls to agents, and the walks over all agents, that one reading makes.</summary>
     private const int MaxInspected = 100, MaxWithStderr = 10;
@@ -55,6 +56,7 @@ internal sealed class ProblemReader(
             Machines = viewer.HidesAny ? TaskMentions.Hide(await machines) : await machines,
             Log = await replicas,
             Certificates = [.. OwnCertificates(), .. await joined],
+            SiloClocks = isOperator ? [.. sync.Silos.Select(silo => (silo.Address, silo.ClockOffset))] : [],
             Unread = [.. unread],
             Now = time.GetUtcNow(),
         };

@@ -16,6 +16,10 @@ internal sealed partial class SiloSyncService(
     private readonly TaskCompletionSource _needed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _savedRevision;
     private volatile bool _hasSynced;
+    private volatile SiloPresence[] _silos = [];
+
+    /// <summary>The active silos of a cluster from <c>mesos init</c>, with their clocks compared to this one's.</summary>
+    public IReadOnlyList<SiloPresence> Silos => _silos;
 
     public SecretCatalog? Catalog
     {
@@ -104,8 +108,12 @@ internal sealed partial class SiloSyncService(
         Save();
         var head = secrets.Catalog.Head;
         var own = head.KeyIds.Where(_ => secrets.IsConfidential).Select(secrets.Keys.Find).OfType<SealingKey>();
-        var reports = await grains.GetGrain<ISiloSyncGrain>(0)
-            .Exchange(local.SiloAddress, new(_savedRevision, head.Revision, [.. own.Select(key => key.Format())]));
+        var report = new SiloSyncReport(_savedRevision, head.Revision, [.. own.Select(key => key.Format())])
+        {
+            Presence = identity is null ? null : new(identity.Self.Address, Flags.ProgramFlags.Version, time.GetUtcNow(), TimeSpan.Zero),
+        };
+        var reports = await grains.GetGrain<ISiloSyncGrain>(0).Exchange(local.SiloAddress, report);
+        _silos = CompareClocks([.. reports.Select(one => one.Presence).OfType<SiloPresence>()]);
         foreach (var key in reports.SelectMany(one => one.Keys).Distinct().Select(SealingKey.Parse).OfType<SealingKey>())
         {
             if (head.KeyIds.Contains(key.Id) && secrets.Keys.Find(key.Id) is null) secrets.Keys.Add(key);
@@ -113,6 +121,11 @@ internal sealed partial class SiloSyncService(
 
         return reports;
     }
+
+    private SiloPresence[] CompareClocks(SiloPresence[] silos) =>
+        Array.Find(silos, silo => silo.Address == identity?.Self.Address) is { } self
+            ? Array.ConvertAll(silos, silo => silo with { ClockOffset = silo.ClockOffset - self.ClockOffset })
+            : [];
 
     [LoggerMessage(7320, LogLevel.Warning, "The silo keeps its last users, secrets and certificate, and cannot update them: {Reason}")]
     private static partial void LogFailed(ILogger log, string reason);

@@ -24,7 +24,7 @@ internal sealed record AgentReaders(bool IsOn, CredentialsStore? People, Func<Cr
 /// <summary>Who asks an agent: by a secret (Basic) somebody of its own list, or by a pass of a silo (Bearer) somebody who may read.</summary>
 internal sealed partial class AgentCallersService(
     AgentReaders readers, AgentService agent, ExecutorService executors, LimitInstruments instruments, TimeProvider time,
-    ILogger<AgentCallersService> log, ExecutorCallers executorCallers) : IHttpCallers
+    ILogger<AgentCallersService> log, ExecutorCallers executorCallers, Machines.SiloClock siloClock) : IHttpCallers
 {
     private readonly ShownSecrets _shown = new(readers.Find, time);
 
@@ -54,7 +54,9 @@ internal sealed partial class AgentCallersService(
             return executor.Principal;
         }
 
-        if (BearerHeader.Read(header) is not { } pass || readers.Own is not { } own || agent.Identity.Info.Id is not { } slave || AgentPass.Read(pass, own(), slave, time.GetUtcNow()) is not { } reader)
+        // A silo has written the pass's expiry by its own clock.
+        if (BearerHeader.Read(header) is not { } pass || readers.Own is not { } own || agent.Identity.Info.Id is not { } slave
+            || AgentPass.Read(pass, own(), slave, siloClock.Now) is not { } reader)
         {
             return null;
         }

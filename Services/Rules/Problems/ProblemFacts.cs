@@ -28,6 +28,9 @@ internal sealed record ProblemFacts(DateTimeOffset Now)
 
     public IReadOnlyList<(string Name, DateTimeOffset Expires, TimeSpan Lifetime)> Certificates { get; init; } = [];
 
+    /// <summary>How far each silo's clock is ahead of the answering one's.</summary>
+    public IReadOnlyList<(string Silo, TimeSpan Offset)> SiloClocks { get; init; } = [];
+
     public IReadOnlyList<(string Part, string Reason)> Unread { get; init; } = [];
 
     /// <summary>Why no agent takes a service or job, by its ID, or null.</summary>

@@ -42,7 +42,8 @@ public sealed class TlsIdentity : IDisposable
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side is no silo of this cluster, or does not take this one.</exception>
     public Task AsClient(SslStream stream, CancellationToken cancel) => stream.AuthenticateAsClientAsync(
         // Addresses change and silos are alike: that it is one is what counts.
-        TlsSettings.Client(Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) && IsSilo(shown), Context()),
+        TlsSettings.Client(
+            Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) ? IsSilo(shown) : RefuseForTime(shown), Context()),
         cancel);
 
     /// <summary>Connects to a libmesos program, whose certificate the cluster's authority must have signed.</summary>
@@ -56,7 +57,8 @@ public sealed class TlsIdentity : IDisposable
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side does not show a certificate that counts here.</exception>
     public Task AsServer(SslStream stream, bool silosOnly, CancellationToken cancel) => stream.AuthenticateAsServerAsync(
         TlsSettings.MutualServer(
-            Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) && (!silosOnly || IsSilo(shown)), Context()),
+            Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) ? !silosOnly || IsSilo(shown) : RefuseForTime(shown),
+            Context()),
         cancel);
 
     /// <inheritdoc/>
@@ -77,6 +79,23 @@ public sealed class TlsIdentity : IDisposable
 
     private static bool Refuse(string reason) => throw new System.Security.Authentication.AuthenticationException(reason);
 
+    /// <summary>Either machine's clock may be the wrong one, so the text shows what this one has compared.</summary>
+    private static string DescribeTimes(X509Certificate2 certificate) =>
+        $"it begins at {certificate.NotBefore.ToUniversalTime():u} and ends at {certificate.NotAfter.ToUniversalTime():u}, "
+        + $"and the clock of {Environment.MachineName} shows {TimeProvider.System.GetUtcNow():u}";
+
+    /// <summary>Returns false, or names the cause if only its time is wrong with a certificate of this cluster.</summary>
+    private bool RefuseForTime(X509Certificate? shown)
+    {
+        var now = TimeProvider.System.GetLocalNow().DateTime;
+        if (shown is not X509Certificate2 certificate || (certificate.NotBefore <= now && now <= certificate.NotAfter)) return false;
+
+        using var chain = TlsSettings.Chain(Authorities);
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        var names = string.Join(", ", Certificates.Names(certificate).DefaultIfEmpty("a client"));
+        return chain.Build(certificate) && Refuse($"the certificate of {names} is not valid now: {DescribeTimes(certificate)}");
+    }
+
     private string? ValidateServer(X509Certificate? shown, X509Chain? sent, SslPolicyErrors errors, bool refusesAgents)
     {
         if (shown is not X509Certificate2 certificate) return "is missing";
@@ -86,7 +105,7 @@ public sealed class TlsIdentity : IDisposable
         if (!chain.Build(certificate))
         {
             return chain.ChainStatus.All(one => one.Status == X509ChainStatusFlags.NotTimeValid)
-                ? $"or its CA has expired or is not valid yet; it ends at {certificate.NotAfter.ToUniversalTime():u}"
+                ? $"or its CA has expired or is not valid yet; {DescribeTimes(certificate)}"
                 : $"is not a server certificate of the CA {Files.AuthorityPath}; if the cluster has a new CA, replace that file";
         }
 

@@ -10,6 +10,31 @@ public sealed class FullDiskTests
     [Fact]
     public Task An_agent_refuses_new_tasks_reports_ends_and_frees_the_space() => Survive(inodes: false, restart: false);
 
+    [Fact]
+    public async Task An_agent_is_not_offered_while_its_disk_is_full()
+    {
+        await using var cluster = await TestCluster.Start(1, "--allocation_interval=200ms");
+        var work = Path.Combine(cluster.Folder, "agent-1");
+        using var disk = new SmallDisk(work);
+        await cluster.StartAgent("--hostname=full", "--probe_interval=1secs");
+        await using var framework = await TestFramework.Subscribe(cluster.Master);
+        await Eventually.Holds("both agents are offered", async () => await Offered() == 2);
+
+        disk.Fill("foreign", inodes: false);
+        await Eventually.Holds("the offer of the sick agent is rescinded", async () => await Offered() == 1);
+        for (var i = 0; i < 5; i++)
+        {
+            await framework.Launch(TestFramework.Command($"task-{i}", "true"));
+            Assert.Equal(TaskState.Finished, (await framework.Reaches($"task-{i}", TaskState.Finished)).State);
+        }
+
+        Directory.Delete($"{work}/foreign", recursive: true);
+        await Eventually.Holds("the agent is offered again", async () => await Offered() == 2);
+
+        async Task<int> Offered() =>
+            (await cluster.Get("/master/slaves"))["slaves"]!.AsArray().Count(agent => (double?)agent!["offered_resources"]!["cpus"] > 0);
+    }
+
     [Fact, Trait("Category", "Long")]
     public Task An_agent_survives_running_out_of_inodes() => Survive(inodes: true, restart: false);
 

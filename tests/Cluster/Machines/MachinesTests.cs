@@ -103,7 +103,7 @@ public sealed class MachinesTests(RepairCluster shared) : IClassFixture<RepairCl
             await framework.Scheduler.Teardown();
         }
 
-        await Api.Shows("m0", "reason", "task-failures: 6 tasks of 2 frameworks failed here");
+        await Api.Shows("m0", "reason", "task-failures: 6 tasks of 2 workloads failed here");
         await Api.Post("/machines/undrain", Both);
         await Api.Post("/machines/resume-repair");
     }

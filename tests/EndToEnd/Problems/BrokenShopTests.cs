@@ -44,7 +44,7 @@ public sealed class BrokenShopTests : IAsyncDisposable
 
         await mesos.Start($"agent --join={token} --work_dir={mount.Path}/agent --probe_interval=1s", small);
         disk.Fill(mount.Path, inodes: false);
-        await Break("dependencies: [db]", $"constraints: [[hostname, IS, {small.Address}]]", "shop/web is failing.*is full");
+        await Break("dependencies: [db]", $"constraints: [[hostname, IS, {small.Address}]]", "shop/web is failing.*sick");
         Assert.Matches("is sick\n  cause:  disk: .* is full", (await mesos.Try("status")).Printed);
 
         await Apply("so far', count(*) FROM orders", "so far', count(*) FROM ordres");

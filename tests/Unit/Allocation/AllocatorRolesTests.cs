@@ -90,6 +90,17 @@ public sealed class AllocatorRolesTests
     }
 
     [Fact]
+    public void Only_the_reservations_of_a_sick_machine_are_offered()
+    {
+        var scene = new AllocatorScene(("ads", 1));
+        scene.Framework("A", "ads");
+        scene.Slave("s", "cpus:1;mem:100;cpus(ads):2;mem(ads):200");
+        scene.Allocator.SetOrders(new AllocationOrders { Withheld = ["host-s"] });
+
+        Assert.Equal(["A@s cpus(ads):2; mem(ads):200"], scene.Propose());
+    }
+
+    [Fact]
     public void A_role_of_many_frameworks_gets_no_more_than_a_role_of_one()
     {
         var scene = new AllocatorScene(("ads", 1), ("web", 1));

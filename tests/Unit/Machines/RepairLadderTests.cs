@@ -152,7 +152,9 @@ public sealed class RepairLadderTests
             var outcomes = new TaskOutcomes();
             foreach (var end in ends)
             {
-                outcomes.RecordEnd(new($"{char.ToUpperInvariant(end)}"), char.IsUpper(end) ? TaskState.Failed : TaskState.Finished);
+                var task = new TaskInfo { Name = "", TaskId = new("t"), SlaveId = new("s"), Resources = default };
+                var state = char.IsUpper(end) ? TaskState.Failed : TaskState.Finished;
+                outcomes.RecordEnd(TaskSummary.Of(new($"{char.ToUpperInvariant(end)}"), task) with { State = state });
             }
 
             outcomes.Stamp(fleet.Now);
