@@ -18,18 +18,16 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
     public static bool ClusterEnforcesLimits(SecurityFolder? folder) =>
         folder is not null && PrivateFile.ReadOrNull(folder.EnforceLimits)?.Trim() == "true";
 
-    /// <summary>Only the first start waits for a silo. A later one must recover its tasks even while the silos are down.</summary>
+    /// <summary>Does what <see cref="MembershipRule"/> says.</summary>
     public async Task JoinIfNeeded()
     {
-        if (flags.Get(JoinFlags.Join) is { } token && JoinClient.MustJoin(folder, token))
-        {
-            Save(await JoinClient.Join(token, folder, Names, CancellationToken.None));
-            JoinClient.Remember(folder, token);
-        }
-        else if (!File.Exists(folder.Certificate))
-        {
-            throw new JoinException($"{folder.Root} has no certificate, as after 'mesos node remove'; give --join with a new token");
-        }
+        var token = flags.Get(JoinFlags.Join);
+        var facts = MembershipFiles.Read(folder, token);
+        var (step, problem) = MembershipRule.Decide(facts);
+        if (step == MembershipStep.Refuse) throw new JoinException($"{folder.Root} {problem}");
+        if (step == MembershipStep.Renew) await ReplaceCertificate();
+        if (step == MembershipStep.Join) await Join(token!, facts);
+        if (token is not null) JoinClient.Remember(folder, token);
     }
 
     /// <summary>After a change of its address or name, the agent tries once to get a certificate before it registers.</summary>
@@ -62,7 +60,7 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         var current = tls.Files.Reload();
         var request = new JoinRequest(
             JoinToken.Agent, CredentialsStore.ReadOne(folder.Credential, NullLogger.Instance), JoinClient.SigningRequest(folder), Names,
-            current.Own!.ExportCertificatePem(), [.. current.Authorities.Select(Certificates.Fingerprint)]);
+            current.Own?.ExportCertificatePem(), [.. current.Authorities.Select(Certificates.Fingerprint)]);
         var masters = $"{folder.ReadSettings().GetValueOrDefault("master")},{flags.GivenText("master")}".Split(',').Distinct();
         var answer = await JoinClient.Send(string.Join(',', masters), tls, request, cancel);
         Save(answer);
@@ -72,6 +70,26 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
 
     /// <summary>A removed key stays refused, so the next join needs a new one.</summary>
     public void Forget() => Array.ForEach([folder.Certificate, folder.Key], File.Delete);
+
+    private async Task Join(JoinToken token, MembershipFacts facts)
+    {
+        if (!facts.HasKey && File.Exists(folder.Key)) File.Move(folder.Key, folder.Key + ".damaged", overwrite: true);
+
+        Save(await JoinClient.Join(token, folder, Names, CancellationToken.None));
+    }
+
+    private async Task ReplaceCertificate()
+    {
+        try
+        {
+            using var tls = new TlsIdentity(new(await File.ReadAllTextAsync(folder.Authority)));
+            await CheckIn(tls, CancellationToken.None);
+        }
+        catch (MasterUnreachableException e)
+        {
+            throw new JoinException($"{folder.Certificate} is missing or damaged, and no silo can give a new one now: {e.Message}");
+        }
+    }
 
     private string[] NamesOf(IPAddress local)
     {
@@ -84,6 +102,9 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         PrivateFile.Write(folder.Authority, answer.Trust.Authorities);
         if (answer.Login is { } login) folder.WriteCredential(login);
         if (answer.Certificate is { } certificate) PrivateFile.Write(folder.Certificate, certificate);
+        if (answer.IsEphemeral == true) PrivateFile.Write(folder.Ephemeral, "");
+        else if (answer.Login is not null) File.Delete(folder.Ephemeral);
+
         if (answer.EnforceLimits is { } enforces) PrivateFile.Write(folder.EnforceLimits, enforces ? "true\n" : "false\n");
         var settings = folder.ReadSettings();
         var next = settings.SetItem("master", answer.Trust.Masters);

@@ -8,7 +8,7 @@ namespace MesosOrleans.Cli.Machines;
 /// <summary>Shows what a drain would do, and asks a person before a service goes down.</summary>
 internal static class DrainQuestion
 {
-    private static readonly Flag<bool> DryRun =
+    public static readonly Flag<bool> DryRun =
         Flag.Bool("dry_run", false, "Shows what would move, wait and stop, and changes nothing.").FromCommandLineOnly();
 
     private static readonly Flag<bool> Yes =

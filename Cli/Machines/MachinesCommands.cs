@@ -40,28 +40,24 @@ internal static class MachinesCommands
 
     public static Task<int> Drain(string[] args) => MachinesSession.Run(DrainFlags, args, async session =>
     {
-        var (values, (targets, names)) = (session.Values, await Resolve(session));
+        var (targets, names) = await Resolve(session);
         if (!await DrainQuestion.Ask(session, targets)) return;
-        var request = new DrainRequest
-        {
-            Machines = [.. targets],
-            Reason = values.Get(DrainOptions.Reason),
-            TimeoutSeconds = values.Get(DrainOptions.Deadline)?.TotalSeconds,
-            Force = values.Get(DrainOptions.Force),
-            MaxGraceSeconds = values.Get(DrainOptions.MaxGracePeriod)?.TotalSeconds,
-        };
-        var waits = values.Get(DrainOptions.Wait);
-        await session.Follow(
-            await session.Post("drain", request, MachinesJson.Wire.DrainRequest),
-            view => !waits || !Select(view, names).Exists(machine => machine.State is MachineState.Waiting or MachineState.Draining),
-            view => Select(view, names).Select(MachinesText.Progress));
-        var drained = (await Show(session, names)).Where(machine => machine.State == MachineState.Drained).Select(machine => machine.Name);
-        if (waits && names.Except(drained).ToList() is [_, ..] failed)
-        {
-            throw new CliException($"not drained: {string.Join(", ", failed)}; 'mesos machines {failed[0]}' shows the history, "
-                + $"and 'mesos undrain {failed[0]}' returns the machine to service");
-        }
+
+        var view = await BeginDrain(session, targets, defaultReason: null);
+        var waits = session.Values.Get(DrainOptions.Wait);
+        if (waits) await AwaitDrain(session, view, names);
+
+        var machines = await Show(session, names);
+        if (waits) DemandDrained(machines, names);
     });
+
+    /// <summary>Drains the agents to the end, and prints only the progress.</summary>
+    public static async Task DrainAgents(MachinesSession session, string[] agents, string defaultReason)
+    {
+        var view = await BeginDrain(session, agents, defaultReason);
+        var names = view.Machines.Where(machine => machine.Agents.Intersect(agents).Any()).Select(machine => machine.Name).ToHashSet();
+        DemandDrained(Select(await AwaitDrain(session, view, names), names), names);
+    }
 
     public static Task<int> Undrain(string[] args) => MachinesSession.Run(UndrainFlags, args, async session =>
     {
@@ -92,6 +88,34 @@ internal static class MachinesCommands
             [] => throw new CliException($"no machine or agent matches '{text}'; 'mesos machines' lists them"),
             var several => throw new CliException($"'{text}' matches {several.Count} agents; give more of the ID"),
         };
+    }
+
+    private static Task<MachinesView> BeginDrain(MachinesSession session, IEnumerable<string> targets, string? defaultReason)
+    {
+        var values = session.Values;
+        var request = new DrainRequest
+        {
+            Machines = [.. targets],
+            Reason = values.Get(DrainOptions.Reason) ?? defaultReason,
+            TimeoutSeconds = values.Get(DrainOptions.Deadline)?.TotalSeconds,
+            Force = values.Get(DrainOptions.Force),
+            MaxGraceSeconds = values.Get(DrainOptions.MaxGracePeriod)?.TotalSeconds,
+        };
+        return session.Post("drain", request, MachinesJson.Wire.DrainRequest);
+    }
+
+    private static Task<MachinesView> AwaitDrain(MachinesSession session, MachinesView begun, HashSet<string> names) => session.Follow(
+        begun, view => !Select(view, names).Exists(machine => machine.State is MachineState.Waiting or MachineState.Draining),
+        view => Select(view, names).Select(MachinesText.Progress));
+
+    private static void DemandDrained(List<MachineView> machines, HashSet<string> names)
+    {
+        var drained = machines.Where(machine => machine.State == MachineState.Drained).Select(machine => machine.Name);
+        if (names.Except(drained).ToList() is [_, ..] failed)
+        {
+            throw new CliException($"not drained: {string.Join(", ", failed)}; 'mesos machines {failed[0]}' shows the history, "
+                + $"and 'mesos undrain {failed[0]}' returns the machine to service");
+        }
     }
 
     private static async Task<(IEnumerable<string> Targets, HashSet<string> Names)> Resolve(MachinesSession session)

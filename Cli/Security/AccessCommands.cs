@@ -10,7 +10,7 @@ using static MesosOrleans.Cli.Services.DefinitionText;
 
 namespace MesosOrleans.Cli.Security;
 
-/// <summary><c>mesos token</c>, <c>user</c>, <c>node</c> and <c>ca</c>.</summary>
+/// <summary><c>mesos token</c>, <c>user</c> and <c>ca</c>.</summary>
 internal static class AccessCommands
 {
     private static readonly Flag<string> TokenKind =
@@ -23,6 +23,16 @@ internal static class AccessCommands
     private static readonly Flag<int?> Uses = Flag.OptionalValue("uses", FlagKinds.Integer(1, 1000, 1),
         "Number of machines that may join. Defaults to any number of agents, or one silo.").FromCommandLineOnly();
 
+    private static readonly Flag<TimeSpan?> Ephemeral = Flag.OptionalValue(
+        "ephemeral", FlagKinds.Duration(TimeSpan.FromSeconds(10), TimeSpan.FromDays(365), TimeSpan.FromMinutes(30)),
+        "Absence after which a machine of this token retires by itself, unless it has volumes.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> NewKind =
+        Flag.Text("kind", "The user's new kind: operator, member or reader.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> NewSecret =
+        Flag.Bool("new_secret", false, "Ends the user's logins, and prints a new code for 'mesos login'.").FromCommandLineOnly();
+
     private static readonly Flag<string> UserKind = Flag.Choice("kind", "member",
         "An operator may do everything, a member its team's work, and a reader may only look.", "operator", "member", "reader")
         .FromCommandLineOnly();
@@ -33,17 +43,15 @@ internal static class AccessCommands
     private static readonly Flag<string?> UnixUsers =
         Flag.Text("unix_users", "Comma-separated Unix users that a member's tasks may run as.").FromCommandLineOnly();
 
-    private static readonly Flag<bool> ForceRemoval =
-        Flag.Bool("force", false, "Also removes an agent that has tasks or volumes, or does not answer.").FromCommandLineOnly();
-
     private static readonly Flag<bool> ForceStep =
         Flag.Bool("force", false, "Goes on without the machines that have not finished the last step.").FromCommandLineOnly();
 
     public static readonly Command[] Token =
     [
         Verb("token", "list", "Lists the tokens, without their secrets.", session => session.List<TokenAnswer>(
-            "tokens", ["ID", "KIND", "STATE", "EXPIRES", "USES_LEFT"], t => [t.Id, t.Kind, t.State, Time(t.Expires), $"{t.UsesLeft}"])),
-        Verb("token", "create", "Prints a new token for --join.", CreateToken, TokenKind, Ttl, Uses),
+            "tokens", ["ID", "KIND", "STATE", "EXPIRES", "USES_LEFT", "EPHEMERAL"],
+            t => [t.Id, t.Kind, t.State, Time(t.Expires), $"{t.UsesLeft}", Duration(t.RetireAfterSeconds)])),
+        Verb("token", "create", "Prints a new token for --join.", CreateToken, TokenKind, Ttl, Uses, Ephemeral),
         Verb("token", "revoke ID", "Lets no more machines join with a token. Takes its ID or the token itself.", RevokeToken),
     ];
 
@@ -52,15 +60,8 @@ internal static class AccessCommands
         Verb("user", "list", "Lists the users.", session => session.List<UserAnswer>(
             "users", ["NAME", "KIND", "ROLES", "UNIX_USERS"], one => [one.Name, one.Kind, Join(",", one.Roles), Join(",", one.UnixUsers)])),
         Verb("user", "add NAME", "Adds a user, and prints its code for 'mesos login'.", AddUser, UserKind, Roles, UnixUsers),
+        Verb("user", "update NAME", "Changes a user's rights or secret.", UpdateUser, NewKind, Roles, UnixUsers, NewSecret),
         Verb("user", "remove NAME", "Ends a user's access.", session => session.Change(HttpMethod.Delete, $"users/{session.Name}")),
-    ];
-
-    public static readonly Command[] Node =
-    [
-        Verb("node", "list", "Lists the silos and agents that have joined.", session => session.List<NodeAnswer>(
-            "nodes", ["ID", "KIND", "NAMES", "CERTIFICATE_EXPIRES"], one => [one.Id, one.Kind, Join(",", one.Names), Time(one.Expires)])),
-        Verb("node", "remove NODE", "Ends the access and the tasks of the machine with this ID, name or address.",
-            session => session.Change(HttpMethod.Delete, $"nodes/{session.Name}?force={session.Values.Get(ForceRemoval)}"), ForceRemoval),
     ];
 
     public static readonly Command[] Authority =
@@ -71,9 +72,16 @@ internal static class AccessCommands
         Verb("ca", "issue DIR", "Writes or renews a client certificate for a C# scheduler.", Issue),
     ];
 
+    private static string? Duration(double? seconds) => seconds is null ? null : DurationText.Format(TimeSpan.FromSeconds(seconds.Value));
+
+    private static string[]? Split(ServiceSession session, Flag<string?> flag) =>
+        session.Values.Get(flag)?.Split(',', StringSplitOptions.TrimEntries);
+
     private static async Task CreateToken(ServiceSession session)
     {
-        var wanted = new TokenRequest(session.Values.Get(TokenKind), session.Values.Get(Ttl)?.TotalSeconds, session.Values.Get(Uses));
+        var values = session.Values;
+        var wanted =
+            new TokenRequest(values.Get(TokenKind), values.Get(Ttl)?.TotalSeconds, values.Get(Uses), values.Get(Ephemeral)?.TotalSeconds);
         var answer = await session.Submit(HttpMethod.Post, "tokens", wanted);
         var token = answer.Read<TokenAnswer>();
         ServiceSession.Report($"Token {token.Id} expires at {Time(token.Expires)}. Give it to 'mesos {token.Kind} --join':");
@@ -85,12 +93,22 @@ internal static class AccessCommands
 
     private static async Task AddUser(ServiceSession session)
     {
-        var wanted = new UserRequest(session.Values.Positional[0], session.Values.Get(UserKind), Split(Roles), Split(UnixUsers));
+        var wanted =
+            new UserRequest(session.Values.Positional[0], session.Values.Get(UserKind), Split(session, Roles), Split(session, UnixUsers));
         var answer = await session.Submit(HttpMethod.Post, "users", wanted);
         ServiceSession.Report($"Added the {wanted.Kind} {wanted.Name}. Its code for 'mesos login' is secret, and is shown only now:");
         session.Print($"{answer.Read<UserAnswer>().Code}\n", answer.Text);
+    }
 
-        string[]? Split(Flag<string?> flag) => session.Values.Get(flag)?.Split(',', StringSplitOptions.TrimEntries);
+    private static async Task UpdateUser(ServiceSession session)
+    {
+        var change =
+            new UserChange(session.Values.Get(NewKind), Split(session, Roles), Split(session, UnixUsers), session.Values.Get(NewSecret));
+        var answer = await session.Submit(HttpMethod.Patch, $"users/{session.Name}", change);
+        var user = answer.Read<UserAnswer>();
+        var next = user.Code is null ? "Its services and jobs go on." : "Its new code for 'mesos login' is secret, and is shown only now:";
+        ServiceSession.Report($"Updated the {user.Kind} {user.Name}. {next}");
+        session.Print(user.Code is null ? "" : $"{user.Code}\n", answer.Text);
     }
 
     private static async Task Rotate(ServiceSession session)

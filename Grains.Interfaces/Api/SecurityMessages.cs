@@ -16,17 +16,45 @@ internal sealed record JoinRequest(
 /// </summary>
 internal sealed record JoinAnswer(
     [property: JsonRequired] TrustAnswer Trust, string? Certificate = null, Credential? Login = null, double CheckSeconds = 0,
-    string? ClusterKey = null, string? Access = null, Dictionary<string, string>? Settings = null, bool? EnforceLimits = null);
+    string? ClusterKey = null, string? Access = null, Dictionary<string, string>? Settings = null, bool? EnforceLimits = null,
+    bool? IsEphemeral = null);
 
-internal sealed record TokenRequest(string Kind = JoinToken.Agent, double? TtlSeconds = null, int? Uses = null);
+internal sealed record TokenRequest(
+    string Kind = JoinToken.Agent, double? TtlSeconds = null, int? Uses = null, double? RetireAfterSeconds = null);
 
-internal sealed record TokenAnswer(string Id, string Kind, DateTimeOffset Expires, int? UsesLeft, string State, string? Token = null);
+internal sealed record TokenAnswer(
+    string Id, string Kind, DateTimeOffset Expires, int? UsesLeft, string State, string? Token = null, double? RetireAfterSeconds = null);
 
 internal sealed record UserRequest(string Name, string Kind, string[]? Roles = null, string[]? UnixUsers = null);
 
+/// <summary>A field that is left out stays as it is.</summary>
+internal sealed record UserChange(string? Kind = null, string[]? Roles = null, string[]? UnixUsers = null, bool NewSecret = false);
+
 internal sealed record UserAnswer(string Name, string Kind, string[] Roles, string[] UnixUsers, string? Secret = null, string? Code = null);
 
-internal sealed record NodeAnswer(string Id, string Kind, string[] Names, DateTimeOffset? Expires);
+internal sealed record NodeAnswer(string Id, string Kind, string[] Names, DateTimeOffset? Expires)
+{
+    public string? State { get; init; }
+
+    public DateTimeOffset? LastContact { get; init; }
+
+    public string? Version { get; init; }
+
+    /// <summary>How far its clock is ahead of the silos'.</summary>
+    public double? ClockOffsetSeconds { get; init; }
+
+    /// <summary>Set for an ephemeral node.</summary>
+    public double? RetireAfterSeconds { get; init; }
+
+    /// <summary>The agents that a retirement must drain. This and the next two fields are only in the answer about one node.</summary>
+    public string[]? ConnectedAgents { get; init; }
+
+    /// <summary>Why it cannot be retired.</summary>
+    public string? VolumeProblem { get; init; }
+
+    /// <summary>The valid token that its removal would revoke.</summary>
+    public string? RemovalRevokes { get; init; }
+}
 
 internal sealed record AuthorityAnswer(string Fingerprint, DateTimeOffset Expires, string State);
 

@@ -33,8 +33,11 @@ internal static class JoinClient
     {
         if (!folder.IsComplete || !File.Exists(folder.Certificate)) return true;
         if (Certificates.Fingerprints(PrivateFile.ReadOrNull(folder.Authority) ?? "").Contains(token.Pin)) Remember(folder, token);
-        return PrivateFile.ReadOrNull(folder.In(SeenTokenFile)) != token.Credential.Principal;
+        return !HasSeen(folder, token);
     }
+
+    public static bool HasSeen(SecurityFolder folder, JoinToken token) =>
+        PrivateFile.ReadOrNull(folder.In(SeenTokenFile)) == token.Credential.Principal;
 
     public static void Remember(SecurityFolder folder, JoinToken token) =>
         PrivateFile.Write(folder.In(SeenTokenFile), token.Credential.Principal);

@@ -1,32 +1,99 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
 
 namespace MesosOrleans.Flags;
 
-/// <summary>Replaces the login that commands use.</summary>
+/// <summary>The saved logins, one for each cluster. The current one is in <c>login</c>, and the others are below <c>logins</c>.</summary>
 internal static class SavedLogin
 {
-    /// <summary>Returns what to tell the user.</summary>
+    private static SecurityFolder Current => SavedSettings.Login;
+
+    private static string OthersRoot => Current.Root + "s";
+
+    /// <summary>The current login comes first.</summary>
+    public static IEnumerable<SecurityFolder> All()
+    {
+        if (Current.IsComplete) yield return Current;
+
+        var others = Directory.Exists(OthersRoot) ? Directory.GetDirectories(OthersRoot) : [];
+        foreach (var login in others.Order(StringComparer.Ordinal).Select(path => new SecurityFolder(path)))
+        {
+            if (login.IsComplete) yield return login;
+        }
+    }
+
+    /// <summary>A damaged login has no address, so that a new one can replace it.</summary>
+    public static string MastersOf(SecurityFolder login)
+    {
+        try
+        {
+            return login.ReadSettings().GetValueOrDefault("master", "");
+        }
+        catch (Exception e) when (e is FlagException or FormatException or IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    public static string? UserOf(SecurityFolder login)
+    {
+        try
+        {
+            return JsonNode.Parse(PrivateFile.ReadOrNull(login.Credential) ?? "{}")?["principal"]?.ToString();
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether the login has every address of the list.</summary>
+    public static bool HasAddress(SecurityFolder login, string masters) => !Addresses(masters).Except(Addresses(MastersOf(login))).Any();
+
+    /// <summary>Makes a new login the current one. Returns what to tell the user.</summary>
     public static string Save(string masters, string? authorities, Credential? login)
     {
-        var folder = SavedSettings.Login;
-        var draft = new SecurityFolder(folder.Root + ".new");
-        if (Directory.Exists(draft.Root)) Directory.Delete(draft.Root, recursive: true);
+        var draft = new SecurityFolder(Current.Root + ".new");
+        Delete(draft);
         if (authorities is not null) PrivateFile.Write(draft.Authority, authorities);
         if (login is not null) draft.WriteCredential(login);
         draft.WriteSettings([new("master", masters)]);
 
-        // The former credential may be the only copy of its secret.
-        var text = $"You are logged in to {masters} as {login?.Principal ?? "nobody"}. The login is in {folder.Root}.";
-        if (PrivateFile.ReadOrNull(folder.Credential) is { } former && former != PrivateFile.ReadOrNull(draft.Credential))
+        var text = $"You are logged in to {masters} as {login?.Principal ?? "nobody"}. The login is in {Current.Root}.";
+        var outdated = All().Where(saved => Addresses(MastersOf(saved)).Intersect(Addresses(masters)).Any()).ToList();
+        if (MastersOf(Current) == "") outdated.Add(Current);
+        foreach (var saved in outdated) text += Replace(saved, draft);
+
+        if (Current.IsComplete) text += $"\nYour login to {MastersOf(Current)} is kept; 'mesos cluster use' returns to it.";
+        MakeCurrent(draft);
+        return text + Overrides();
+    }
+
+    public static void MakeCurrent(SecurityFolder login)
+    {
+        if (login == Current) return;
+
+        if (Current.IsComplete)
         {
-            var kept = $"{folder.Root}.{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss-fff}";
-            Directory.Move(folder.Root, kept);
-            text += $"\nYour previous login has moved to {kept}.";
+            Directory.CreateDirectory(OthersRoot);
+            Directory.Move(Current.Root, Path.Combine(OthersRoot, Stamp()));
         }
 
-        if (Directory.Exists(folder.Root)) Directory.Delete(folder.Root, recursive: true);
-        Directory.Move(draft.Root, folder.Root);
+        Delete(Current);
+        Directory.Move(login.Root, Current.Root);
+    }
+
+    public static void Delete(SecurityFolder login)
+    {
+        if (Directory.Exists(login.Root)) Directory.Delete(login.Root, recursive: true);
+    }
+
+    /// <summary>A line for each variable and setting that keeps commands from using the current login.</summary>
+    public static string Overrides()
+    {
+        var text = "";
         var settings = File.Exists(ProgramFlags.UserSettings) ? ProgramFlags.ReadSettings(AgentFlags.Set, ProgramFlags.UserSettings) : [];
         foreach (var flag in (Flag[])[AgentFlags.Master, SecurityFlags.Credential, TlsFlags.Authority])
         {
@@ -36,4 +103,22 @@ internal static class SavedLogin
 
         return text;
     }
+
+    /// <summary>The former credential may be the only copy of its secret, so another one is put aside and not deleted.</summary>
+    private static string Replace(SecurityFolder former, SecurityFolder draft)
+    {
+        if (PrivateFile.ReadOrNull(former.Credential) is not { } credential || credential == PrivateFile.ReadOrNull(draft.Credential))
+        {
+            Delete(former);
+            return "";
+        }
+
+        var kept = $"{Current.Root}.{Stamp()}";
+        Directory.Move(former.Root, kept);
+        return $"\nYour previous login has moved to {kept}.";
+    }
+
+    private static string Stamp() => $"{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss-ffffff}";
+
+    private static IEnumerable<string> Addresses(string list) => list.Split(',').Select(one => one.Split("://")[^1].Trim(' ', '/'));
 }

@@ -29,7 +29,16 @@ internal static class SavedSettings
     private static FolderSettings? OfNode(FlagValues values, string kind, string? workDir)
     {
         var token = values.Get(JoinFlags.Join);
-        if (workDir is null || (SecurityFolder.OfWorkDir(workDir) is var folder && token is null && !folder.IsComplete)) return null;
+        if (workDir is null) return null;
+
+        var folder = SecurityFolder.OfWorkDir(workDir);
+        if (token is null && !folder.IsComplete)
+        {
+            // The program would otherwise start without TLS and logins.
+            var hasJoined = File.Exists(kind == JoinToken.Silo ? folder.ClusterKey : folder.Credential);
+            return hasJoined ? throw new FlagException($"{folder.Settings} is missing; put back a copy of it, or give --join") : null;
+        }
+
         if (token is not null && token.Kind != kind)
         {
             throw new FlagException($"--join has a token of the kind '{token.Kind}'; make one with 'mesos token create --kind={kind}'");
@@ -75,16 +84,17 @@ internal static class SavedSettings
 
     private static FolderSettings? OfLogin(FlagValues values)
     {
-        if (!values.Set.TryGet("master", out _) || !Login.IsComplete) return null;
-        var saved = Open(values, Login);
-        var named = values is { Set.Name: "mesos resolve", Positional: [var given] } ? given : values.GivenText("master");
-        // Another cluster must get neither the credential nor a TLS handshake.
-        if (named is not null && Addresses(named).Except(Addresses(saved.Defaults.GetValueOrDefault("master", ""))).Any()) return null;
-        if (File.Exists(Login.Credential)) saved.Defaults["credential"] = Login.Credential;
-        if (File.Exists(Login.Authority)) saved.Defaults["tls_ca"] = Login.Authority;
-        return saved;
+        if (!values.Set.TryGet("master", out _)) return null;
 
-        static IEnumerable<string> Addresses(string list) => list.Split(',').Select(one => one.Split("://")[^1].Trim(' ', '/'));
+        // Another cluster must get neither the credential nor a TLS handshake.
+        var named = values is { Set.Name: "mesos resolve", Positional: [var given] } ? given : values.GivenText("master");
+        var login = named is null ? Login : SavedLogin.All().FirstOrDefault(one => SavedLogin.HasAddress(one, named));
+        if (login is not { IsComplete: true }) return null;
+
+        var saved = Open(values, login);
+        if (File.Exists(login.Credential)) saved.Defaults["credential"] = login.Credential;
+        if (File.Exists(login.Authority)) saved.Defaults["tls_ca"] = login.Authority;
+        return saved;
     }
 
     private static FolderSettings Open(FlagValues values, SecurityFolder folder)

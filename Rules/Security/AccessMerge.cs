@@ -17,13 +17,14 @@ internal static class AccessMerge
         var authority = older.AuthorityStep > newer.AuthorityStep ? older : newer;
         // The newer copy may have pruned an expired token.
         var tokens = newer.Tokens.Concat(older.Tokens.Where(token => token.Expires.ToUnixTimeMilliseconds() > newer.Revision));
+        var users = newer.Users.Concat(older.Users).Where(user => !removed.Contains(user.Salt));
         var merged = newer with
         {
             Revision = newer.Revision + 1,
             Authorities = authority.Authorities,
             Signer = authority.Signer,
             AuthorityStep = authority.AuthorityStep,
-            Users = [.. newer.Users.Concat(older.Users).ExceptBy(removed, user => user.Salt).DistinctBy(user => user.Name)],
+            Users = [.. users.GroupBy(user => user.Name, (_, copies) => copies.MaxBy(user => user.Revision)!)],
             Tokens = [.. tokens.GroupBy(token => token.Id, (_, copies) => copies.Aggregate(Merge))],
             RemovedUsers = [.. removed],
             RemovedNodes = [.. newer.RemovedNodes.Union(older.RemovedNodes)],

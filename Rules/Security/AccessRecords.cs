@@ -53,6 +53,10 @@ internal sealed record StoredUser(
     [property: Id(4)] string[] UnixUsers)
 {
     public const string Operator = "operator", Member = "member", Reader = "reader";
+
+    /// <summary>The time of the user's last update, in Unix milliseconds. Of two copies, the later one holds.</summary>
+    [Id(5)]
+    public long Revision { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.StoredToken")]
@@ -66,6 +70,10 @@ internal sealed record StoredToken(
 
     [Id(6)]
     public bool IsRevoked { get; init; }
+
+    /// <summary>Makes the nodes that join with it ephemeral.</summary>
+    [Id(7)]
+    public TimeSpan? RetireAfter { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.StoredSilo")]
@@ -82,4 +90,9 @@ internal sealed record StoredSilo([property: Id(0)] string Address, [property: I
 [GenerateSerializer, Immutable, Alias("mesos.StoredNode")]
 internal sealed record StoredNode(
     [property: Id(0)] string Id, [property: Id(1)] string[] Names, [property: Id(2)] string Source, [property: Id(3)] string? Token,
-    [property: Id(4)] DateTimeOffset Expires, [property: Id(5)] string[] Trusts, [property: Id(6)] string Issuer);
+    [property: Id(4)] DateTimeOffset Expires, [property: Id(5)] string[] Trusts, [property: Id(6)] string Issuer)
+{
+    /// <summary>The absence after which an ephemeral node retires by itself. Null for any other.</summary>
+    [Id(7)]
+    public TimeSpan? RetireAfter { get; init; }
+}

@@ -11,6 +11,9 @@ internal static partial class AccessRules
     /// <summary>Begins the principal of an agent that has joined. The name of a user has no slash.</summary>
     public const string AgentPrefix = "agent/";
 
+    /// <summary>The bounds of an ephemeral node's absence.</summary>
+    public const double MinRetireSeconds = 10, MaxRetireSeconds = 365 * 86_400;
+
     private const int MaxNames = 4;
 
     /// <summary>An expired token stays listed this long, so that its refusal can name the cause.</summary>
@@ -31,7 +34,7 @@ internal static partial class AccessRules
         var problem = token is null || !Matches(token.Hash, secret) ? "this cluster does not know the token"
             : token.Kind != kind ? $"token {token.Id} is for {token.Kind}s, and not for {kind}s"
             : token.IsRevoked ? $"token {token.Id} was revoked"
-            : token.Expires <= now ? $"token {token.Id} expired at {token.Expires:u}"
+            : token.Expires <= now ? $"token {token.Id} expired at {token.Expires:u}, and the silo's clock shows {now:u}"
             : token.UsedBy.Length >= token.MaxUses && !token.UsedBy.Contains(node) ? $"token {token.Id} is used up"
             : null;
         return problem is null ? null : $"{problem}; make a new one with 'mesos token create --kind={kind}'";
@@ -48,6 +51,10 @@ internal static partial class AccessRules
         state.Tokens.FirstOrDefault(token => token.Id == id) is { IsRevoked: false } found
             ? state with { Tokens = state.Tokens.Replace(found, found with { IsRevoked = true }) }
             : state;
+
+    /// <summary>The node's key is refused from now on.</summary>
+    public static AccessState Bar(AccessState state, string node) =>
+        state.RemovedNodes.Contains(node) ? state : state with { RemovedNodes = state.RemovedNodes.Add(node) };
 
     public static AccessState Announce(AccessState state, StoredSilo silo) =>
         state.Silos.Any(one => one.Address == silo.Address && one.Names.SequenceEqual(silo.Names))

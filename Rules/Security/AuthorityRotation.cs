@@ -36,7 +36,8 @@ internal static class AuthorityRotation
         {
             var named = string.Join(", ", request.Lagging.Take(MaxNamed));
             return new AccessRefusal(RefusalCause.Conflict, $"Not all machines have finished the last step: {named}. "
-                + "Agents ask once a minute. Try again, or give --force and let these machines join again");
+                + "Agents ask once a minute. Try again, take out machines that are gone with 'mesos node retire', "
+                + "or give --force and let these machines join again");
         }
 
         if (state.Revision != request.SeenRevision)

@@ -75,6 +75,10 @@ internal static class JoinRules
         return new AgentAdmission(UseToken(state, attempt), [.. held.Except(attempt.Names)]);
     }
 
+    /// <summary>A node is ephemeral by the token that it joined with.</summary>
+    public static TimeSpan? RetireAfter(AccessState state, JoinAttempt attempt, StoredNode? known) =>
+        attempt.IsRenewal ? known?.RetireAfter : TokenOf(state, attempt)?.RetireAfter;
+
     private static StoredNode? RivalFor(string name, AccessState state, string node, NameRecords records)
     {
         // Agents that share a machine share its names, and each may renew them.

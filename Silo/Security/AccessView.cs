@@ -16,6 +16,8 @@ internal sealed class AccessView(AccessState state, SealingKey key, TimeSpan lif
     private readonly Dictionary<string, Credential> _users =
         state.Users.ToDictionary(user => user.Name, user => new Credential(user.Name, key.LoginSecret(user.Name, user.Salt)));
 
+    private readonly Dictionary<string, StoredUser> _records = state.Users.ToDictionary(user => user.Name);
+
     public AccessState State => state;
 
     public CertificateAuthority Signer { get; } = new(state.Authorities[state.Signer], key, lifetime);
@@ -26,7 +28,9 @@ internal sealed class AccessView(AccessState state, SealingKey key, TimeSpan lif
     public string TrustTag => field ??= Convert.ToHexStringLower(AccessRules.Hash(Trust.ToString()), 0, 8);
 
     public static StoredUser NewUser(UserRequest user) =>
-        new(user.Name, user.Kind, RandomNumberGenerator.GetHexString(32), user.Roles ?? [], user.UnixUsers ?? []);
+        new(user.Name, user.Kind, NewSalt(), user.Roles ?? [], user.UnixUsers ?? []);
+
+    public static string NewSalt() => RandomNumberGenerator.GetHexString(32);
 
     public static (StoredToken Stored, Credential Secret) NewToken(TokenRequest token, DateTimeOffset now)
     {
@@ -34,8 +38,14 @@ internal sealed class AccessView(AccessState state, SealingKey key, TimeSpan lif
         // A silo's token yields the cluster key.
         var (ttl, uses) = token.Kind == JoinToken.Silo ? (TimeSpan.FromHours(1), 1) : (TimeSpan.FromDays(1), (int?)null);
         var expires = now.AddSeconds(token.TtlSeconds ?? ttl.TotalSeconds);
-        return (new(secret.Principal, token.Kind, AccessRules.Hash(secret.Secret), expires, token.Uses ?? uses), secret);
+        var stored = new StoredToken(secret.Principal, token.Kind, AccessRules.Hash(secret.Secret), expires, token.Uses ?? uses)
+        {
+            RetireAfter = token.RetireAfterSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+        };
+        return (stored, secret);
     }
+
+    public StoredUser? User(string name) => _records.GetValueOrDefault(name);
 
     public bool IsRemoved(string node) => _removed.Contains(node);
 

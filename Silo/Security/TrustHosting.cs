@@ -18,5 +18,6 @@ internal static class TrustHosting
         if (identity is null) return;
         services.AddSingleton(identity).AddSingleton<IUserDirectory>(identity).AddSingleton(tls!);
         services.AddSingleton<AccessStore>().AddSingleton<NodeConnections>().AddSingleton<JoinEndpoint>().AddSingleton<UserStreams>();
+        services.AddSingleton<NodeRetirement>().AddHostedService<EphemeralNodesService>();
     }
 }

@@ -18,11 +18,18 @@ public sealed class SlowClock
     /// <summary>What the program has to be started with.</summary>
     public IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>
     {
-        ["LD_PRELOAD"] = Directory.EnumerateFiles("/usr/lib", "libfaketimeMT.so.1", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 }).First(),
+        ["LD_PRELOAD"] = Library,
         ["FAKETIME_TIMESTAMP_FILE"] = _file,
         ["FAKETIME_CACHE_DURATION"] = "1",
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
     };
+
+    /// <summary>The start of a command whose clock is off by a fixed number of seconds, such as <c>+600</c>.</summary>
+    public static string[] Shifted(string seconds) =>
+        ["env", $"LD_PRELOAD={Library}", $"FAKETIME={seconds}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_DISABLE_SHM=1"];
+
+    private static string Library => Directory.EnumerateFiles(
+        "/usr/lib", "libfaketimeMT.so.1", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 }).First();
 
     /// <summary>libfaketime leaves its shared memory behind when its process is killed.</summary>
     public static void CleanUpAfter(int pid) =>

@@ -73,12 +73,16 @@ internal sealed partial class JoinEndpoint(
         var node = new StoredNode(
             id, attempt.Names, attempt.Source, token ?? known?.Token, isDue ? now + identity.Lifetime : current!.NotAfter,
             [.. Certificates.Fingerprints(view.Trust.Authorities).Intersect(request.Trusts ?? [])],
-            current?.Issuer == view.Signer.Certificate.Subject ? current.Issuer : "");
+            current?.Issuer == view.Signer.Certificate.Subject ? current.Issuer : "")
+        {
+            RetireAfter = JoinRules.RetireAfter(view.State, attempt, known),
+        };
         if (isDue || known?.Issuer != node.Issuer || !known.Trusts.SequenceEqual(node.Trusts)) view = await Record(attempt, node, known);
         if (token is not null) LogJoined(log, attempt.Kind, id, attempt.Source, token);
         return new(
             view.Trust, isDue ? view.Signer.Issue(key, JoinToken.Agent, id, node.Names, now) : null,
-            token is null ? null : view.LoginOfNode(id), Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime));
+            token is null ? null : view.LoginOfNode(id), Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime),
+            IsEphemeral: node.RetireAfter is null ? null : true);
     }
 
     private Task<AccessView> Record(JoinAttempt attempt, StoredNode node, StoredNode? known) => store.Change(

@@ -24,7 +24,8 @@ internal sealed class TokenRoutes(ApiRequest request, AccessStore store, FlagVal
     }
 
     private TokenAnswer Describe(StoredToken token) =>
-        new(token.Id, token.Kind, token.Expires, token.MaxUses - token.UsedBy.Length, AccessRules.StateOf(token, request.Now));
+        new(token.Id, token.Kind, token.Expires, token.MaxUses - token.UsedBy.Length, AccessRules.StateOf(token, request.Now),
+            RetireAfterSeconds: token.RetireAfter?.TotalSeconds);
 
     private async Task<TokenAnswer> Create(TokenRequest wanted)
     {
@@ -32,6 +33,9 @@ internal sealed class TokenRoutes(ApiRequest request, AccessStore store, FlagVal
         {
             { Kind: not (JoinToken.Agent or JoinToken.Silo) } => "kind must be agent or silo",
             { TtlSeconds: <= 0 or > MaxTtlSeconds } or { Uses: < 1 } => "a token needs a lifetime of up to ten years, and at least one use",
+            { RetireAfterSeconds: < AccessRules.MinRetireSeconds or > AccessRules.MaxRetireSeconds } =>
+                "an ephemeral machine's absence must be from ten seconds to a year",
+            { Kind: JoinToken.Silo, RetireAfterSeconds: not null } => "only agents can be ephemeral",
             { Kind: JoinToken.Silo } when flags.Get(SiloFlags.ClusterDatabase) is null =>
                 "Several silos need PostgreSQL: give 'mesos init' --cluster_database, or move this cluster there by a backup and a restore",
             _ => null,

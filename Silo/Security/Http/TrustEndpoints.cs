@@ -33,9 +33,12 @@ internal static partial class TrustEndpoints
 
         var managers = new ResourceRights(HttpAccess.Read) { Action = AclAction.ManageAccess };
         if (identity is null) managers = managers with { Advice = NotManaged };
-        app.MapV2("users", managers, "Users: GET, POST, and DELETE of /NAME.", request => Managed<UserRoutes>(request).Answer());
+        app.MapV2("whoami", ResourceRights.OwnWork, "The caller's name, kind, roles and Unix users.", UserRoutes.WhoAmI);
+        app.MapV2("users", managers, "Users: GET, POST, and PATCH and DELETE of /NAME.", request => Managed<UserRoutes>(request).Answer());
         app.MapV2("tokens", managers, "Join tokens: GET, POST, and DELETE of /ID.", request => Managed<TokenRoutes>(request).Answer());
-        app.MapV2("nodes", managers, "Joined machines: GET, and DELETE of /ID.", request => Managed<NodeRoutes>(request).Answer());
+        app.MapV2(
+            "nodes", managers, "Joined machines: GET, GET and DELETE of /ID, and POST /ID/retire.",
+            request => Managed<NodeRoutes>(request).Answer());
         app.MapV2("ca", managers, "The CAs: GET, and POST /rotate.", request => Managed<AuthorityRoutes>(request).Answer());
         app.MapV2(
             "certificates", ResourceRights.OwnWork, "POST signs a client certificate for a C# scheduler.",

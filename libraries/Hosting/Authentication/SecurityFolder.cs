@@ -29,6 +29,9 @@ internal sealed record SecurityFolder(string Root)
     /// <summary>An agent's saved address, if nobody chose it. Only such an address is replaced when the machine loses it.</summary>
     public string DetectedIp => In("detected_ip");
 
+    /// <summary>Marks an agent that has joined with an ephemeral token, with which it may join again after its retirement.</summary>
+    public string Ephemeral => In("ephemeral");
+
     public bool IsComplete => File.Exists(Settings);
 
     public static SecurityFolder OfWorkDir(string workDir) => new(Path.Combine(Path.GetFullPath(workDir), "security"));

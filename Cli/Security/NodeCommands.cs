@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Net;
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Machines;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Cli.Transport;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+using static MesosOrleans.Cli.Security.SessionCalls;
+using static MesosOrleans.Cli.Services.DefinitionText;
+
+namespace MesosOrleans.Cli.Security;
+
+/// <summary><c>mesos node</c>.</summary>
+internal static class NodeCommands
+{
+    private const string RetireSummary = "Drains the machine with this ID, name or address, and takes it out of the cluster for good.";
+
+    private static readonly Flag<bool> Force = Flag.Bool(
+        "force", false, "Also removes an agent that has tasks or volumes, or does not answer, and asks no question.").FromCommandLineOnly();
+
+    private static readonly FlagSet RetireFlags = MachinesSession.FlagsOf(
+        "node retire", RetireSummary, "NODE",
+        [DrainOptions.Reason, DrainOptions.Deadline, DrainOptions.Force, DrainOptions.MaxGracePeriod, .. DrainQuestion.Flags])
+        .WithRule(values => values.Positional.Length == 1 ? null : "expected 'mesos node retire NODE'");
+
+    public static readonly Command[] All =
+    [
+        Verb("node", "list", "Lists the silos and agents that have joined.", List),
+        new("retire", RetireSummary, args => MachinesSession.Run(RetireFlags, args, Retire), () => RetireFlags),
+        Verb("node", "remove NODE", "Ends the access and the tasks of a machine that you no longer trust.", Remove, Force),
+    ];
+
+    private static Task List(ServiceSession session) => session.List<NodeAnswer>(
+        "nodes", ["ID", "KIND", "NAMES", "CERTIFICATE_EXPIRES", "STATE", "LAST_CONTACT", "VERSION", "CLOCK_OFFSET"],
+        one =>
+        [
+            one.Id, one.Kind, Join(",", one.Names), Time(one.Expires), one.State, Time(one.LastContact), one.Version,
+            one.ClockOffsetSeconds?.ToString("+0.0s;-0.0s;0.0s", CultureInfo.InvariantCulture),
+        ]);
+
+    private static async Task Retire(MachinesSession session)
+    {
+        var route = $"v2/nodes/{ServiceSession.RouteOf(session.Values.Positional[0])}";
+        var node = (await session.Client.Transport.Send(new(HttpMethod.Get, route), session.Cancel)).Read<NodeAnswer>();
+        if (node.VolumeProblem is { } problem) throw new CliException(problem);
+
+        if (node.ConnectedAgents is [_, ..] agents)
+        {
+            if (!await DrainQuestion.Ask(session, agents)) return;
+
+            await MachinesCommands.DrainAgents(session, agents, "retired");
+        }
+        else if (session.Values.Get(DrainQuestion.DryRun))
+        {
+            session.Print(() => $"{TerminalText.Escape(node.Names[0])} has no agent that answers, so nothing is drained.\n", () => "[]\n");
+            return;
+        }
+
+        var force = session.Values.Get(DrainOptions.Force);
+        var retire = new SiloRequest(HttpMethod.Post, $"v2/nodes/{Uri.EscapeDataString(node.Id)}/retire?force={force}");
+        var answer = await session.Client.Transport.Send(retire, session.Cancel);
+        session.Print(() => TerminalText.Escape(answer.Read<MessageAnswer>().Message) + "\n", () => answer.Text + "\n");
+    }
+
+    private static async Task Remove(ServiceSession session)
+    {
+        var isForced = session.Values.Get(Force);
+        if (await FindRevokedToken(session) is { } token)
+        {
+            ServiceSession.Report($"This also revokes the token {token}, so no further machine can join with it. "
+                + "'mesos node retire' keeps the token.");
+            if (!isForced) await Confirm();
+        }
+
+        await session.Change(HttpMethod.Delete, $"nodes/{session.Name}?force={isForced}");
+    }
+
+    private static async Task<string?> FindRevokedToken(ServiceSession session)
+    {
+        try
+        {
+            return (await session.Send(HttpMethod.Get, $"nodes/{session.Name}")).Read<NodeAnswer>().RemovalRevokes;
+        }
+        catch (SiloException e) when (e.Status is HttpStatusCode.NotFound or HttpStatusCode.ServiceUnavailable)
+        {
+            // An older silo lacks the route, and a grain that does not answer must not keep a machine's access from ending.
+            return null;
+        }
+    }
+
+    private static async Task Confirm()
+    {
+        if (Console.IsInputRedirected || Console.IsErrorRedirected) return;
+
+        await Console.Error.WriteAsync("Remove the node? [y/N] ");
+        if (Console.ReadLine()?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw new CliException("nothing was removed");
+    }
+}
