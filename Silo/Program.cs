@@ -7,6 +7,7 @@ using MesosOrleans.Hosting;
 using MesosOrleans.Libprocess;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo;
+using MesosOrleans.Silo.Audit;
 using MesosOrleans.Silo.Backup;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
@@ -95,6 +96,7 @@ try
     });
     builder.Services.AddGrainsOfMesos(flags, addresses, work, database, started);
     builder.Services.AddTrust(flags, identity, tls);
+    builder.Services.AddAudit(flags);
     builder.Services.AddSystemd();
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddMesosEndpoints();

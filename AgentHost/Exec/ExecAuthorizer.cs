@@ -24,6 +24,7 @@ internal sealed partial class ExecAuthorizer(
         Roles = WorkOwner.IsShared(executor.Framework.Info)
             ? [.. AgentView.OwnersOf(executor).Select(owner => owner.Role)]
             : executor.Framework.Info.AllRoles(),
+        Executor = executor.Info.ExecutorId.Value,
     };
 
     /// <summary>Returns null after refusing the request.</summary>
@@ -51,7 +52,7 @@ internal sealed partial class ExecAuthorizer(
         var caller = about with { Principal = principal, Ticket = headers[ExecWire.TicketHeader] };
         var rights = ValidateCaller(http, caller) is { } refusal ? new ExecRights(http.Principal(), ExecActions.None, refusal)
             : caller == session?.Owner ? session.Rights
-            : await AskMasters(caller);
+            : await AskMasters(caller with { Call = action });
         if (rights is null)
         {
             await ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable,

@@ -97,6 +97,7 @@ internal static class CommandTable
         Group("token", "Creates, lists and revokes the tokens with which machines join.", () => AccessCommands.Token),
         Group("node", "Lists joined machines, retires one, or ends the access of one.", () => NodeCommands.All),
         Group("ca", "Replaces the cluster's CA, or issues a client certificate.", () => AccessCommands.Authority),
+        new("audit", "Shows who has changed what.", args => AuditCommand.Run(args), () => AuditCommand.Set),
         new("resolve", "Prints the leading silo's address.", args => ResolveCommand.Run(args), () => ResolveCommand.Set),
         new("log", "Inspects the replicated log and manages its replicas.",
             args => Task.FromResult(OtherProgram.Silo.Become(["log", .. args]))),

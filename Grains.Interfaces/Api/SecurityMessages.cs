@@ -64,4 +64,7 @@ internal sealed record SecretRequest(byte[] Value);
 
 internal sealed record SecretAnswer(string Name, string Role, DateTimeOffset Version, string[] Services, string[] Jobs, string? Problem);
 
+internal sealed record AuditAnswer(
+    long Number, DateTimeOffset At, string? Principal, string Source, string Action, string Target, string Result);
+
 internal sealed record MessageAnswer(string Message);

@@ -47,6 +47,14 @@ internal sealed record ExecQuestion
     /// <summary>The role of a service's or job's task, or else the roles of the task's framework.</summary>
     [Id(3)]
     public ImmutableArray<string> Roles { get; init; } = [];
+
+    /// <summary>The executor whose container is meant, for the audit trail.</summary>
+    [Id(4)]
+    public string? Executor { get; init; }
+
+    /// <summary>The call that the caller makes, for the audit trail. It is not set when the agent only checks a session again.</summary>
+    [Id(5)]
+    public ExecActions Call { get; init; }
 }
 
 /// <summary>What a caller may do in one task.</summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MesosOrleans.Audit;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Exec;
@@ -38,6 +39,25 @@ public sealed partial class SlaveGrain : IExecAccessGrain, IDriverCheckGrain
         {
             Sight = acls.ViewOf(principal).Rights,
         };
-        return Task.FromResult(access.Decide(principal, question.User, question.Roles));
+        var rights = access.Decide(principal, question.User, question.Roles);
+        Audit(question, principal, rights);
+        return Task.FromResult(rights);
+    }
+
+    /// <summary>An agent of an earlier release does not name the call, and shows a new one only by its ticket.</summary>
+    private void Audit(ExecQuestion question, string? principal, ExecRights rights)
+    {
+        if (question is { Call: ExecActions.None, Ticket: null }) return;
+
+        var call = question.Call == ExecActions.None ? ExecActions.Launch : question.Call;
+        ServiceProvider.GetService<AuditLog>()?.Record(new()
+        {
+            Principal = principal,
+            Account = question.Ticket is null ? $"/agents/{Id}" : null,
+            Source = $"agent {Id}",
+            Action = question.Call == ExecActions.None ? "exec" : $"exec {call}",
+            Target = $"{question.Executor} task_user={question.User}".TrimStart(),
+            Result = rights.Allowed.HasFlag(call) ? AuditEntry.Accepted : AuditEntry.Refused,
+        });
     }
 }

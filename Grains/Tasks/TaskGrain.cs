@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Audit;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Machines;
@@ -49,10 +50,33 @@ public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain, ITaskTimel
         return null;
     }
 
-    public Task<bool> Kill()
+    public async Task<bool> Kill()
     {
         var (framework, task) = TaskKeys.Split(this.GetPrimaryKeyString());
-        return GrainFactory.Framework(framework).KillTask(task, Caller.Principal);
+        var principal = Caller.Principal;
+        var result = AuditEntry.Unknown;
+        try
+        {
+            var isKnown = await GrainFactory.Framework(framework).KillTask(task, principal);
+            result = isKnown ? AuditEntry.Accepted : AuditEntry.Refused;
+            return isKnown;
+        }
+        catch (NotAuthorizedException)
+        {
+            result = AuditEntry.Refused;
+            throw;
+        }
+        finally
+        {
+            ServiceProvider.GetService<AuditLog>()?.Record(new()
+            {
+                Principal = principal,
+                Source = "gateway",
+                Action = "kill",
+                Target = $"framework_id={framework} task_id={task}",
+                Result = result,
+            });
+        }
     }
 
     public Task Changed(TaskSummary task)

@@ -76,6 +76,12 @@ public static class RecordKinds
 
     internal static readonly RecordKind<Security.SecretsHead> SecretsHead = new("secrets-head");
 
+    /// <summary>By the entry's ID.</summary>
+    internal static readonly RecordKind<MesosOrleans.Audit.AuditEntry> Audit = new("audit");
+
+    /// <summary>The number of the last entry of the audit trail.</summary>
+    internal static readonly RecordKind<long> AuditWriter = new("audit-writer");
+
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");
 

@@ -4,6 +4,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Http;
 using MesosOrleans.Metrics;
+using MesosOrleans.Silo.Audit;
 using MesosOrleans.Silo.Http.Later;
 using MesosOrleans.Silo.Http.Machines;
 using MesosOrleans.Silo.Http.Maintenance;
@@ -61,6 +62,7 @@ internal static class MesosEndpoints
         app.UseMesosPipeline(MesosPath.Master);
         app.UsePagesOnDemand();
         app.UseRouting();
+        app.UseAudit();
         app.UseHttpDoor();
         app.UseActionAuthorization();
         app.UseRequestsPerPrincipal(openMax);
@@ -73,6 +75,7 @@ internal static class MesosEndpoints
         app.MapMachines();
         app.MapMarathon();
         app.MapTrust();
+        app.MapAudit();
         app.MapShutdown();
         app.Services.GetRequiredService<KillEndpoints>().Map(app);
         app.MapOperations();

@@ -9,18 +9,20 @@ namespace MesosOrleans.Silo.Http;
 /// <summary><c>/master/observe</c>.</summary>
 internal static class ObserveEndpoint
 {
+    public const string Path = "/master/observe";
+
     private static readonly ObserveJson Json = new(JsonAnswer.Options());
 
     public static void MapObserve(this WebApplication app) =>
-        app.Map("/master/observe", Answer).WithAccess(HttpAccess.Read).WithHelp(
-            "/master/observe",
+        app.Map(Path, Answer).WithAccess(HttpAccess.Read).WithHelp(
+            Path,
             "Records what a monitor says about hosts, for repair. Without a principal of --credentials, it only echoes.",
             "A form: monitor=NAME, hosts=HOST,HOST…, level=OK|WARNING|UNKNOWN|ERROR, and optionally message=TEXT, ttl=DURATION.");
 
     private static async Task<IResult> Answer(
         HttpContext http, IGrainFactory grains, MachineSettings settings, HttpDoorService door, IHttpCallers callers)
     {
-        using var reader = new StreamReader(http.Request.Body, Encoding.UTF8);
+        using var reader = new StreamReader(http.Request.Body, Encoding.UTF8, leaveOpen: true);
         var body = await reader.ReadToEndAsync(http.RequestAborted);
         if (ObserveForm.Read(body, out var problem) is not { } document)
         {

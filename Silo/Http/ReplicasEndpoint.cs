@@ -34,6 +34,7 @@ internal static partial class ReplicasEndpoint
         try
         {
             var order = new EnsembleOrder(change, LogReplicasText.One.Parse(replica));
+            http.Features.Set(new Audit.AuditNote($"replica={order.Name}"));
             if (!authorization.Allows(AclAction.ChangeLog, principal, order.Name))
             {
                 return Refuse(StatusCodes.Status403Forbidden, $"no rule of --acls allows principal {principal} change_log for {order.Name}");

@@ -11,7 +11,7 @@ internal static class SiloSetup
     public static readonly Flag[] Shared =
     [
         SiloFlags.Cluster, SiloFlags.ClusterDatabase, SiloFlags.LogReplicas, SiloFlags.LogName, SiloFlags.Quorum, SiloFlags.OfferTimeout,
-        JoinFlags.CertificateLifetime,
+        JoinFlags.CertificateLifetime, AuditFlags.Entries,
     ];
 
     public static readonly Flag[] Own =

@@ -1,3 +1,4 @@
+using MesosOrleans.Audit;
 using MesosOrleans.Authentication;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -6,7 +7,8 @@ using MudBlazor;
 namespace MesosOrleans.Silo.Web;
 
 /// <summary>What people can do to the cluster from a page; each asks first, and says what came of it.</summary>
-internal sealed partial class ClusterActions(IGrainFactory grains, IDialogService dialogs, ISnackbar messages, Viewer viewer, ILogger<ClusterActions> log)
+internal sealed partial class ClusterActions(
+    IGrainFactory grains, IDialogService dialogs, ISnackbar messages, Viewer viewer, AuditLog audit, ILogger<ClusterActions> log)
 {
     private static readonly DialogOptions Asking = new() { MaxWidth = MaxWidth.ExtraSmall, FullWidth = true, CloseOnEscapeKey = true, DefaultFocus = DefaultFocus.FirstChild };
 
@@ -19,26 +21,29 @@ internal sealed partial class ClusterActions(IGrainFactory grains, IDialogServic
     /// <summary>Ends a task, as <c>mesos kill</c> does.</summary>
     public Task Kill(TaskSummary task) => Do(
         "Kill this task?", $"Task {task.TaskId} will be killed. Its framework may start a replacement.", "Kill the task",
-        $"Task {task.TaskId}", () => grains.Framework(task.FrameworkId).KillTask(task.TaskId, viewer.Principal));
+        $"Task {task.TaskId}", $"{task.TaskId}", () => grains.Framework(task.FrameworkId).KillTask(task.TaskId, viewer.Principal));
 
     /// <summary>Ends a framework with all its tasks.</summary>
     public Task Shutdown(FrameworkInfo framework, int tasks) => Do(
         "Shut this framework down?",
         $"Framework {framework.Name} ends for good, and {(tasks == 1 ? "its task" : $"its {tasks} tasks")} with it. Its scheduler cannot come back under this ID.", "Shut the framework down",
-        $"Framework {framework.Name}", async () => await grains.Framework(framework.Id!.Value).Shutdown(viewer.Principal) == Receipt.Taken);
+        $"Framework {framework.Name}", $"{framework.Id}",
+        async () => await grains.Framework(framework.Id!.Value).Shutdown(viewer.Principal) == Receipt.Taken);
 
-    private async Task Do(string title, string question, string yes, string subject, Func<Task<bool>> act)
+    private async Task Do(string title, string question, string yes, string subject, string id, Func<Task<bool>> act)
     {
         if (!AreOffered || await dialogs.ShowMessageBoxAsync(title, question, yesText: yes, cancelText: "Cancel", options: Asking) != true)
         {
             return;
         }
 
+        var result = AuditEntry.Refused;
         try
         {
             LogActs(log, viewer.Principal ?? "(nobody)", yes, subject);
             if (await act())
             {
+                result = AuditEntry.Accepted;
                 messages.Add($"{subject} is stopping.", Severity.Success);
             }
             else
@@ -54,7 +59,10 @@ internal sealed partial class ClusterActions(IGrainFactory grains, IDialogServic
         {
             LogFailed(log, yes, subject, e);
             messages.Add($"{subject}: the outcome is unknown. {e.Message} Check its state before you retry.", Severity.Error);
+            result = AuditEntry.Unknown;
         }
+
+        audit.RecordFromWebUi(viewer.Principal, $"{yes} {id}", result);
     }
 
     [LoggerMessage(4211, LogLevel.Information, "Asked for in the web UI by {Principal}: {What}: {Subject}")]

@@ -1,3 +1,4 @@
+using MesosOrleans.Audit;
 using MesosOrleans.Authorization;
 using MesosOrleans.Machines;
 using MesosOrleans.Silo.Http.Api;
@@ -9,7 +10,7 @@ namespace MesosOrleans.Silo.Web;
 /// <summary>Drains and undrains from a page. Each needs a login, the right to act in the UI and the ACL of its route.</summary>
 internal sealed partial class MachineButtons(
     IGrainFactory grains, IDialogService dialogs, ISnackbar messages, Viewer viewer, AuthorizationService authorization,
-    Problems.DrainPreview preview, ILogger<MachineButtons> log)
+    Problems.DrainPreview preview, AuditLog audit, ILogger<MachineButtons> log)
 {
     private static readonly DialogOptions Options = new() { MaxWidth = MaxWidth.Small, FullWidth = true, CloseOnEscapeKey = true };
 
@@ -61,11 +62,13 @@ internal sealed partial class MachineButtons(
         {
             // The ACLs may have changed while the dialog was open.
             var refusal = May(action) ? await send(reason.Length > 0 ? reason : null) : new($"--acls restricts {action}");
+            audit.RecordFromWebUi(viewer.Principal, $"{verb} {machine}", refusal is null ? AuditEntry.Accepted : AuditEntry.Refused);
             messages.Add($"{verb} {machine}: {refusal?.Message ?? "accepted"}.", refusal is null ? Severity.Success : Severity.Error);
         }
         catch (Exception e)
         {
             LogFailed(log, verb, machine, e);
+            audit.RecordFromWebUi(viewer.Principal, $"{verb} {machine}", AuditEntry.Unknown);
             messages.Add($"{verb} {machine}: the outcome is unknown. {e.Message}", Severity.Error);
         }
     }

@@ -1,10 +1,12 @@
+using MesosOrleans.Audit;
 using MesosOrleans.Pages;
 using MudBlazor;
 
 namespace MesosOrleans.Silo.Web;
 
 /// <summary>What all changes of services and jobs share: the question, the viewer's checks and the report of the outcome.</summary>
-internal sealed partial class SchedulerRequests(IDialogService dialogs, ISnackbar messages, Viewer viewer, ILogger<SchedulerRequests> log)
+internal sealed partial class SchedulerRequests(
+    IDialogService dialogs, ISnackbar messages, Viewer viewer, AuditLog audit, ILogger<SchedulerRequests> log)
 {
     public static readonly DialogOptions Dialog = new()
     {
@@ -35,11 +37,13 @@ internal sealed partial class SchedulerRequests(IDialogService dialogs, ISnackba
             // The ACLs may have changed while a dialog was open.
             var refusal = viewer.Refusal ?? await send(viewer.Principal);
             LogAsked(log, viewer.Principal ?? "(nobody)", what, refusal ?? "accepted");
+            audit.RecordFromWebUi(viewer.Principal, what, refusal is null ? AuditEntry.Accepted : AuditEntry.Refused);
             Report(what, refusal);
         }
         catch (Exception e)
         {
             LogFailed(log, what, e);
+            audit.RecordFromWebUi(viewer.Principal, what, AuditEntry.Unknown);
             Report(what, $"the outcome is unknown, so check before you retry. {e.Message}");
         }
     }

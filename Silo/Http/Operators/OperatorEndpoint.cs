@@ -17,12 +17,16 @@ namespace MesosOrleans.Silo.Http.Operators;
 /// </summary>
 internal static class OperatorEndpoint
 {
-    private const string Path = "/master/api/v1";
+    public const string Path = "/master/api/v1";
 
     public static void MapOperators(this WebApplication app, ProcessCalls process) =>
         app.Map(Path, async (HttpContext http, HttpDoorService door, OperatorReads reads, OperatorWrites writes, OperatorStreams streams) =>
         {
-            if (await ApiCall.Read(http, MasterCallCodec.Instance, MasterCallRules.Objection) is { } call
+            var call = await ApiCall.Read(http, MasterCallCodec.Instance, MasterCallRules.Objection);
+
+            // The audit trail tells changes from reads by the call.
+            http.Features.Set(call);
+            if (call is not null
                 && await ApiCall.Accepted(http) is { } format
                 && await door.Admits(http, MasterCallRules.AccessTo(call.Type!.Value))
                 && await ActionAuthorization.Admits(http, call))

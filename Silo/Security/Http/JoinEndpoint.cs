@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using MesosOrleans.Api;
+using MesosOrleans.Audit;
 using MesosOrleans.Authentication;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
@@ -15,7 +16,7 @@ namespace MesosOrleans.Silo.Security.Http;
 /// expired.
 /// </summary>
 internal sealed partial class JoinEndpoint(
-    SiloIdentity identity, AccessStore store, FlagValues flags, TimeProvider time, ILogger<JoinEndpoint> log)
+    SiloIdentity identity, AccessStore store, FlagValues flags, AuditLog audit, TimeProvider time, ILogger<JoinEndpoint> log)
 {
     private const double MaxCheckSeconds = 60, ChecksPerLifetime = 10;
 
@@ -55,7 +56,7 @@ internal sealed partial class JoinEndpoint(
     private async Task<JoinAnswer> Silo(JoinAttempt attempt)
     {
         var view = await store.Change(state => JoinRules.AdmitSilo(state, attempt, time.GetUtcNow()).OrThrow());
-        LogJoined(log, attempt.Kind, attempt.Node, attempt.Source, attempt.Login.Principal);
+        Announce(attempt);
         return new(
             view.Trust, ClusterKey: identity.Key.Format(), Access: JsonSerializer.Serialize(view.State),
             Settings: SiloSetup.Given(flags, SiloSetup.Shared));
@@ -78,7 +79,7 @@ internal sealed partial class JoinEndpoint(
             RetireAfter = JoinRules.RetireAfter(view.State, attempt, known),
         };
         if (isDue || known?.Issuer != node.Issuer || !known.Trusts.SequenceEqual(node.Trusts)) view = await Record(attempt, node, known);
-        if (token is not null) LogJoined(log, attempt.Kind, id, attempt.Source, token);
+        if (token is not null) Announce(attempt);
         return new(
             view.Trust, isDue ? view.Signer.Issue(key, JoinToken.Agent, id, node.Names, now) : null,
             token is null ? null : view.LoginOfNode(id), Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime),
@@ -97,6 +98,20 @@ internal sealed partial class JoinEndpoint(
             return admission.State;
         },
         [(RecordKinds.Node.Name, node.Id), .. node.Names.Union(known?.Names ?? []).Select(name => (RecordKinds.NodeName.Name, name))]);
+
+    private void Announce(JoinAttempt attempt)
+    {
+        var token = attempt.Login.Principal;
+        LogJoined(log, attempt.Kind, attempt.Node, attempt.Source, token);
+        audit.Record(new()
+        {
+            Account = "/joins",
+            Source = attempt.Source,
+            Action = $"join {attempt.Kind}",
+            Target = $"node={attempt.Node} name={attempt.Names[0]} token={token}",
+            Result = AuditEntry.Accepted,
+        });
+    }
 
     [LoggerMessage(7323, LogLevel.Information, "The {Kind} {Node} joined from {Source} with token {Token}")]
     private static partial void LogJoined(ILogger log, string kind, string node, string source, string token);
