@@ -22,7 +22,7 @@ internal sealed partial class AgentService(
     ExecutorDriverEndpoint drivers,
     AgentIdentity identity, AgentMaster master, RecoveryService recovery, ExecutorService executors, EffectsService effects, AgentEnd end,
     IHostApplicationLifetime lifetime, TimeProvider time, ILoggerFactory logging, VolumeStore volumes,
-    Containerizers.ContainerizerPlan containerizers) : BackgroundService
+    Containerizers.ContainerizerPlan containerizers, Checkpoints.RegistrationNumberStore numbers) : BackgroundService
 {
     private readonly ILogger _log = logging.CreateLogger<AgentService>();
     private AgentSession? _session;
@@ -153,6 +153,8 @@ internal sealed partial class AgentService(
             Operations = new AgentOperations(identity.Info.Resources, volumes, time),
             EnforcesLimits = true,
             TakesSecrets = true,
+            FormerNumber = numbers.Read(),
+            NumberChosen = numbers.Write,
             NestsContainers = true,
             Allowance = containerizers.Allowance,
             TimelineOf = (framework, task) => executors.Read(machine =>

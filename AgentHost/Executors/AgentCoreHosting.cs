@@ -46,6 +46,7 @@ internal static class AgentCoreHosting
                 IsAdditive = flags.Get(AgentFlags.ReconfigurationPolicy) == "additive",
             })
             .AddSingleton(new CheckpointStore(new CheckpointLayout(workDirectory), bootId))
+            .AddSingleton(new RegistrationNumberStore(new CheckpointLayout(workDirectory)))
             .AddSingleton(new SecretVault(flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path"))
             .AddSingleton<SecretFiles>()
             .AddSingleton<ContainerRunsService>()

@@ -61,7 +61,8 @@ public sealed partial class AgentSession
             _session?.End();
             _session = session;
             RetryLater();
-            (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _recovered, _time.GetUtcNow());
+            var previous = _recovered ? Math.Max(_number, FormerNumber) : _number;
+            (_number, var isFirst) = AgentSessionRules.NextRegistration(previous, _recovered, _time.GetUtcNow());
             registration = _ledger.Registration(_info) with
             {
                 Again = _recovered || _registered.Task.IsCompleted,
@@ -77,6 +78,7 @@ public sealed partial class AgentSession
             };
         }
 
+        NumberChosen?.Invoke(registration.Number);
         try
         {
             var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);

@@ -85,6 +85,12 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
 
     internal bool TakesSecrets { get; init; }
 
+    /// <summary>The number of the last registration of the agent's former process, or 0.</summary>
+    internal long FormerNumber { get; init; }
+
+    /// <summary>Hears the number of each registration before it is sent.</summary>
+    internal Action<long>? NumberChosen { get; init; }
+
     internal bool NestsContainers { get; init; }
 
     internal AgentAllowance? Allowance { get; init; }

@@ -48,7 +48,7 @@ public sealed class RetirementTests : IAsyncDisposable
             (await _mesos.Try(joinFirst, on: first)).Errors.Contains("removed or retired", StringComparison.Ordinal));
         Assert.Matches("agent +valid", await _mesos.Run("token list"));
 
-        // The agent gets a new certificate without a token.
+        // The agent returns with a clock that is right again, and gets a new certificate without a token.
         ahead.Signal("TERM");
         await ahead.Exit();
         await File.WriteAllTextAsync($"{_mesos.Folder}/second/security/node.crt", "", TestContext.Current.CancellationToken);
