@@ -77,7 +77,12 @@ internal sealed record StoredToken(
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.StoredSilo")]
-internal sealed record StoredSilo([property: Id(0)] string Address, [property: Id(1)] string[] Names);
+internal sealed record StoredSilo([property: Id(0)] string Address, [property: Id(1)] string[] Names)
+{
+    /// <summary>Further <c>HOST:PORT</c> at which it is reached. Their hosts are among its names.</summary>
+    [Id(2)]
+    public string[] Aliases { get => field ?? []; init; }
+}
 
 /// <summary>An agent that has joined.</summary>
 /// <param name="Id">Follows from its key.</param>

@@ -56,10 +56,19 @@ internal static partial class AccessRules
     public static AccessState Bar(AccessState state, string node) =>
         state.RemovedNodes.Contains(node) ? state : state with { RemovedNodes = state.RemovedNodes.Add(node) };
 
+    /// <summary>Aliases are compared through the names only. An older silo drops them, and each would undo the other's write.</summary>
     public static AccessState Announce(AccessState state, StoredSilo silo) =>
         state.Silos.Any(one => one.Address == silo.Address && one.Names.SequenceEqual(silo.Names))
             ? state
-            : state with { Silos = state.Silos.RemoveAll(one => one.Address == silo.Address).Add(silo) };
+            : Move(state, silo.Address, silo);
+
+    /// <summary>Replaces what the records say about a silo, which may have had another address.</summary>
+    public static AccessState Move(AccessState state, string former, StoredSilo silo) =>
+        state with { Silos = state.Silos.RemoveAll(one => one.Address == former || one.Address == silo.Address).Add(silo) };
+
+    /// <summary>Where the silos are reached. Their own addresses come first, because they need no DNS.</summary>
+    public static string MastersOf(AccessState state) =>
+        string.Join(',', state.Silos.Select(silo => silo.Address).Union(state.Silos.SelectMany(silo => silo.Aliases)));
 
     public static string? ValidateUser(StoredUser user) => user switch
     {
@@ -81,9 +90,11 @@ internal static partial class AccessRules
     ];
 
     public static string? ValidateNames(string[] names) => names.Length is 0 or > MaxNames ? $"a machine needs 1 to {MaxNames} names"
-        : Array.Find(names, name => !IPAddress.IsValid(name) && !HostName().IsMatch(name)) is { } bad
+        : Array.Find(names, name => !IsName(name)) is { } bad
             ? $"'{bad}' is not a host name or an address; give another --hostname"
             : null;
+
+    public static bool IsName(string name) => IPAddress.IsValid(name) || HostName().IsMatch(name);
 
     /// <summary>Several programs may share a machine. So a name that another node has is certified only for that node's machine.</summary>
     public static string? ValidateClaim(string name, string source, AccessState state, StoredNode? holder) =>

@@ -7,6 +7,7 @@ namespace MesosOrleans.Silo.Security;
 internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient registry, RecordCodec codec, TimeProvider time) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
+    private volatile bool _hasChecked;
 
     /// <summary>Also stores this silo's address, and its copy of the records if the registry is new or restored.</summary>
     public async Task<AccessView> Refresh()
@@ -17,6 +18,8 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
         {
             await Change(state => AccessRules.Announce(state, identity.Self));
         }
+
+        if (!_hasChecked) await ReplaceOwnRecord();
 
         return identity.View;
     }
@@ -59,6 +62,17 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
     }
 
     public void Dispose() => _turn.Dispose();
+
+    /// <summary>This happens once, so that another silo can take over the former address.</summary>
+    private async Task ReplaceOwnRecord()
+    {
+        var self = identity.Self;
+        var isOutdated = identity.FormerAddress != self.Address
+            || identity.View.State.Silos.Any(silo => silo.Address == self.Address && !silo.Aliases.SequenceEqual(self.Aliases));
+        if (isOutdated) await Change(state => AccessRules.Move(state, identity.FormerAddress, self));
+
+        _hasChecked = true;
+    }
 
     private async Task<RecordTable> Read(params (string, string?)[] selection) => await registry.Read([.. selection]) ?? RecordTable.Empty;
 }

@@ -22,8 +22,7 @@ internal sealed class AccessView(AccessState state, SealingKey key, TimeSpan lif
 
     public CertificateAuthority Signer { get; } = new(state.Authorities[state.Signer], key, lifetime);
 
-    public TrustAnswer Trust { get; } = new(
-        string.Concat(state.Authorities.Select(one => one.Certificate)), string.Join(',', state.Silos.Select(silo => silo.Address)));
+    public TrustAnswer Trust { get; } = new(string.Concat(state.Authorities.Select(one => one.Certificate)), AccessRules.MastersOf(state));
 
     public string TrustTag => field ??= Convert.ToHexStringLower(AccessRules.Hash(Trust.ToString()), 0, 8);
 

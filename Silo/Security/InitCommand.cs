@@ -15,7 +15,7 @@ internal static class InitCommand
     private const string Admin = "admin", UnitSettings = "/etc/mesos-orleans/silo";
 
     private static readonly Flag<bool> Force = Flag.Bool("force", false,
-        "Also sets up a work directory that a silo has used. Its agents must then join as new ones.").FromCommandLineOnly();
+        "Also sets up a work directory that a silo has used. Its agents must then join with a token.").FromCommandLineOnly();
 
     private static readonly Flag<bool> LogsIn = Flag.Bool("login", false,
         "Logs you in as an operator of a cluster that is set up already.").FromCommandLineOnly();
@@ -36,7 +36,8 @@ internal static class InitCommand
         if (flags.Get(LogsIn)) throw new IOException($"{workDir} is not set up; check --work_dir, or leave out --login");
         if (SiloCluster.HasUsed(workDir) && !flags.Get(Force))
         {
-            throw new IOException($"a silo has used {workDir}, and its agents would be shut out; give an empty --work_dir, or --force");
+            throw new IOException($"a silo has used {workDir}, and its agents would be shut out until they join; give an empty "
+                + "--work_dir, or --force to make that cluster secure");
         }
 
         using var work = WorkDirectory.Take(workDir, SiloFlags.WorkDir.Name);
@@ -46,7 +47,8 @@ internal static class InitCommand
         }
 
         var (key, now, address) = (SealingKey.Create(), TimeProvider.System.GetUtcNow(), AddressOf(flags));
-        var self = SiloIdentity.Describe(address, flags.Get(SiloFlags.Port), flags.Get(SiloFlags.Hostname) ?? $"{address}");
+        var hostname = flags.Get(SiloFlags.Hostname) ?? $"{address}";
+        var self = SiloIdentity.Describe(address, flags.Get(SiloFlags.Port), hostname, flags.Get(JoinFlags.SiloNames));
         var token = AccessView.NewToken(new(), now);
         PrivateFile.Write(folder.In(SiloIdentity.AccessFile), JsonSerializer.Serialize(new AccessState
         {

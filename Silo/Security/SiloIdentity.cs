@@ -32,12 +32,16 @@ internal sealed class SiloIdentity : IUserDirectory
         DemandValidAuthority(TimeProvider.System.GetUtcNow());
         using var pair = folder.OpenKey();
         (_publicKey, _certificate) = (new(pair), CertificateAuthority.ParseOrNull(PrivateFile.ReadOrNull(folder.Certificate)));
+        FormerAddress = _certificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) ?? self.Address;
         Save(TimeProvider.System.GetUtcNow());
     }
 
     public SecurityFolder Folder { get; }
 
     public StoredSilo Self { get; }
+
+    /// <summary>The address of the silo's last start, which differs after a move.</summary>
+    public string FormerAddress { get; }
 
     public TimeSpan Lifetime { get; }
 
@@ -65,16 +69,24 @@ internal sealed class SiloIdentity : IUserDirectory
         }
     }
 
-    public static StoredSilo Describe(IPAddress advertised, int port, string hostname)
+    public static StoredSilo Describe(IPAddress advertised, int port, string hostname, string? furtherNames)
     {
         var names = AccessRules.Normalize(IPAddress.IsLoopback(advertised) ? "localhost" : hostname, hostname, advertised.ToString());
-        return AccessRules.ValidateNames(names) is { } problem
-            ? throw new CredentialsException(problem)
-            : new(new IPEndPoint(advertised, port).ToString(), names);
+        if (AccessRules.ValidateNames(names) is { } problem) throw new CredentialsException(problem);
+
+        var further = AccessRules.Normalize(furtherNames is null or "" ? [] : furtherNames.Split(',', StringSplitOptions.TrimEntries));
+        if (Array.Find(further, name => !AccessRules.IsName(name)) is { } bad)
+        {
+            throw new CredentialsException($"'{bad}' in --silo_names is not a host name or an address; give it without a port or wildcard");
+        }
+
+        var address = new IPEndPoint(advertised, port).ToString();
+        var aliases = further.Select(name => IPAddress.TryParse(name, out var ip) ? $"{new IPEndPoint(ip, port)}" : $"{name}:{port}");
+        return new(address, [.. names.Union(further)]) { Aliases = [.. aliases.Except([address])] };
     }
 
     public static SiloIdentity? Open(FlagValues flags, SiloAddresses at) => flags.Folder is not { } folder ? null : new(
-        folder, Describe(at.Advertised, at.AdvertisedHttp, ProcessFlags.HostnameOf(flags, at.Advertised)),
+        folder, Describe(at.Advertised, at.AdvertisedHttp, ProcessFlags.HostnameOf(flags, at.Advertised), flags.Get(JoinFlags.SiloNames)),
         flags.Get(JoinFlags.CertificateLifetime));
 
     public Credential? Find(string principal) => _view.Find(principal);

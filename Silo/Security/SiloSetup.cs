@@ -17,7 +17,7 @@ internal static class SiloSetup
     public static readonly Flag[] Own =
     [
         SiloFlags.Ip, SiloFlags.Port, SiloFlags.Hostname, ProcessFlags.AdvertiseIp, SiloFlags.SiloPort, SiloFlags.GatewayPort,
-        JoinFlags.AgentsEnforceLimits,
+        JoinFlags.AgentsEnforceLimits, JoinFlags.SiloNames,
     ];
 
     public static Dictionary<string, string> Given(FlagValues values, IEnumerable<Flag> flags) =>

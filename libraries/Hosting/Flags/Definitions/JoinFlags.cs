@@ -16,8 +16,11 @@ internal static class JoinFlags
     public static readonly Flag<bool> AgentsEnforceLimits = Flag.Bool("agents_enforce_limits", false,
         "The default of --enforce_limits for agents that join with a token, from their next start. 'mesos init' turns it on.");
 
+    public static readonly Flag<string?> SiloNames = Flag.Text("silo_names",
+        "Further DNS names and addresses of this silo, with commas. They go into its certificate, tokens and saved logins.");
+
     public static string? Validate(FlagValues values) =>
-        values.Folder is null && Array.Find<Flag>([CertificateLifetime, AgentsEnforceLimits], values.IsGiven) is { } flag
+        values.Folder is null && Array.Find<Flag>([CertificateLifetime, AgentsEnforceLimits, SiloNames], values.IsGiven) is { } flag
             ? $"--{flag.Name} has no effect, because 'mesos init' has not set up this work directory"
             : null;
 }
