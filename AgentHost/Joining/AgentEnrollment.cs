@@ -1,5 +1,6 @@
 using System.Net;
 using MesosOrleans.AgentHost.Detection;
+using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
@@ -34,13 +35,17 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
     /// <exception cref="JoinException">The work directory is a copy of one that is in use.</exception>
     public async Task RenewIfMoved(TlsIdentity tls, int port)
     {
-        if (Certificates.Names(tls.Own!).ToHashSet(StringComparer.OrdinalIgnoreCase).IsSupersetOf(Names)) return;
-        if (await CloneCheck.FindOriginal(tls.Own!, Names, port) is { } original)
+        var hasMoved = !Certificates.Names(tls.Own!).ToHashSet(StringComparer.OrdinalIgnoreCase).IsSupersetOf(Names);
+        var formerPort = ushort.TryParse(PrivateFile.ReadOrNull(folder.LastPort), out var saved) ? saved : port;
+        if ((hasMoved || formerPort != port) && await CloneCheck.FindOriginal(tls.Own!, Names, port, formerPort) is { } original)
         {
             var work = Path.GetDirectoryName(folder.Root);
             throw new JoinException($"{work} is a copy of the work directory of the agent that runs at {original}. To join as a new "
                 + "machine, delete it with its copied volumes, and give --join. Make images only from machines that have not joined");
         }
+
+        _ = DiskSpace.TryWrite(() => PrivateFile.Write(folder.LastPort, $"{port}"));
+        if (!hasMoved) return;
 
         var former = string.Join(", ", Certificates.Names(tls.Own!));
         await Console.Error.WriteLineAsync($"mesos agent: this agent was {former}, and is now {string.Join(", ", Names.Distinct())}");

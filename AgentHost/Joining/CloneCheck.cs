@@ -17,13 +17,14 @@ internal static class CloneCheck
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns the address at which the original runs, or null.</summary>
-    public static async Task<IPEndPoint?> FindOriginal(X509Certificate2 own, IEnumerable<string> currentNames, int port)
+    public static async Task<IPEndPoint?> FindOriginal(X509Certificate2 own, string[] currentNames, int port, int formerPort)
     {
-        foreach (var name in Certificates.Names(own).Except(currentNames, StringComparer.OrdinalIgnoreCase))
+        foreach (var name in Certificates.Names(own))
         {
-            if (!IPAddress.TryParse(name, out var address)) continue;
+            var isHere = port == formerPort && currentNames.Contains(name, StringComparer.OrdinalIgnoreCase);
+            if (isHere || !IPAddress.TryParse(name, out var address)) continue;
 
-            var former = new IPEndPoint(address, port);
+            var former = new IPEndPoint(address, formerPort);
             if (await HasKeyOf(own, former)) return former;
         }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Tasks;
 using MesosOrleans.Values;
 using MesosOrleans.Wire;
 
@@ -103,7 +104,8 @@ internal sealed class BatchPlan
         // A launch above the master's limit started nothing, so its lines come again in smaller launches and keep their retries.
         var splits = status.Message == Schedulers.HttpSchedulerClient.TooLarge && attempt.LaunchTasks > 1;
         _launchTasksMax = splits ? Math.Min(_launchTasksMax, attempt.LaunchTasks / 2) : _launchTasksMax;
-        var isRefused = MesosOrleans.Tasks.AgentRefusals.IsRefusal(status) && attempt.Refusals < MesosOrleans.Tasks.AgentRefusals.MaxFree;
+        var neverStarted = AgentRefusals.IsRefusal(status) || status is { State: TaskState.Lost, Reason: TaskStatusReason.InvalidOffers };
+        var isRefused = neverStarted && attempt.Refusals < AgentRefusals.MaxFree;
 
         // Only retries say that a command may run twice.
         var isEvicted = status is { State: TaskState.Killed, Reason: TaskStatusReason.SlaveDraining } && _retriesMax > 0;
@@ -134,7 +136,7 @@ internal sealed class BatchPlan
         /// <summary>How many earlier attempts used up no retry, because the cluster was the cause of their end.</summary>
         public int Free { get; init; }
 
-        /// <summary>How many of those an agent has refused.</summary>
+        /// <summary>How many of those never started, because the agent refused them or their offer was rescinded.</summary>
         public int Refusals { get; init; }
 
         public int LaunchTasks { get; set; }

@@ -49,6 +49,11 @@ internal static class SavedSettings
             throw new FlagException($"{workDir} belongs to another kind of program; give this {kind} a --work_dir of its own");
         }
 
+        if (folder.IsComplete && new FileInfo(folder.Settings).Length == 0)
+        {
+            throw new FlagException($"{folder.Settings} is empty; put back a copy of it, or delete it and give --join");
+        }
+
         var saved = Open(values, folder);
         AddTls(saved.Fixed, folder);
         (saved.Fixed["authenticate_http"], saved.Defaults["work_dir"]) = ("true", workDir);

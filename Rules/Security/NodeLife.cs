@@ -23,14 +23,14 @@ internal static class NodeLife
             ? agent.Principal[AccessRules.AgentPrefix.Length..]
             : null;
 
-    public static string StateOf(IEnumerable<SlaveView> agents, AllocationOrders orders)
+    public static string StateOf(IEnumerable<SlaveView> agents, AllocationOrders orders, Func<string, bool> isSick)
     {
         if (agents.FirstOrDefault(agent => agent.Connected) is not { } agent) return Absent;
 
         var (id, host) = (agent.Info.Id!.Value, agent.Info.Hostname);
         if (orders.Drains.ContainsKey(id) || orders.IsCordoned(id, host)) return agent.Used.IsEmpty ? Drained : Draining;
 
-        return orders.IsWithheld(host) ? Sick : Active;
+        return isSick(host) ? Sick : Active;
     }
 
     public static DateTimeOffset? LastContact(IEnumerable<SlaveView> agents) => agents.Max(one => one.HeardAt ?? one.UnreachableSince);

@@ -1,3 +1,4 @@
+using MesosOrleans.Audit;
 using MesosOrleans.Security;
 using MesosOrleans.Silo.Waiting;
 
@@ -6,7 +7,7 @@ namespace MesosOrleans.Silo.Security;
 /// <summary>Retires the ephemeral nodes that stay away. Every silo does this, and doing it twice does no harm.</summary>
 internal sealed partial class EphemeralNodesService(
     SiloIdentity identity, AccessStore store, NodeRetirement retirement, SupplyReader supplies, MasterDowntime downtime,
-    TimeProvider time, ILogger<EphemeralNodesService> log) : BackgroundService
+    AuditLog audit, TimeProvider time, ILogger<EphemeralNodesService> log) : BackgroundService
 {
     private const string Actor = "ephemeral nodes";
 
@@ -83,6 +84,14 @@ internal sealed partial class EphemeralNodesService(
 
         await retirement.Retire(node.Id, node.Names, agents, Actor);
         LogRetired(log, node.Id, node.Names[0]);
+        audit.Record(new()
+        {
+            Account = "/joins",
+            Source = identity.Self.Address,
+            Action = "retire ephemeral",
+            Target = $"node={node.Id} name={node.Names[0]}",
+            Result = AuditEntry.Accepted,
+        });
     }
 
     [LoggerMessage(7327, LogLevel.Information, "Retired the ephemeral node {Node} at {Name}, which has stayed away")]

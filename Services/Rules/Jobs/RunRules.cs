@@ -128,6 +128,8 @@ internal static class RunRules
 
     private static JobRun Fail(JobDefinition job, JobRun run, DateTimeOffset now)
     {
+        if (run is { IsEvicted: true, TimedOut: false }) run = run with { Message = $"A drain of {run.Host} killed it: {run.Message}" };
+
         // Only retries say that the command may run twice.
         if (run is { IsEvicted: true, IsRestored: false, TimedOut: false } && job.Retries > 0)
         {

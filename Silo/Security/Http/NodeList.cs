@@ -1,6 +1,7 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Security;
 using MesosOrleans.Slaves;
@@ -19,15 +20,21 @@ internal sealed class NodeList(AccessView view, IReadOnlyDictionary<string, Stor
         .. view.State.Silos.Select(silo => new NodeAnswer(silo.Address, JoinToken.Silo, silo.Names, null)),
         .. stored.Values.Where(node => !view.IsRemoved(node.Id) || agents.Contains(node.Id)).Select(Describe),
         // A restored backup can lack the record of an agent that has registered.
-        .. agents.ExceptBy(stored.Keys, one => one.Key).Select(one => new NodeAnswer(one.Key, "agent", [one.First().Hostname], null)),
+        .. agents.ExceptBy(stored.Keys, one => one.Key)
+            .Select(one => new NodeAnswer(one.Key, KindOf(one.Key), [one.First().Hostname], null)),
     ];
 
-    public static NodeAnswer WithAgents(NodeAnswer node, IReadOnlyCollection<SlaveView> shown, AllocationOrders orders)
+    /// <summary>The names of the sick machines.</summary>
+    public static HashSet<string> SickIn(MachinesView machines) =>
+        machines.Machines.Where(machine => machine.IsSick()).Select(machine => machine.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+    public static NodeAnswer WithAgents(
+        NodeAnswer node, IReadOnlyCollection<SlaveView> shown, AllocationOrders orders, HashSet<string> sick)
     {
         var newest = shown.MaxBy(agent => agent.HeardAt);
         return node with
         {
-            State = NodeLife.StateOf(shown, orders),
+            State = NodeLife.StateOf(shown, orders, sick.Contains),
             LastContact = NodeLife.LastContact(shown),
             Version = newest?.Version,
             ClockOffsetSeconds = Seconds(newest?.ClockOffset),
@@ -53,8 +60,7 @@ internal sealed class NodeList(AccessView view, IReadOnlyDictionary<string, Stor
     private static double? Seconds(TimeSpan? offset) => offset is { } known ? Math.Round(known.TotalSeconds, 3) : null;
 
     private NodeAnswer Describe(StoredNode node) =>
-        new(node.Id, view.IsRemoved(node.Id) ? Removed : JoinToken.Agent, node.Names, node.Expires)
-        {
-            RetireAfterSeconds = node.RetireAfter?.TotalSeconds,
-        };
+        new(node.Id, KindOf(node.Id), node.Names, node.Expires) { RetireAfterSeconds = node.RetireAfter?.TotalSeconds };
+
+    private string KindOf(string node) => view.IsRemoved(node) ? Removed : JoinToken.Agent;
 }

@@ -1,6 +1,7 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Http;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
@@ -15,6 +16,9 @@ internal sealed class NodeRoutes(
     ApiRequest request, AccessStore store, IGrainFactory grains, ISiloGateways gateways, NodeRetirement retirement, SupplyReader supplies,
     SiloSyncService sync, RegistryRecordsClient registry, RecordCodec codec)
 {
+    /// <summary>A shorter start of an ID could be meant as a host name.</summary>
+    private const int MinPartialId = 8;
+
     private string Actor => request.Principal ?? "operator";
 
     public async Task<IResult> Answer()
@@ -34,7 +38,13 @@ internal sealed class NodeRoutes(
     private static NodeAnswer Find(NodeList nodes, string name)
     {
         var host = AccessRules.Normalize(name)[0];
-        return Array.FindAll(nodes.All, one => one.Id == name || one.Names.Contains(host)) switch
+        var named = Array.FindAll(nodes.All, one => one.Id == name || one.Names.Contains(host));
+        if (named is [] && name.Length >= MinPartialId)
+        {
+            named = Array.FindAll(nodes.All, one => one.Kind != JoinToken.Silo && one.Id.StartsWith(name, StringComparison.Ordinal));
+        }
+
+        return named switch
         {
             [] => throw ApiException.NotFound("Node", name),
             [var node] => node,
@@ -59,9 +69,12 @@ internal sealed class NodeRoutes(
     {
         var supply = await supplies.Read(request.Http.RequestAborted);
         var agents = supply.Agents.ToLookup(agent => NodeLife.NodeOf(agent.Info));
+        var sick = await SickMachines();
         return Array.ConvertAll(nodes.All, node =>
-            node.Kind == JoinToken.Silo ? ShowSilo(node) : NodeList.WithAgents(node, [.. agents[node.Id]], supply.Orders));
+            node.Kind == JoinToken.Silo ? ShowSilo(node) : NodeList.WithAgents(node, [.. agents[node.Id]], supply.Orders, sick));
     }
+
+    private async Task<HashSet<string>> SickMachines() => NodeList.SickIn(await grains.Machines().Read(brief: true));
 
     private NodeAnswer ShowSilo(NodeAnswer node) =>
         NodeList.WithPresence(node, gateways.Masters.Contains(node.Id), sync.Silos.FirstOrDefault(silo => silo.Address == node.Id));
@@ -76,7 +89,7 @@ internal sealed class NodeRoutes(
         var connected = shown.Where(agent => agent.Connected).Select(agent => agent.Info.Id!.Value.Value).ToArray();
         var revokes = MustRevoke(nodes, node, codec.GetAll(names, RecordKinds.NodeName), mayBeConnected: connected.Length > 0);
         var token = nodes.TokenOf(node);
-        return NodeList.WithAgents(node, shown, await grains.Allocator().ReadOrders()) with
+        return NodeList.WithAgents(node, shown, await grains.Allocator().ReadOrders(), await SickMachines()) with
         {
             ConnectedAgents = connected,
             VolumeProblem = await retirement.VolumeProblem(shown, node.Names),
@@ -96,7 +109,8 @@ internal sealed class NodeRoutes(
         }
 
         var agents = nodes.AgentsOf(node);
-        if (!request.Flag("force") && Array.Exists(await retirement.Inspect(agents), NodeLife.MayRunTasks))
+        var isDecided = request.Flag("force") || node.Kind == NodeList.Removed;
+        if (!isDecided && Array.Exists(await retirement.Inspect(agents), NodeLife.MayRunTasks))
         {
             throw new ApiException(409, $"{node.Names[0]} has only just stopped answering, and may still run tasks; wait until it "
                 + "returns or counts as lost, or give --force");

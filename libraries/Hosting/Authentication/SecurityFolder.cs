@@ -32,6 +32,9 @@ internal sealed record SecurityFolder(string Root)
     /// <summary>Marks an agent that has joined with an ephemeral token, with which it may join again after its retirement.</summary>
     public string Ephemeral => In("ephemeral");
 
+    /// <summary>The port of an agent's last start, at which a copy of the folder finds its original.</summary>
+    public string LastPort => In("last_port");
+
     public bool IsComplete => File.Exists(Settings);
 
     public static SecurityFolder OfWorkDir(string workDir) => new(Path.Combine(Path.GetFullPath(workDir), "security"));

@@ -39,6 +39,8 @@ public sealed class LoginTests
         TestProgram.Variables.Value = new Dictionary<string, string> { ["https_proxy"] = $"http://127.0.0.1:{FreePorts.Next()}" };
         Assert.Equal("admin (operator)", await mesos.Run("whoami"));
 
+        mesos.Write("other/security/settings.json", "");
+        await mesos.Refused("settings.json is empty", "silo --work_dir=other", on: network.Machines[1]);
         File.Delete($"{mesos.Folder}/other/security/settings.json");
         await mesos.Refused("settings.json is missing", "silo --work_dir=other", on: network.Machines[1]);
     }

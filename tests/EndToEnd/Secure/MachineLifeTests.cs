@@ -21,6 +21,7 @@ public sealed class MachineLifeTests
 
         await Shell([], $"cp -a {mesos.Folder}/agent {mesos.Folder}/clone; rm {mesos.Folder}/clone/cgroups_root -f");
         await mesos.Refused($"the agent that runs at {machine.Address}:5051", "agent --work_dir=clone", on: network.Machines[2]);
+        await mesos.Refused($"the agent that runs at {machine.Address}:5051", "agent --work_dir=clone --port=5061", on: machine);
 
         var moved = machine.Address[..(machine.Address.LastIndexOf('.') + 1)] + "200";
         await agent.Kill9();

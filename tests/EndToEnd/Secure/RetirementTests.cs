@@ -66,7 +66,8 @@ public sealed class RetirementTests : IAsyncDisposable
         await _mesos.Start(joinSpot, spot);
         await Eventually.Holds("it is ephemeral again", async () => (double?)(await Node(spot))?["retireAfterSeconds"] == 10);
 
-        var removal = await _mesos.Try($"node remove {spot.Address} --force");
+        Assert.Matches($"retire ephemeral node=\\w+ name={spot.Address}", await _mesos.Run("audit"));
+        var removal = await _mesos.Try($"node remove {((string)(await Node(spot))!["id"]!)[..8]} --force");
         Assert.StartsWith("This also revokes the token", removal.Errors, StringComparison.Ordinal);
     }
 

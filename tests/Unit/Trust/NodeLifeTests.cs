@@ -17,15 +17,15 @@ public sealed class NodeLifeTests
     [Fact]
     public void A_node_has_the_state_of_its_connected_agent()
     {
-        var cordoned = new AllocationOrders { Withheld = ["h"] }.WithCordons(["h"]);
+        var cordoned = new AllocationOrders().WithCordons(["h"]);
         var former = Agent with { Connected = false };
 
-        Assert.Equal("absent", NodeLife.StateOf([], new()));
-        Assert.Equal("absent", NodeLife.StateOf([former], cordoned));
-        Assert.Equal("active", NodeLife.StateOf([former, Agent], new()));
-        Assert.Equal("sick", NodeLife.StateOf([Agent], new() { Withheld = ["h"] }));
-        Assert.Equal("draining", NodeLife.StateOf([Agent with { Used = Resources.Parse("cpus:1") }], cordoned));
-        Assert.Equal("drained", NodeLife.StateOf([Agent], cordoned));
+        Assert.Equal("absent", NodeLife.StateOf([], new(), _ => true));
+        Assert.Equal("absent", NodeLife.StateOf([former], cordoned, _ => true));
+        Assert.Equal("active", NodeLife.StateOf([former, Agent], new(), _ => false));
+        Assert.Equal("sick", NodeLife.StateOf([Agent], new(), _ => true));
+        Assert.Equal("draining", NodeLife.StateOf([Agent with { Used = Resources.Parse("cpus:1") }], cordoned, _ => true));
+        Assert.Equal("drained", NodeLife.StateOf([Agent], cordoned, _ => true));
     }
 
     [Theory, InlineData(true, true, false), InlineData(false, false, false), InlineData(false, true, true)]

@@ -113,6 +113,15 @@ public sealed class BatchPlanTests
     }
 
     [Fact]
+    public void A_line_whose_offer_was_rescinded_needs_no_retry()
+    {
+        var plan = Plan(lines: 1, retries: 0);
+        plan.Take(Offer("cpus:1;mem:100"));
+
+        Assert.IsType<BatchStep.Again>(plan.Take(Ended("0001", TaskState.Lost) with { Reason = TaskStatusReason.InvalidOffers }));
+    }
+
+    [Fact]
     public void A_lost_line_needs_a_revive_if_nothing_else_waited()
     {
         var plan = Plan(lines: 1);

@@ -193,6 +193,8 @@ public sealed class JobBookTests
         {
             job.Report(TaskState.Killing, reason: TaskStatusReason.SlaveDraining);
             job.Report(drain == 1 ? TaskState.Finished : TaskState.Killed);
+            var run = job.Stored!.Active.Concat(job.Stored.History).Single();
+            Assert.StartsWith("A drain of host killed it: ", run.Message, StringComparison.Ordinal);
             job.At(60.01);
         }
 
