@@ -46,6 +46,8 @@ public sealed class BrokenShopTests : IAsyncDisposable
         disk.Fill(mount.Path, inodes: false);
         await Break("dependencies: [db]", $"constraints: [[hostname, IS, {small.Address}]]", "shop/web is failing.*sick");
         Assert.Matches("is sick\n  cause:  disk: .* is full", (await mesos.Try("status")).Printed);
+        File.Delete($"{mount.Path}/filler");
+        await Eventually.Holds("the machine has recovered", async () => !Regex.IsMatch((await mesos.Try("status")).Printed, "is sick"));
 
         await Apply("so far', count(*) FROM orders", "so far', count(*) FROM ordres");
         await mesos.Refused("\"ordres\" does not exist", "job start shop/report", "ada");
