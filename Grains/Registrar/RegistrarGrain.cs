@@ -361,6 +361,10 @@ public sealed partial class RegistrarGrain
             return null;
         }
 
+        // Only the users of 'mesos init' have nodes. A principal of --credentials may merely be named like one.
+        var isNode = ServiceProvider.GetService<IUserDirectory>()?.Find(asker) is not null;
+        if (isNode && Security.NodeLife.MayInherit(_store.Current.Slaves[info.Id.Value].Info, info)) return null;
+
         LogForeign(_log, info.Id.Value.Value, asker);
         return new AdmitAnswer { Forbidden = $"slave {info.Id} belongs to another principal than {asker}" };
     }

@@ -23,6 +23,14 @@ internal static class NodeLife
             ? agent.Principal[AccessRules.AgentPrefix.Length..]
             : null;
 
+    /// <summary>In a cluster that is made secure, a node takes over the agent ID that its machine had under a former login.</summary>
+    public static bool MayInherit(SlaveInfo stored, SlaveInfo asking)
+    {
+        var hasSameName = stored.Hostname.Equals(asking.Hostname, StringComparison.OrdinalIgnoreCase);
+        var hasSameAddress = stored.Ip is not null && stored.Ip == asking.Ip;
+        return NodeOf(stored) is null && NodeOf(asking) is not null && (hasSameName || hasSameAddress);
+    }
+
     public static string StateOf(IEnumerable<SlaveView> agents, AllocationOrders orders, Func<string, bool> isSick)
     {
         if (agents.FirstOrDefault(agent => agent.Connected) is not { } agent) return Absent;
