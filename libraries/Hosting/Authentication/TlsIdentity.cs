@@ -6,8 +6,9 @@ using MesosOrleans.Authentication;
 namespace MesosOrleans.Connection;
 
 /// <summary>
-/// By what one program shows over TLS that it is part of a cluster, and whom it believes: files in PEM, as <c>deploy/certificates.sh</c> makes them. Silos speak to nobody, and take no call of anybody, whose certificate
-/// the cluster's authority has not signed; what a silo may is for those only whose certificate names the unit <c>silo</c>.
+/// By what one program shows over TLS that it is part of a cluster, and whom it believes: files in PEM, as <c>deploy/certificates.sh</c>
+/// makes them. Silos speak to nobody, and take no call of anybody, whose certificate the cluster's authority has not signed; what a silo
+/// may is for those only whose certificate names the unit <c>silo</c>.
 /// </summary>
 public sealed class TlsIdentity : IDisposable
 {
@@ -39,7 +40,9 @@ public sealed class TlsIdentity : IDisposable
     internal SslClientAuthenticationOptions ToSilo() => HttpsOptions(refusesAgents: true);
 
     /// <summary>Shows this side to a silo at the other end, and wants to see one.</summary>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">The other side is no silo of this cluster, or does not take this one.</exception>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">
+    /// The other side is no silo of this cluster, or does not take this one.
+    /// </exception>
     public Task AsClient(SslStream stream, CancellationToken cancel) => stream.AuthenticateAsClientAsync(
         // Addresses change and silos are alike: that it is one is what counts.
         TlsSettings.Client(
@@ -54,7 +57,9 @@ public sealed class TlsIdentity : IDisposable
     /// <param name="stream">The connection.</param>
     /// <param name="silosOnly">Whether only silos are taken.</param>
     /// <param name="cancel">Ends the waiting.</param>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">The other side does not show a certificate that counts here.</exception>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">
+    /// The other side does not show a certificate that counts here.
+    /// </exception>
     public Task AsServer(SslStream stream, bool silosOnly, CancellationToken cancel) => stream.AuthenticateAsServerAsync(
         TlsSettings.MutualServer(
             Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) ? !silosOnly || IsSilo(shown) : RefuseForTime(shown),
