@@ -67,26 +67,27 @@ internal static class NodeCommands
     private static async Task Remove(ServiceSession session)
     {
         var isForced = session.Values.Get(Force);
-        if (await FindRevokedToken(session) is { } token)
+        if (await DescribeRevocation(session) is { } warning)
         {
-            ServiceSession.Report($"This also revokes the token {token}, so no further machine can join with it. "
-                + "'mesos node retire' keeps the token.");
+            ServiceSession.Report($"{warning}, so that no further machine can join with it. 'mesos node retire' keeps the token.");
             if (!isForced) await Confirm();
         }
 
         await session.Change(HttpMethod.Delete, $"nodes/{session.Name}?force={isForced}");
     }
 
-    private static async Task<string?> FindRevokedToken(ServiceSession session)
+    private static async Task<string?> DescribeRevocation(ServiceSession session)
     {
         try
         {
-            return (await session.Send(HttpMethod.Get, $"nodes/{session.Name}")).Read<NodeAnswer>().RemovalRevokes;
+            var node = (await session.Send(HttpMethod.Get, $"nodes/{session.Name}")).Read<NodeAnswer>();
+            return node.RemovalRevokes is { } token ? $"This also revokes the token {token}" : null;
         }
         catch (SiloException e) when (e.Status is HttpStatusCode.NotFound or HttpStatusCode.ServiceUnavailable)
         {
             // An older silo lacks the route, and a grain that does not answer must not keep a machine's access from ending.
-            return null;
+            var isUnknownNode = e.Message.Contains("does not exist", StringComparison.Ordinal);
+            return isUnknownNode ? null : "This may also revoke the token that the node joined with";
         }
     }
 

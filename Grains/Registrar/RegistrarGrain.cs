@@ -361,9 +361,8 @@ public sealed partial class RegistrarGrain
             return null;
         }
 
-        // Only the users of 'mesos init' have nodes. A principal of --credentials may merely be named like one.
-        var isNode = ServiceProvider.GetService<IUserDirectory>()?.Find(asker) is not null;
-        if (isNode && Security.NodeLife.MayInherit(_store.Current.Slaves[info.Id.Value].Info, info)) return null;
+        var node = Security.NodeLife.NodeOf(info) is { } id ? _codec.Get(_store.Current.Records, RecordKinds.Node, id) : null;
+        if (node is not null && Security.NodeLife.MayInherit(_store.Current.Slaves[info.Id.Value].Info, node)) return null;
 
         LogForeign(_log, info.Id.Value.Value, asker);
         return new AdmitAnswer { Forbidden = $"slave {info.Id} belongs to another principal than {asker}" };

@@ -9,12 +9,12 @@ internal static partial class AuditTargets
     private const int MaxLength = 300;
 
     /// <summary>The fields and parameters whose values name something, or say how it is changed.</summary>
-    private static readonly HashSet<string> Names =
-    [
+    private static readonly HashSet<string> Names = new(StringComparer.OrdinalIgnoreCase)
+    {
         "id", "ids", "name", "kind", "role", "roles", "unixUsers", "newSecret", "instances", "machines", "hostname", "host", "hosts",
         "monitor", "action", "agent_id", "slaveId", "framework_id", "frameworkId", "task_id", "change", "force", "scale", "wipe", "dryRun",
         "forget_volumes", "mark_gone", "privileges", "ports", "sharedPorts", "ttlSeconds", "uses", "retireAfterSeconds",
-    ];
+    };
 
     /// <summary>The fields whose objects may hold such names.</summary>
     private static readonly HashSet<string> Containers =

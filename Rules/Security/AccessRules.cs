@@ -99,11 +99,15 @@ internal static partial class AccessRules
     /// <summary>Several programs may share a machine. So a name that another node has is certified only for that node's machine.</summary>
     public static string? ValidateClaim(string name, string source, AccessState state, StoredNode? holder) =>
         IsLoopback(name) ? IsLoopback(source) ? null : $"other machines cannot reach '{name}'; remove --ip or MESOS_IP, or change it"
-        : state.Silos.Any(silo => silo.Names.Contains(name) && !silo.Names.Contains(source))
+        : state.Silos.Any(silo => silo.Names.Contains(name) && !IsOwnAddress(silo, source))
             ? $"'{name}' belongs to a silo, and this request came from {source}; give the agent its own --hostname and address"
         : holder?.Names.Contains(name) == true && holder.Source != source && !holder.Names.Contains(source) && name != source
             ? $"'{name}' belongs to node {holder.Id}; give another --hostname, or first run 'mesos node remove {holder.Id}'"
         : null;
+
+    /// <summary>An alias may be the address of a NAT or a load balancer, from which other machines call too.</summary>
+    private static bool IsOwnAddress(StoredSilo silo, string address) =>
+        silo.Names.Contains(address) && !silo.Aliases.Any(alias => alias[..alias.LastIndexOf(':')].Trim('[', ']') == address);
 
     private static bool IsLoopback(string name) =>
         name == "localhost" || (IPAddress.TryParse(name, out var ip) && IPAddress.IsLoopback(ip));

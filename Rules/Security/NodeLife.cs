@@ -24,11 +24,12 @@ internal static class NodeLife
             : null;
 
     /// <summary>In a cluster that is made secure, a node takes over the agent ID that its machine had under a former login.</summary>
-    public static bool MayInherit(SlaveInfo stored, SlaveInfo asking)
+    /// <param name="stored">The registry's record of the agent.</param>
+    /// <param name="asking">Its certified names count, because an agent may say anything in a registration.</param>
+    public static bool MayInherit(SlaveInfo stored, StoredNode asking)
     {
-        var hasSameName = stored.Hostname.Equals(asking.Hostname, StringComparison.OrdinalIgnoreCase);
-        var hasSameAddress = stored.Ip is not null && stored.Ip == asking.Ip;
-        return NodeOf(stored) is null && NodeOf(asking) is not null && (hasSameName || hasSameAddress);
+        var formerNames = AccessRules.Normalize(stored.Hostname, stored.Ip ?? stored.Hostname);
+        return NodeOf(stored) is null && asking.Names.Intersect(formerNames).Any();
     }
 
     public static string StateOf(IEnumerable<SlaveView> agents, AllocationOrders orders, Func<string, bool> isSick)

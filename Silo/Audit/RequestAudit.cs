@@ -116,12 +116,14 @@ internal sealed class RequestAudit(AuditLog audit)
             : TargetsOfJson(MasterCallCodec.Instance.Write(call, MessageFormat.Json, Dialect.V1));
         if (http.Features.Get<AuditNote>() is { } note) named = named.Append(note.Text);
 
+        // The query comes last, or a long parameter that the handler ignores could push the real target out.
+        named = named.Concat(TargetsOf(request.Query));
         audit.Record(new()
         {
             Principal = http.Principal(),
             Source = MesosOrleans.Security.AccessRules.Normalize($"{http.Connection.RemoteIpAddress}")[0],
             Action = ActionOf(http, call),
-            Target = string.Join(' ', TargetsOf(request.Query).Concat(named).Distinct()),
+            Target = string.Join(' ', named.Distinct()),
             Result = result,
         });
     }

@@ -110,7 +110,13 @@ internal sealed class NodeRoutes(
 
         var agents = nodes.AgentsOf(node);
         var isDecided = request.Flag("force") || node.Kind == NodeList.Removed;
-        if (!isDecided && Array.Exists(await retirement.Inspect(agents), NodeLife.MayRunTasks))
+        var latest = await retirement.Inspect(agents);
+        if (shown.State == NodeLife.Absent && Array.Exists(latest, agent => agent.Connected))
+        {
+            throw new ApiException(409, $"{node.Names[0]} has just returned; repeat the command, which then drains it");
+        }
+
+        if (!isDecided && Array.Exists(latest, NodeLife.MayRunTasks))
         {
             throw new ApiException(409, $"{node.Names[0]} has only just stopped answering, and may still run tasks; wait until it "
                 + "returns or counts as lost, or give --force");

@@ -33,6 +33,7 @@ public sealed class AuditTests
     [InlineData("{'id':'web','cmd':'login s3cret','env':{'id':'s3cret','name':'s3cret'},'instances':2}", "id=web instances=2")]
     [InlineData("{'apps':[{'id':'a','secrets':{'id':'s3cret'}}],'groups':[{'id':'g','apps':[{'id':'b'}]}]}", "id=a id=g id=b")]
     [InlineData("{'value':'s3cret','replica':'s3cret','id':{'value':'s3cret'}}", "")]
+    [InlineData("{'Role':'shop'}", "Role=shop")]
     [InlineData("{'type':'DRAIN_AGENT','drain_agent':{'agent_id':{'value':'S1'}}}", "agent_id=S1")]
     [InlineData("{'machines':['a',{'hostname':'b'}],'force':false,'reason':'s3cret'}", "machines=a hostname=b")]
     public void Only_listed_names_are_taken_from_a_body(string body, string targets)

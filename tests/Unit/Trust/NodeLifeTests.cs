@@ -43,12 +43,9 @@ public sealed class NodeLifeTests
         Assert.Equal([true, true, false, false], agents.Select(NodeLife.MayRunTasks));
     }
 
-    [Theory]
-    [InlineData("old", "agent/b", "H", true), InlineData("old", "agent/b", "elsewhere", false)]
-    [InlineData("agent/a", "agent/b", "h", false), InlineData("old", "admin", "h", false)]
-    public void Only_a_node_on_the_same_machine_inherits_the_ID_of_a_former_login(string owner, string asker, string host, bool may) =>
-        Assert.Equal(
-            may, NodeLife.MayInherit(Agent.Info with { Principal = owner }, Agent.Info with { Principal = asker, Hostname = host }));
+    [Theory, InlineData("old", "h", true), InlineData("old", "elsewhere", false), InlineData("agent/a", "h", false)]
+    public void Only_a_node_that_is_certified_for_its_name_inherits_the_ID_of_a_former_login(string owner, string name, bool may) =>
+        Assert.Equal(may, NodeLife.MayInherit(Agent.Info with { Principal = owner, Hostname = "H" }, Node(name)));
 
     [Fact]
     public void Only_an_ephemeral_node_retires_and_only_after_its_whole_absence()

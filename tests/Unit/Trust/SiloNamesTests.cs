@@ -22,6 +22,14 @@ public sealed class SiloNamesTests
         Assert.Equal("10.0.0.1:5050,10.0.0.2:5050,mesos.example.com:5050,[fd00::1]:5050", token.Masters);
     }
 
+    [Theory, InlineData("10.0.0.1", true), InlineData("203.0.113.7", false)]
+    public void Only_an_agent_on_the_silos_own_machine_shares_its_names(string source, bool isAllowed)
+    {
+        var silo = SiloIdentity.Describe(IPAddress.Parse("10.0.0.1"), 5050, "10.0.0.1", "mesos.example.com,203.0.113.7");
+
+        Assert.Equal(isAllowed, AccessRules.ValidateClaim("mesos.example.com", source, new() { Silos = [silo] }, holder: null) is null);
+    }
+
     [Theory, InlineData("*.example.com"), InlineData("a.example.com:443"), InlineData("a,,b")]
     public void What_is_no_name_is_refused_with_its_flag(string names)
     {
