@@ -26,7 +26,7 @@ public sealed class SlowClock
 
     /// <summary>The start of a command whose clock is off by a fixed number of seconds, such as <c>+600</c>.</summary>
     public static string[] Shifted(string seconds) =>
-        ["env", $"LD_PRELOAD={Library}", $"FAKETIME={seconds}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_DISABLE_SHM=1"];
+        ["env", $"LD_PRELOAD={Library}", $"FAKETIME={seconds}", "FAKETIME_DONT_FAKE_MONOTONIC=1"];
 
     private static string Library => Directory.EnumerateFiles(
         "/usr/lib", "libfaketimeMT.so.1", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 }).First();

@@ -13,10 +13,12 @@ public sealed class RetirementTests : IAsyncDisposable
 
     private readonly Operator _mesos = new();
     private TestNetwork? _network;
+    private int? _shiftedPid;
 
     public async ValueTask DisposeAsync()
     {
         await _mesos.DisposeAsync();
+        if (_shiftedPid is { } pid) SlowClock.CleanUpAfter(pid);
         if (_network is not null) await _network.DisposeAsync();
     }
 
@@ -34,6 +36,7 @@ public sealed class RetirementTests : IAsyncDisposable
         await _mesos.Run($"service run {_mesos.Write("db.json", Database)}");
 
         var ahead = await _mesos.StartThrough([.. second.Enter, .. SlowClock.Shifted("+600")], $"agent --join={token} --work_dir=second");
+        _shiftedPid = ahead.Pid;
         await Eventually.Holds("the offset is measured", async () => (await Node(second))?["clockOffsetSeconds"] is not null);
         Assert.Matches($@"agent +{second.Address} +\S+ +active +\S+Z +\d\S+ +\+(59\d|60\d)\.\ds", await _mesos.Run("node list"));
         Assert.Contains($"the clock of {second.Address} is 10mins ahead", (await _mesos.Try("status")).Printed, StringComparison.Ordinal);
