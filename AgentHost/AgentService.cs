@@ -90,7 +90,8 @@ internal sealed partial class AgentService(
         catch (NotAuthenticatedException e)
         {
             // As Mesos: the slave shuts down (rule 19.4). What it ran stays for another start with another credential.
-            await Console.Error.WriteLineAsync($"mesos agent: {e.Message}");
+            var isNode = e.Message.Contains("principal agent/", StringComparison.Ordinal);
+            await Console.Error.WriteLineAsync($"mesos agent: {e.Message}{(isNode ? Joining.AgentEnrollment.RefusalAdvice : "")}");
             LogRefused(_log, e.Message);
             End(1);
         }

@@ -71,6 +71,7 @@ mesos_need_for_tests() {
         "which run behind the router" nginx-light uwsgi-core uwsgi-plugin-python3 python3-grpcio
     mesos_need "command -v pebble" "which issues certificates by ACME" pebble
     mesos_need_socket_io "$MESOS_ROOT/artifacts/socket.io"
+    mesos_need_oidc_provider "$MESOS_ROOT/artifacts/oidc-provider"
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
@@ -105,6 +106,14 @@ mesos_need_socket_io() {
     mesos_need "command -v npm" "which fetches socket.io" npm
     timeout 300 npm install --prefix "$1" --ignore-scripts --no-audit --no-fund socket.io@4.8.4 socket.io-client@4.8.4 \
         < /dev/null > /dev/null || echo "test: npm could not install socket.io; its test will fail" >&2
+}
+
+# mesos_need_oidc_provider FOLDER: version 8, because version 9 needs a newer Node.js than Debian has.
+mesos_need_oidc_provider() {
+    [ ! -d "$1/node_modules/oidc-provider" ] || return 0
+    mesos_need "command -v npm" "which fetches an OpenID Connect provider" npm
+    timeout 300 npm install --prefix "$1" --ignore-scripts --no-audit --no-fund oidc-provider@8.8.1 \
+        < /dev/null > /dev/null || echo "test: npm could not install oidc-provider; its test will fail" >&2
 }
 
 # mesos_need_nomad FOLDER: installs the Nomad that `mesos bench peers` measures into FOLDER.

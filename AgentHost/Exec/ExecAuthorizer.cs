@@ -70,16 +70,18 @@ internal sealed partial class ExecAuthorizer(
         return null;
     }
 
-    /// <summary>Ends with the session, or when its principal is removed or loses the right. Silent masters end nothing.</summary>
+    /// <summary>Ends with the session, or when its principal loses its login or the right. Silent masters end nothing.</summary>
     public async Task WatchRights(NestedContainerId id, ExecSession session, Task ended, TimeProvider time)
     {
         while (await Task.WhenAny(ended, Task.Delay(RecheckInterval, time)) != ended)
         {
-            if (session.Rights.Principal is { } principal
-                && await AskMasters(session.Owner with { Principal = principal, Ticket = null }) is { } rights
-                && !rights.Allowed.HasFlag(ExecActions.Launch))
+            if (session.Rights.Principal is not { } principal) continue;
+            if (await AskMasters(session.Owner with { Principal = principal, Ticket = null }) is not { } rights) continue;
+
+            var hasNewSecret = rights.LoginMark is { } mark && session.Rights.LoginMark is { } first && mark != first;
+            if (hasNewSecret || !rights.Allowed.HasFlag(ExecActions.Launch))
             {
-                LogRefused(log, principal, ExecActions.Launch, id, rights.Refusal);
+                LogRefused(log, principal, ExecActions.Launch, id, hasNewSecret ? "its secret was replaced" : rights.Refusal);
                 return;
             }
         }

@@ -13,6 +13,10 @@ namespace MesosOrleans.AgentHost.Joining;
 /// <summary>Gets and renews the identity of an agent that joins with a token.</summary>
 internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
 {
+    /// <summary>Follows the refusal of a joined agent's login.</summary>
+    public const string RefusalAdvice =
+        ". If it has missed a change of the cluster key, delete its file security/credential, and give --join with a valid token";
+
     private string[] Names => field ??= NamesOf(MachineFactsService.Reachable(flags.Get(AgentFlags.Ip)));
 
     /// <summary>What a silo last said. The agent reads it only when it starts.</summary>

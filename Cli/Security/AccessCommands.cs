@@ -33,14 +33,14 @@ internal static class AccessCommands
     private static readonly Flag<bool> NewSecret =
         Flag.Bool("new_secret", false, "Ends the user's logins, and prints a new code for 'mesos login'.").FromCommandLineOnly();
 
-    private static readonly Flag<string> UserKind = Flag.Choice("kind", "member",
+    public static readonly Flag<string> UserKind = Flag.Choice("kind", "member",
         "An operator may do everything, a member its team's work, and a reader may only look.", "operator", "member", "reader")
         .FromCommandLineOnly();
 
-    private static readonly Flag<string?> Roles =
+    public static readonly Flag<string?> Roles =
         Flag.Text("roles", "Comma-separated roles of a member. It also gets the roles below them.").FromCommandLineOnly();
 
-    private static readonly Flag<string?> UnixUsers =
+    public static readonly Flag<string?> UnixUsers =
         Flag.Text("unix_users", "Comma-separated Unix users that a member's tasks may run as.").FromCommandLineOnly();
 
     private static readonly Flag<bool> ForceStep =
@@ -72,6 +72,10 @@ internal static class AccessCommands
         Verb("ca", "issue DIR", "Writes or renews a client certificate for a C# scheduler.", Issue),
     ];
 
+    /// <summary>The name and the rights of a new user or a group.</summary>
+    public static UserRequest ReadRights(ServiceSession session) =>
+        new(session.Values.Positional[0], session.Values.Get(UserKind), Split(session, Roles), Split(session, UnixUsers));
+
     private static string? Duration(double? seconds) => seconds is null ? null : DurationText.Format(TimeSpan.FromSeconds(seconds.Value));
 
     private static string[]? Split(ServiceSession session, Flag<string?> flag) =>
@@ -93,8 +97,7 @@ internal static class AccessCommands
 
     private static async Task AddUser(ServiceSession session)
     {
-        var wanted =
-            new UserRequest(session.Values.Positional[0], session.Values.Get(UserKind), Split(session, Roles), Split(session, UnixUsers));
+        var wanted = ReadRights(session);
         var answer = await session.Submit(HttpMethod.Post, "users", wanted);
         ServiceSession.Report($"Added the {wanted.Kind} {wanted.Name}. Its code for 'mesos login' is secret, and is shown only now:");
         session.Print($"{answer.Read<UserAnswer>().Code}\n", answer.Text);

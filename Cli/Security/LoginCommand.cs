@@ -14,21 +14,25 @@ internal static class LoginCommand
     private const int MaxCodeBytes = 16 << 10;
 
     private static readonly Flag<string?> Master = Flag.Optional("master", MasterLocator.Kind,
-        "Silos to log in to without a code, with --credential and --tls_ca.").FromCommandLineOnly();
+        "Silos to log in to without a code: with --sso, or with --credential and --tls_ca.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> SignOn = Flag.Bool("sso", false,
+        "Prints a link at which you get a code by single sign-on, for the current cluster or that of --master.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new FlagSet(
         "mesos login", "Saves a cluster's address, CA and your credential. Reads the code of 'mesos user add' from standard input, "
-        + "unless it is given.", [Master, SecurityFlags.Credential, TlsFlags.Authority], "[CODE]")
-        .WithRule(values => values.Positional.Length > (values.IsGiven(Master) ? 0 : 1) || (!values.IsGiven(Master)
-            && (values.SourceOf(SecurityFlags.Credential), values.SourceOf(TlsFlags.Authority))
-                is (FlagSource.CommandLine, _) or (_, FlagSource.CommandLine))
-            ? "give one code, or --master with --credential and --tls_ca"
-            : null);
+        + "unless it is given.", [SignOn, Master, SecurityFlags.Credential, TlsFlags.Authority], "[CODE]").WithRule(Validate);
 
     public static async Task<int> Run(string[] args)
     {
         if (!ProgramFlags.Read(Set, args, out var values, out var exitCode)) return exitCode;
-        var code = values.IsGiven(Master)
+        if (values.Get(SignOn))
+        {
+            var link = await SignOnLink.Find(values.Get(Master), CancellationToken.None);
+            await Console.Error.WriteLineAsync($"Open this page in a browser on any machine, and paste the code that it shows:\n{link}");
+        }
+
+        var code = !UsesCode(values)
             ? null
             : Parse(values.Positional is [not "-" and var text] ? text : Encoding.UTF8.GetString(HiddenInput.Read("Code", MaxCodeBytes)));
         if (code is { Kind: not JoinToken.Login }) throw new CliException($"this token is for {code.Kind}s; 'mesos user add' makes a code");
@@ -44,6 +48,18 @@ internal static class LoginCommand
         if (code is not null) (authorities, masters) = (await silos.Send(LoginRefresh.Request, interrupt.Token)).Read<TrustAnswer>();
         await Console.Out.WriteLineAsync(TerminalText.EscapeLines(SavedLogin.Save(masters, authorities, login)));
         return ExitCodes.Ok;
+    }
+
+    private static bool UsesCode(FlagValues values) => values.Get(SignOn) || !values.IsGiven(Master);
+
+    private static string? Validate(FlagValues values)
+    {
+        var maxCodes = values.Get(SignOn) || values.IsGiven(Master) ? 0 : 1;
+        var hasFiles = values.SourceOf(SecurityFlags.Credential) == FlagSource.CommandLine
+            || values.SourceOf(TlsFlags.Authority) == FlagSource.CommandLine;
+        return values.Positional.Length > maxCodes || (UsesCode(values) && hasFiles)
+            ? "give one code, or --master with --credential and --tls_ca, or --sso with at most --master"
+            : null;
     }
 
     public static JoinToken Parse(string text)

@@ -8,7 +8,6 @@ using MesosOrleans.Cli.Transport;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 using static MesosOrleans.Cli.Security.SessionCalls;
-using static MesosOrleans.Cli.Services.DefinitionText;
 
 namespace MesosOrleans.Cli.Security;
 
@@ -16,6 +15,8 @@ namespace MesosOrleans.Cli.Security;
 internal static class NodeCommands
 {
     private const string RetireSummary = "Drains the machine with this ID, name or address, and takes it out of the cluster for good.";
+
+    private static readonly TimeSpan AbsencePollInterval = TimeSpan.FromSeconds(2);
 
     private static readonly Flag<bool> Force = Flag.Bool(
         "force", false, "Also removes an agent that has tasks or volumes, or does not answer, and asks no question.").FromCommandLineOnly();
@@ -36,7 +37,8 @@ internal static class NodeCommands
         "nodes", ["ID", "KIND", "NAMES", "CERTIFICATE_EXPIRES", "STATE", "LAST_CONTACT", "VERSION", "CLOCK_OFFSET"],
         one =>
         [
-            one.Id, one.Kind, Join(",", one.Names), Time(one.Expires), one.State, Time(one.LastContact), one.Version,
+            one.Id, one.Kind, DefinitionText.Join(",", one.Names), DefinitionText.Time(one.Expires), one.State,
+            DefinitionText.Time(one.LastContact), one.Version,
             one.ClockOffsetSeconds?.ToString("+0.0s;-0.0s;0.0s", CultureInfo.InvariantCulture),
         ]);
 
@@ -46,11 +48,12 @@ internal static class NodeCommands
         var node = (await session.Client.Transport.Send(new(HttpMethod.Get, route), session.Cancel)).Read<NodeAnswer>();
         if (node.VolumeProblem is { } problem) throw new CliException(problem);
 
+        SiloAnswer? answer = null;
         if (node.ConnectedAgents is [_, ..] agents)
         {
             if (!await DrainQuestion.Ask(session, agents)) return;
 
-            await MachinesCommands.DrainAgents(session, agents, "retired");
+            answer = await Drain(session, node, agents);
         }
         else if (session.Values.Get(DrainQuestion.DryRun))
         {
@@ -58,10 +61,46 @@ internal static class NodeCommands
             return;
         }
 
-        var force = session.Values.Get(DrainOptions.Force);
-        var retire = new SiloRequest(HttpMethod.Post, $"v2/nodes/{Uri.EscapeDataString(node.Id)}/retire?force={force}");
-        var answer = await session.Client.Transport.Send(retire, session.Cancel);
+        answer ??= await SendRetirement(session, node);
         session.Print(() => TerminalText.Escape(answer.Read<MessageAnswer>().Message) + "\n", () => answer.Text + "\n");
+    }
+
+    private static Task<SiloAnswer> SendRetirement(MachinesSession session, NodeAnswer node)
+    {
+        var route = $"v2/nodes/{Uri.EscapeDataString(node.Id)}/retire?force={session.Values.Get(DrainOptions.Force)}";
+        return session.Client.Transport.Send(new(HttpMethod.Post, route), session.Cancel);
+    }
+
+    /// <summary>A drain never ends on a machine that has died. Returns the answer if the node has retired for that reason.</summary>
+    private static async Task<SiloAnswer?> Drain(MachinesSession session, NodeAnswer node, string[] agents)
+    {
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(session.Cancel);
+        var drain = MachinesCommands.DrainAgents(new(session.Values, session.Client, waiting.Token), agents, "retired");
+        while (await Task.WhenAny(drain, Task.Delay(AbsencePollInterval, CancellationToken.None)) != drain)
+        {
+            if (await RetireIfAbsent(session, node) is not { } answer) continue;
+
+            await waiting.CancelAsync();
+            await drain.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return answer;
+        }
+
+        await drain;
+        return null;
+    }
+
+    private static async Task<SiloAnswer?> RetireIfAbsent(MachinesSession session, NodeAnswer node)
+    {
+        try
+        {
+            var shown = await session.Client.Transport.Poll($"v2/nodes/{Uri.EscapeDataString(node.Id)}", session.Cancel);
+            return shown.Read<NodeAnswer>().ConnectedAgents is [] ? await SendRetirement(session, node) : null;
+        }
+        catch (SiloException e) when (e.Status is HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable)
+        {
+            // The agent may only be restarting, and still run its tasks.
+            return null;
+        }
     }
 
     private static async Task Remove(ServiceSession session)

@@ -18,10 +18,13 @@ internal static class WhoAmICommand
         using var interrupt = new Interrupt();
         using var client = new MasterHttp(values);
         var answer = await client.Get("v2/whoami", interrupt.Token);
-        var text = values.Get(ClusterFlags.Json) ? answer.Text : TerminalText.Escape(Describe(answer.Read<UserAnswer>()));
+        var text = values.Get(ClusterFlags.Json) ? answer.Text : TerminalText.Escape(DescribeLogin(answer.Read<UserAnswer>()));
         await Console.Out.WriteLineAsync(text);
         return ExitCodes.Ok;
     }
+
+    private static string DescribeLogin(UserAnswer user) =>
+        user.LoginExpires is { } end ? $"{Describe(user)} until {Services.DefinitionText.Time(end)}" : Describe(user);
 
     private static string Describe(UserAnswer user) => user switch
     {

@@ -106,6 +106,11 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
                     : new HttpRequestException(HttpRequestError.ConnectionError, "the connection timed out", e);
             }
 
+            if (refusal.Status == HttpStatusCode.Unauthorized && SavedLogin.IsOfProvider(login?.Principal))
+            {
+                throw new SiloException(refusal, $"the login of {login!.Principal} has ended; run 'mesos login --sso'");
+            }
+
             if (refusal.Status == HttpStatusCode.Unauthorized) throw new SiloException(refusal, LoginAdvice(login));
             var isBusy = refusal is { Status: HttpStatusCode.TooManyRequests } or { Refusal: ApiHeaders.Busy };
             if (!isBusy || retries == request.MaxBusyRetries) throw new SiloException(refusal);

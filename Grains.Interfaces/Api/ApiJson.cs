@@ -19,7 +19,8 @@ namespace MesosOrleans.Api;
 [JsonSerializable(typeof(SecretRequest)), JsonSerializable(typeof(SecretAnswer[])), JsonSerializable(typeof(ClientCertificate))]
 [JsonSerializable(typeof(Routing.PublishGrant[])), JsonSerializable(typeof(Tasks.TaskEvent[]))]
 [JsonSerializable(typeof(Authorization.PrivilegeGrant[])), JsonSerializable(typeof(UserChange))]
-[JsonSerializable(typeof(AuditAnswer[]))]
+[JsonSerializable(typeof(AuditAnswer[])), JsonSerializable(typeof(ClusterKeyAnswer))]
+[JsonSerializable(typeof(SignOnChange)), JsonSerializable(typeof(SignOnAnswer))]
 [JsonSerializable(typeof(ProblemList)), JsonSerializable(typeof(DrainEffect[])), JsonSerializable(typeof(DateTimeOffset[]))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {

@@ -30,7 +30,22 @@ internal sealed record UserRequest(string Name, string Kind, string[]? Roles = n
 /// <summary>A field that is left out stays as it is.</summary>
 internal sealed record UserChange(string? Kind = null, string[]? Roles = null, string[]? UnixUsers = null, bool NewSecret = false);
 
-internal sealed record UserAnswer(string Name, string Kind, string[] Roles, string[] UnixUsers, string? Secret = null, string? Code = null);
+/// <summary>Only a user of single sign-on has <c>LoginExpires</c>.</summary>
+internal sealed record UserAnswer(
+    string Name, string Kind, string[] Roles, string[] UnixUsers, string? Secret = null, string? Code = null,
+    DateTimeOffset? LoginExpires = null);
+
+/// <summary>A field that is left out stays as it is, and an empty one takes its default.</summary>
+internal sealed record SignOnChange(
+    string? Issuer = null, string? ClientId = null, string? ClientSecret = null, string? ProviderCa = null, string? Url = null,
+    string? Scopes = null, string? NameClaim = null, string? GroupsClaim = null, double? LoginLifetimeSeconds = null);
+
+/// <summary>The provider is null while single sign-on is off.</summary>
+internal sealed record SignOnAnswer(ProviderAnswer? Provider, UserAnswer[] Groups);
+
+internal sealed record ProviderAnswer(
+    string Issuer, string ClientId, bool HasClientSecret, bool HasProviderCa, string? Url, string? Scopes, string? NameClaim,
+    string GroupsClaim, double LoginLifetimeSeconds, string[] RedirectUris);
 
 internal sealed record NodeAnswer(string Id, string Kind, string[] Names, DateTimeOffset? Expires)
 {
@@ -57,6 +72,9 @@ internal sealed record NodeAnswer(string Id, string Kind, string[] Names, DateTi
 }
 
 internal sealed record AuthorityAnswer(string Fingerprint, DateTimeOffset Expires, string State);
+
+/// <summary>The IDs of the cluster key and, during its change, of the former one, with those who still need that.</summary>
+internal sealed record ClusterKeyAnswer(string Id, string? Former, string[] Lagging);
 
 internal sealed record ClientCertificate(string Pem);
 

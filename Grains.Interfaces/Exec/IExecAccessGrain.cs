@@ -63,4 +63,9 @@ internal sealed record ExecQuestion
 /// <param name="Refusal">Why the other calls are refused.</param>
 [GenerateSerializer, Immutable, Alias("mesos.ExecRights")]
 internal sealed record ExecRights(
-    [property: Id(0)] string? Principal, [property: Id(1)] ExecActions Allowed, [property: Id(2)] string Refusal);
+    [property: Id(0)] string? Principal, [property: Id(1)] ExecActions Allowed, [property: Id(2)] string Refusal)
+{
+    /// <summary>Changes with a user's secret. Null for a principal of <c>--credentials</c>, and from an older silo.</summary>
+    [Id(3)]
+    public string? LoginMark { get; init; }
+}

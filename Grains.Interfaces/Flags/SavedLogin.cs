@@ -49,6 +49,9 @@ internal static class SavedLogin
         }
     }
 
+    /// <summary>Whether a user comes from single sign-on, and so gets a new secret by logging in again.</summary>
+    public static bool IsOfProvider(string? user) => user?.StartsWith("sso/", StringComparison.Ordinal) == true;
+
     /// <summary>Whether the login has every address of the list.</summary>
     public static bool HasAddress(SecurityFolder login, string masters) => !Addresses(masters).Except(Addresses(MastersOf(login))).Any();
 
@@ -107,7 +110,8 @@ internal static class SavedLogin
     /// <summary>The former credential may be the only copy of its secret, so another one is put aside and not deleted.</summary>
     private static string Replace(SecurityFolder former, SecurityFolder draft)
     {
-        if (PrivateFile.ReadOrNull(former.Credential) is not { } credential || credential == PrivateFile.ReadOrNull(draft.Credential))
+        var credential = PrivateFile.ReadOrNull(former.Credential);
+        if (credential is null || credential == PrivateFile.ReadOrNull(draft.Credential) || IsOfProvider(UserOf(former)))
         {
             Delete(former);
             return "";

@@ -18,19 +18,21 @@ public sealed partial class AuthenticationService(
     private readonly ScramKeyring _scram = new(RandomNumberGenerator.GetBytes(32));
     // The same at every silo. Who has a token learns no more of the secret than who has listened to an exchange.
     private readonly ScramKeyring _marks = new([.. "the secrets of sessions"u8]);
+    private readonly ScramKeyring _formerMarks = new([.. "the secrets of sessions"u8]);
     private readonly FailedAttempts _attempts = new();
     private readonly ShownSecrets _shown = new(credentials.Find, time);
     private readonly ConcurrentDictionary<string, SessionClaim> _checked = new(StringComparer.Ordinal);
 
     /// <summary>A new exchange.</summary>
-    public Authenticator Begin()
-    {
-        instruments.Authenticate.Add(1);
-        return new Authenticator(credentials.Find, _scram, RandomNumberGenerator.GetHexString(32, lowercase: true), location.Hostname);
-    }
+    public Authenticator Begin() => Begin(findFormer: null);
+
+    /// <summary>An exchange that also takes an agent's former secret. The session of such a secret ends with it.</summary>
+    internal Authenticator BeginForSession() => Begin(credentials.FindFormer);
 
     /// <summary>An exchange has ended well: the principal's session.</summary>
-    public SessionToken Succeed(string principal)
+    public SessionToken Succeed(string principal) => Succeed(principal, shownFormer: null);
+
+    internal SessionToken Succeed(string principal, Credential? shownFormer)
     {
         lock (_attempts)
         {
@@ -38,7 +40,7 @@ public sealed partial class AuthenticationService(
         }
 
         LogAuthenticated(log, principal);
-        return Give(LoginOf(principal));
+        return Give(shownFormer is null ? LoginOf(principal) : new(principal, time.GetUtcNow(), MarkOfFormer(shownFormer)));
     }
 
     /// <summary>The login of a principal who has shown the secret just now.</summary>
@@ -51,7 +53,10 @@ public sealed partial class AuthenticationService(
     public bool Counts(Login login)
     {
         ArgumentNullException.ThrowIfNull(login);
-        return time.GetUtcNow() < login.At + Login.Lifetime && credentials.Find(login.Principal) is not null && MarkOf(login.Principal) == login.Mark;
+        if (time.GetUtcNow() >= login.At + Login.Lifetime || credentials.Find(login.Principal) is null) return false;
+        if (MarkOf(login.Principal) == login.Mark) return true;
+
+        return credentials.FindFormer(login.Principal) is { } former && MarkOfFormer(former) == login.Mark;
     }
 
     /// <summary>
@@ -146,6 +151,15 @@ public sealed partial class AuthenticationService(
             ? login.Principal
             : null;
 
+    private static string MarkOf(ScramKeys secret) => Base64Url.EncodeToString(secret.StoredKey.AsSpan(0, 12));
+
+    private Authenticator Begin(Func<string, Credential?>? findFormer)
+    {
+        instruments.Authenticate.Add(1);
+        var nonce = RandomNumberGenerator.GetHexString(32, lowercase: true);
+        return new Authenticator(credentials.Find, _scram, nonce, location.Hostname) { FindFormer = findFormer };
+    }
+
     private void Count(string principal)
     {
         instruments.AuthenticationFailures.Add(1);
@@ -153,7 +167,9 @@ public sealed partial class AuthenticationService(
         LogFailed(log, credentials.Find(principal) is null ? "(unknown)" : principal);
     }
 
-    private string MarkOf(string principal) => Base64Url.EncodeToString(_marks.Of(principal, credentials.Find(principal)).StoredKey.AsSpan(0, 12));
+    private string MarkOf(string principal) => MarkOf(_marks.Of(principal, credentials.Find(principal)));
+
+    private string MarkOfFormer(Credential former) => MarkOf(_formerMarks.Of(former.Principal, former));
 
     [LoggerMessage(601, LogLevel.Information, "Principal {Principal} is authenticated")]
     private static partial void LogAuthenticated(ILogger log, string principal);

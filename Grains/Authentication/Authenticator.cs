@@ -36,6 +36,12 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
     /// <summary>Who has shown the secret; null before that, and after a failure.</summary>
     public string? Principal { get; private set; }
 
+    /// <summary>Finds a second credential of a principal, which SCRAM also accepts.</summary>
+    internal Func<string, Credential?>? FindFormer { get; init; }
+
+    /// <summary>That second credential, if it is the one that was shown.</summary>
+    internal Credential? ShownFormer { get; private set; }
+
     /// <summary>The other side begins.</summary>
     public AuthenticationReply Start(string mechanism, ImmutableArray<byte> data)
     {
@@ -89,7 +95,15 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
         }
 
         _signed += "," + bare;
-        if (answered != _nonce || !ScramSha256.Verify(_keys!, _signed, proof) || find(Claimed!) is null)
+        var isRight = ScramSha256.Verify(_keys!, _signed, proof);
+        if (!isRight && FindFormer?.Invoke(Claimed!) is { } former)
+        {
+            _keys = keys.Derive(former);
+            isRight = ScramSha256.Verify(_keys, _signed, proof);
+            ShownFormer = isRight ? former : null;
+        }
+
+        if (answered != _nonce || !isRight || find(Claimed!) is null)
         {
             return Fail();
         }

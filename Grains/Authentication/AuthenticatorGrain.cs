@@ -10,7 +10,7 @@ public sealed class AuthenticatorGrain(AuthenticationService authentication, Tim
     /// <summary>After so long without a step the exchange is over (rule 19.4).</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private readonly Authenticator _exchange = authentication.Begin();
+    private readonly Authenticator _exchange = authentication.BeginForSession();
     private IGrainTimer? _timer;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
@@ -34,7 +34,7 @@ public sealed class AuthenticatorGrain(AuthenticationService authentication, Tim
                 return new AuthenticationReply.Error("this principal has had too many failed logins; try again in a minute");
             case AuthenticationReply.Completed completed:
                 DeactivateOnIdle();
-                return completed with { Session = authentication.Succeed(_exchange.Principal!) };
+                return completed with { Session = authentication.Succeed(_exchange.Principal!, _exchange.ShownFormer) };
             case AuthenticationReply.Failed:
                 DeactivateOnIdle();
                 await Task.Delay(authentication.Fail(_exchange.Claimed!), time);

@@ -7,6 +7,9 @@ internal interface IUserDirectory
 {
     Credential? Find(string principal);
 
+    /// <summary>An agent's login of the former cluster key, which also works while that key is being replaced.</summary>
+    Credential? FindFormer(string principal);
+
     /// <summary>Returns the same object until the given ACLs or the users change.</summary>
     Acls Extend(Acls given);
 }

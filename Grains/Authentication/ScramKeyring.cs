@@ -35,5 +35,9 @@ public sealed class ScramKeyring(byte[] saltKey)
         return keys;
     }
 
+    /// <summary>The keys of a second secret of a principal, with the same salt. They are not kept.</summary>
+    internal ScramKeys Derive(Credential credential) =>
+        ScramSha256.KeysOf(credential.Secret, SaltOf(credential.Principal), ScramSha256.Iterations);
+
     private byte[] SaltOf(string principal) => HMACSHA256.HashData(saltKey, Encoding.UTF8.GetBytes(principal))[..SaltLength];
 }

@@ -47,5 +47,11 @@ public sealed class CredentialsSource(string? path, IServiceProvider services)
     /// <summary>That of a principal; null: there is none.</summary>
     public Credential? Find(string principal) => _users?.Find(principal) ?? _store?.Current.GetValueOrDefault(principal);
 
+    internal Credential? FindFormer(string principal) => _users?.FindFormer(principal);
+
+    /// <summary>Tells a user's secret from its next one. The secret is random, so its hash reveals nothing.</summary>
+    internal string? MarkOfUser(string principal) =>
+        _users?.Find(principal) is { } login ? Convert.ToHexStringLower(Security.AccessRules.Hash($"mark {login.Secret}"), 0, 8) : null;
+
     internal bool IsInFile(string principal) => _store?.Current.ContainsKey(principal) == true;
 }

@@ -41,7 +41,7 @@ public sealed partial class SlaveGrain : IExecAccessGrain, IDriverCheckGrain
         };
         var rights = access.Decide(principal, question.User, question.Roles);
         Audit(question, principal, rights);
-        return Task.FromResult(rights);
+        return Task.FromResult(rights with { LoginMark = principal is null ? null : credentials.MarkOfUser(principal) });
     }
 
     /// <summary>An agent of an earlier release does not name the call, and shows a new one only by its ticket.</summary>

@@ -59,7 +59,7 @@ public static class RecordKinds
     /// <summary>By role.</summary>
     internal static readonly RecordKind<Authorization.PrivilegeGrant> Privileges = new("role-privileges");
 
-    /// <summary>By the ID of the cluster key, so that a silo with another key can overwrite nothing.</summary>
+    /// <summary>By the ID of the first cluster key, so that a silo of another cluster can overwrite nothing.</summary>
     internal static readonly RecordKind<Security.AccessState> Access = new("access");
 
     /// <summary>Changes with each write of the access and node records.</summary>

@@ -14,7 +14,7 @@ internal static class AccessMerge
     private static AccessState Into(AccessState newer, AccessState older)
     {
         string[] removed = [.. newer.RemovedUsers.Union(older.RemovedUsers)];
-        var authority = older.AuthorityStep > newer.AuthorityStep ? older : newer;
+        var authority = ProgressOf(older).CompareTo(ProgressOf(newer)) > 0 ? older : newer;
         // The newer copy may have pruned an expired token.
         var tokens = newer.Tokens.Concat(older.Tokens.Where(token => token.Expires.ToUnixTimeMilliseconds() > newer.Revision));
         var users = newer.Users.Concat(older.Users).Where(user => !removed.Contains(user.Salt));
@@ -24,16 +24,21 @@ internal static class AccessMerge
             Authorities = authority.Authorities,
             Signer = authority.Signer,
             AuthorityStep = authority.AuthorityStep,
+            Keys = authority.Keys,
+            SignOn = older.SignOn?.Revision > (newer.SignOn?.Revision ?? 0) ? older.SignOn : newer.SignOn,
             Users = [.. users.GroupBy(user => user.Name, (_, copies) => copies.MaxBy(user => user.Revision)!)],
             Tokens = [.. tokens.GroupBy(token => token.Id, (_, copies) => copies.Aggregate(Merge))],
             RemovedUsers = [.. removed],
             RemovedNodes = [.. newer.RemovedNodes.Union(older.RemovedNodes)],
         };
-        var isSame = merged.AuthorityStep == newer.AuthorityStep && merged.Users.SequenceEqual(newer.Users)
-            && merged.Tokens.SequenceEqual(newer.Tokens)
+        var isSame = ProgressOf(merged) == ProgressOf(newer) && merged.Users.SequenceEqual(newer.Users)
+            && merged.Tokens.SequenceEqual(newer.Tokens) && ReferenceEquals(merged.SignOn, newer.SignOn)
             && (removed.Length, merged.RemovedNodes.Length) == (newer.RemovedUsers.Length, newer.RemovedNodes.Length);
         return isSame ? newer : merged;
     }
+
+    /// <summary>A silo of an earlier release drops the keys when it writes the records.</summary>
+    private static (int Step, bool HasKeys) ProgressOf(AccessState state) => (state.AuthorityStep, state.Keys is not null);
 
     private static StoredToken Merge(StoredToken newer, StoredToken older) => newer with
     {

@@ -34,14 +34,28 @@ internal sealed record AccessState
     [Id(6)]
     public ImmutableArray<string> RemovedNodes { get; init; } = [];
 
-    /// <summary>The salts of removed users, so that no older copy brings one back.</summary>
+    /// <summary>The salts of removed users, so that no older copy brings one back, and <see cref="SignOnRules.TombstoneOf"/>.</summary>
     [Id(7)]
     public ImmutableArray<string> RemovedUsers { get; init; } = [];
 
-    /// <summary>Counts the steps of all changes of the CA.</summary>
+    /// <summary>Counts the steps of all changes of the CA and of the cluster key, which seals the CA's key.</summary>
     [Id(8)]
     public int AuthorityStep { get; init; }
+
+    /// <summary>Null while the cluster has the key of <c>mesos init</c>.</summary>
+    [Id(9)]
+    public StoredKeys? Keys { get; init; }
+
+    [Id(10)]
+    public StoredSignOn? SignOn { get; init; }
 }
+
+/// <summary>The IDs of cluster keys.</summary>
+/// <param name="First">The key of <c>mesos init</c>, under whose ID the registry keeps the access records.</param>
+/// <param name="Active">The key that seals, and from which new secrets are derived.</param>
+/// <param name="Former">The key whose secrets still work during a change.</param>
+[GenerateSerializer, Immutable, Alias("mesos.StoredKeys")]
+internal sealed record StoredKeys([property: Id(0)] string First, [property: Id(1)] string Active, [property: Id(2)] string? Former);
 
 [GenerateSerializer, Immutable, Alias("mesos.StoredAuthority")]
 internal sealed record StoredAuthority([property: Id(0)] string Certificate, [property: Id(1)] byte[] SealedKey);
@@ -54,9 +68,20 @@ internal sealed record StoredUser(
 {
     public const string Operator = "operator", Member = "member", Reader = "reader";
 
+    /// <summary>The stored kind of a user of single sign-on, whose rights follow from its groups.</summary>
+    public const string None = "none";
+
     /// <summary>The time of the user's last update, in Unix milliseconds. Of two copies, the later one holds.</summary>
     [Id(5)]
     public long Revision { get; init; }
+
+    /// <summary>What <see cref="StoredKeys.Active"/> was when the user got its secret.</summary>
+    [Id(6)]
+    public string? Key { get; init; }
+
+    /// <summary>Null for a local user.</summary>
+    [Id(7)]
+    public StoredLogin? Login { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.StoredToken")]
@@ -100,4 +125,8 @@ internal sealed record StoredNode(
     /// <summary>The absence after which an ephemeral node retires by itself. Null for any other.</summary>
     [Id(7)]
     public TimeSpan? RetireAfter { get; init; }
+
+    /// <summary>What <see cref="StoredKeys.Active"/> was when the agent last showed a secret of it.</summary>
+    [Id(8)]
+    public string? Key { get; init; }
 }

@@ -11,7 +11,14 @@ namespace MesosOrleans.Security;
 /// <param name="NodeLogin">The login that the cluster key gives this node.</param>
 internal sealed record JoinAttempt(string Kind, string Node, string[] Names, string Source, Credential Login, Credential NodeLogin)
 {
+    /// <summary>The login that the former cluster key gives this node, during a change of the key.</summary>
+    public Credential? FormerLogin { get; init; }
+
     public bool IsRenewal => Kind == JoinToken.Agent && Login.Principal == NodeLogin.Principal;
+
+    public bool ShowsFormerSecret => IsRenewal && FormerLogin is not null && Shows(FormerLogin);
+
+    public bool Shows(Credential expected) => AccessRules.Matches(AccessRules.Hash(expected.Secret), Login.Secret);
 }
 
 /// <summary>The records about the names that an agent has or wants.</summary>
@@ -27,6 +34,9 @@ internal sealed record AgentAdmission(AccessState State, string[] ReleasedNames)
 /// <summary>Decides who may join, and under which names.</summary>
 internal static class JoinRules
 {
+    private static readonly AccessRefusal WrongSecret = new(RefusalCause.Forbidden, "the agent's secret is wrong. If it has missed a "
+        + "change of the cluster key, delete its file security/credential, and give --join with a valid token");
+
     public static AccessRefusal? Authenticate(AccessState state, JoinAttempt attempt, DateTimeOffset now)
     {
         if (state.RemovedNodes.Contains(attempt.Node))
@@ -34,15 +44,15 @@ internal static class JoinRules
             return new(RefusalCause.Removed, $"node {attempt.Node} was removed from the cluster; join again with a new token");
         }
 
-        if (attempt.IsRenewal)
-        {
-            var isRight = AccessRules.Matches(AccessRules.Hash(attempt.NodeLogin.Secret), attempt.Login.Secret);
-            return isRight ? null : new(RefusalCause.Forbidden, "the agent's secret is wrong");
-        }
+        if (attempt.IsRenewal) return attempt.Shows(attempt.NodeLogin) || attempt.ShowsFormerSecret ? null : WrongSecret;
 
         var problem = AccessRules.ValidateToken(TokenOf(state, attempt), attempt.Login.Secret, attempt.Kind, attempt.Node, now);
         return problem is null ? null : new(RefusalCause.Forbidden, problem);
     }
+
+    /// <summary>Whoever has the former key can make up a node and its secret, so only a node on record gets a new one for it.</summary>
+    public static AccessRefusal? ValidateExchange(JoinAttempt attempt, StoredNode? known) =>
+        attempt.ShowsFormerSecret && known is null ? WrongSecret : null;
 
     /// <summary>A silo gets the cluster key and certifies itself, so it only needs an address that others can reach.</summary>
     public static Decision<AccessState> AdmitSilo(AccessState state, JoinAttempt attempt, DateTimeOffset now)

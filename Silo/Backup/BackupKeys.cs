@@ -14,12 +14,15 @@ internal static class BackupKeys
     {
         var isKnown = flags.Get(LogFlags.WorkDir) is not null;
         var folder = isKnown ? SecurityFolder.OfWorkDir(flags.Get(LogFlags.WorkDir)!) : new("WORK_DIR/security");
-        if (registry.Records.OfKind(RecordKinds.Access.Name).Select(record => record.Key).ToList() is [_, ..] clusterKeys)
+        var access = OfflineRegistry.Records.GetAll(registry.Records, RecordKinds.Access);
+        if (access.Select(record => record.Value.Keys?.Active ?? record.Key).ToList() is [_, ..] clusterKeys)
         {
             await Console.Out.WriteLineAsync($"The users and the CA need the folder {folder.Root}, with cluster.key. Keep a copy apart.");
-            if (isKnown && !clusterKeys.Contains(SealingKey.Parse(PrivateFile.ReadOrNull(folder.ClusterKey) ?? "")?.Id ?? ""))
+            var keyring = isKnown ? ClusterKeyring.Parse(PrivateFile.ReadOrNull(folder.ClusterKey) ?? "") : null;
+            if (isKnown && clusterKeys.TrueForAll(id => keyring?.Find(id) is null))
             {
-                await Warn($"{folder.ClusterKey} is missing or of another cluster; put back that folder before you start a silo");
+                await Warn($"{folder.ClusterKey} is missing or of another cluster, or older than the key {clusterKeys[0]}; "
+                    + "put back that folder before you start a silo");
             }
         }
 

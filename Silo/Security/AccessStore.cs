@@ -12,7 +12,8 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
     /// <summary>Also stores this silo's address, and its copy of the records if the registry is new or restored.</summary>
     public async Task<AccessView> Refresh()
     {
-        var stored = codec.Get(await Read((RecordKinds.Access.Name, identity.Key.Id)), RecordKinds.Access, identity.Key.Id);
+        var key = identity.View.RecordKey;
+        var stored = codec.Get(await Read((RecordKinds.Access.Name, key)), RecordKinds.Access, key);
         identity.Apply(stored);
         if (stored?.Revision != identity.View.State.Revision || !ReferenceEquals(AccessRules.Announce(stored!, identity.Self), stored))
         {
@@ -35,7 +36,7 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
         Func<AccessState, FencedRecords<Guid>, Task<AccessState>> change, params (string Kind, string? Key)[] selection)
     {
         var records = new FencedRecords<Guid>(registry, codec, RecordKinds.AccessWriter, time);
-        var key = identity.Key.Id;
+        var key = identity.View.RecordKey;
         AccessState? after = null;
         await _turn.WaitAsync();
         try

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using MesosOrleans.Api;
@@ -8,21 +9,42 @@ using MesosOrleans.Security;
 namespace MesosOrleans.Silo.Security;
 
 /// <summary>One revision of the access records, with what follows from them and the cluster key.</summary>
-internal sealed class AccessView(AccessState state, SealingKey key, TimeSpan lifetime)
+internal sealed class AccessView
 {
-    private readonly HashSet<string> _removed = [.. state.RemovedNodes];
+    private readonly HashSet<string> _removed;
     private readonly ConditionalWeakTable<Acls, Acls> _acls = [];
+    private readonly Dictionary<string, Credential> _users;
+    private readonly Dictionary<string, StoredUser> _records;
+    private readonly SealingKey? _formerKey;
 
-    private readonly Dictionary<string, Credential> _users =
-        state.Users.ToDictionary(user => user.Name, user => new Credential(user.Name, key.LoginSecret(user.Name, user.Salt)));
+    /// <summary>The keyring must have the active key.</summary>
+    public AccessView(AccessState state, ClusterKeyring keys, TimeSpan lifetime)
+    {
+        State = state;
+        Key = keys.ActiveIn(state)!;
+        RecordKey = state.Keys?.First ?? Key.Id;
+        Signer = new(state.Authorities[state.Signer], Key, lifetime);
+        Trust = new(string.Concat(state.Authorities.Select(one => one.Certificate)), AccessRules.MastersOf(state));
+        _formerKey = keys.Find(state.Keys?.Former);
+        _removed = [.. state.RemovedNodes];
+        Users = [.. state.Users.Select(user => SignOnRules.Resolve(user, state.SignOn))];
+        _records = Users.ToDictionary(user => user.Name);
+        _users = state.Users.ToDictionary(user => user.Name, LoginOf);
+    }
 
-    private readonly Dictionary<string, StoredUser> _records = state.Users.ToDictionary(user => user.Name);
+    public AccessState State { get; }
 
-    public AccessState State => state;
+    /// <summary>All users with the rights that they have now, including those of single sign-on.</summary>
+    public ImmutableArray<StoredUser> Users { get; }
 
-    public CertificateAuthority Signer { get; } = new(state.Authorities[state.Signer], key, lifetime);
+    public SealingKey Key { get; }
 
-    public TrustAnswer Trust { get; } = new(string.Concat(state.Authorities.Select(one => one.Certificate)), AccessRules.MastersOf(state));
+    /// <summary>The key under which the registry keeps the access records.</summary>
+    public string RecordKey { get; }
+
+    public CertificateAuthority Signer { get; }
+
+    public TrustAnswer Trust { get; }
 
     public string TrustTag => field ??= Convert.ToHexStringLower(AccessRules.Hash(Trust.ToString()), 0, 8);
 
@@ -48,14 +70,31 @@ internal sealed class AccessView(AccessState state, SealingKey key, TimeSpan lif
 
     public bool IsRemoved(string node) => _removed.Contains(node);
 
-    public Credential LoginOfNode(string node) => new(AccessRules.AgentPrefix + node, key.LoginSecret(AccessRules.AgentPrefix, node));
+    public Credential LoginOfNode(string node) => LoginOfNode(node, Key);
 
-    public Credential? Find(string principal) => principal.Split('/') is ["agent", { Length: 32 } node]
-        ? IsRemoved(node) ? null : LoginOfNode(node)
-        : _users.GetValueOrDefault(principal);
+    public Credential? FormerLoginOfNode(string node) => _formerKey is null ? null : LoginOfNode(node, _formerKey);
 
-    public Acls Extend(Acls given) => _acls.GetOrAdd(given, UserAcls.Of, state.Users);
+    public Credential? FindFormer(string principal) =>
+        principal.Split('/') is ["agent", { Length: 32 } node] && !IsRemoved(node) ? FormerLoginOfNode(node) : null;
+
+    public Credential? Find(string principal)
+    {
+        if (principal.Split('/') is ["agent", { Length: 32 } node]) return IsRemoved(node) ? null : LoginOfNode(node);
+
+        return User(principal) is { } user && SignOnRules.MayEnter(user, TimeProvider.System.GetUtcNow()) ? _users[principal] : null;
+    }
+
+    public Acls Extend(Acls given) => _acls.GetOrAdd(given, UserAcls.Of, Users);
 
     public string Format(string kind, Credential secret) =>
         new JoinToken(kind, Trust.Masters, Certificates.Fingerprint(Signer.Certificate), secret).Format();
+
+    private static Credential LoginOfNode(string node, SealingKey key) =>
+        new(AccessRules.AgentPrefix + node, key.LoginSecret(AccessRules.AgentPrefix, node));
+
+    private Credential LoginOf(StoredUser user)
+    {
+        var key = KeyRotation.HasFormerSecret(State, user) ? _formerKey ?? Key : Key;
+        return new(user.Name, key.LoginSecret(user.Name, user.Salt + user.Login?.Salt));
+    }
 }

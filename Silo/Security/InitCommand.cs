@@ -98,8 +98,8 @@ internal static class InitCommand
 
         if (flags.Get(LogsIn))
         {
-            var (key, state) = SiloIdentity.Read(folder);
-            LogIn(new(state, key, TimeSpan.Zero));
+            var (keys, state) = SiloIdentity.Read(folder);
+            LogIn(new(state, keys, TimeSpan.Zero));
             return ExitCodes.Ok;
         }
 

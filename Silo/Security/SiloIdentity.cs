@@ -6,6 +6,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
+using MesosOrleans.Http;
 using MesosOrleans.Security;
 
 namespace MesosOrleans.Silo.Security;
@@ -18,17 +19,20 @@ internal sealed class SiloIdentity : IUserDirectory
     public const string AccessFile = "access.json";
 
     private readonly Lock _gate = new();
-    private readonly PublicKey _publicKey;
+    private PublicKey _publicKey;
+    private string _savedKeyId;
     private X509Certificate2? _certificate;
     private AccessView? _saved;
     private volatile AccessView _view;
+    private volatile ClusterKeyring _keys;
 
     /// <exception cref="CredentialsException">A file is missing or damaged.</exception>
     public SiloIdentity(SecurityFolder folder, StoredSilo self, TimeSpan lifetime)
     {
         (Folder, Self, Lifetime) = (folder, self, lifetime);
-        (Key, var state) = Read(folder);
-        _view = new(state, Key, lifetime);
+        (_keys, var state) = Read(folder);
+        _view = new(state, _keys, lifetime);
+        _savedKeyId = _view.Key.Id;
         DemandValidAuthority(TimeProvider.System.GetUtcNow());
         using var pair = folder.OpenKey();
         (_publicKey, _certificate) = (new(pair), CertificateAuthority.ParseOrNull(PrivateFile.ReadOrNull(folder.Certificate)));
@@ -45,20 +49,21 @@ internal sealed class SiloIdentity : IUserDirectory
 
     public TimeSpan Lifetime { get; }
 
-    public SealingKey Key { get; }
+    public ClusterKeyring Keys => _keys;
 
     public AccessView View => _view;
 
-    public static (SealingKey Key, AccessState State) Read(SecurityFolder folder)
+    public static (ClusterKeyring Keys, AccessState State) Read(SecurityFolder folder)
     {
         try
         {
-            var key = SealingKey.Parse(File.ReadAllText(folder.ClusterKey)) ?? throw new IOException("cluster.key is damaged");
+            var keys = ClusterKeyring.Parse(File.ReadAllText(folder.ClusterKey)) ?? throw new IOException("cluster.key is damaged");
             var state = JsonSerializer.Deserialize<AccessState>(File.ReadAllText(folder.In(AccessFile))) is { Authorities: [_, ..] } read
                 ? read
                 : throw new JsonException();
+            var key = keys.ActiveIn(state) ?? throw new IOException($"cluster.key lacks the key {state.Keys!.Active}");
             key.Open(state.Authorities[0].SealedKey, state.Authorities[0].Certificate);
-            return (key, state);
+            return (keys, state);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or CryptographicException)
         {
@@ -91,14 +96,36 @@ internal sealed class SiloIdentity : IUserDirectory
 
     public Credential? Find(string principal) => _view.Find(principal);
 
+    public Credential? FindFormer(string principal) => _view.FindFormer(principal);
+
     public Acls Extend(Acls given) => _view.Extend(given);
 
+    public void AddKey(SealingKey key)
+    {
+        lock (_gate)
+        {
+            var keys = _keys.With(key);
+            if (keys == _keys) return;
+
+            PrivateFile.Write(Folder.ClusterKey, keys.Format() + "\n");
+            _keys = keys;
+            _view = new(_view.State, keys, Lifetime);
+        }
+    }
+
+    /// <exception cref="ApiException">The records need a key that this silo lacks, so it must neither use nor overwrite them.</exception>
     public void Apply(AccessState? state)
     {
         lock (_gate)
         {
             var merged = state is null ? _view.State : AccessMerge.Of(_view.State, state);
-            if (merged != _view.State) _view = new(merged, Key, Lifetime);
+            if (_keys.ActiveIn(merged) is null)
+            {
+                throw new ApiException(503, $"{Folder.ClusterKey} lacks the key {merged.Keys!.Active}, which has replaced its own. "
+                    + "Start a silo that has it, or put back a copy of the folder from after the change");
+            }
+
+            if (merged != _view.State) _view = new(merged, _keys, Lifetime);
         }
     }
 
@@ -107,6 +134,9 @@ internal sealed class SiloIdentity : IUserDirectory
     {
         lock (_gate)
         {
+            // This comes before the records, so that a crash cannot leave the former key in use.
+            if (_savedKeyId != _view.Key.Id) ReplaceNodeKey(now);
+
             if (_saved != _view)
             {
                 PrivateFile.Write(Folder.In(AccessFile), JsonSerializer.Serialize(_view.State));
@@ -123,6 +153,19 @@ internal sealed class SiloIdentity : IUserDirectory
 
             return _view.State.Revision;
         }
+    }
+
+    /// <summary>The silo's own key leaks with the cluster key, and would fit every later certificate of the silo.</summary>
+    private void ReplaceNodeKey(DateTimeOffset now)
+    {
+        using var pair = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var publicKey = new PublicKey(pair);
+        var pem = _view.Signer.Issue(publicKey, JoinToken.Silo, Self.Address, Self.Names, now);
+        PrivateFile.Write(Folder.Key, pair.ExportPkcs8PrivateKeyPem() + "\n");
+        PrivateFile.Write(Folder.Certificate, pem);
+        _publicKey = publicKey;
+        _certificate = X509Certificate2.CreateFromPem(pem);
+        _savedKeyId = _view.Key.Id;
     }
 
     /// <summary>The silo would otherwise report that it is ready, while no client could trust it.</summary>

@@ -44,9 +44,14 @@ internal static class SiloSetup
         using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
         var folder = flags.Folder!;
         var answer = await JoinClient.Join(token, folder, [$"{flags.Get(ProcessFlags.AdvertiseIp) ?? flags.Get(SiloFlags.Ip)}"], cancel);
-        if (PrivateFile.ReadOrNull(folder.ClusterKey) is { } key && key.Trim() != answer.ClusterKey)
+        if (PrivateFile.ReadOrNull(folder.ClusterKey) is { } text)
         {
-            throw new JoinException($"{folder.Root} has the key of another cluster; give an empty --work_dir");
+            var received = ClusterKeyring.Parse(answer.ClusterKey!)!;
+            var isSameCluster = ClusterKeyring.Parse(text)?.All.Any(key => received.Find(key.Id) is not null) == true;
+            if (!isSameCluster) throw new JoinException($"{folder.Root} has the key of another cluster; give an empty --work_dir");
+
+            // The silo may have missed a change of the cluster key, at which it would have replaced its own key too.
+            File.Delete(folder.Key);
         }
 
         PrivateFile.Write(folder.ClusterKey, answer.ClusterKey + "\n");

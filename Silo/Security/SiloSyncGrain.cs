@@ -7,6 +7,10 @@ internal sealed record SiloSyncReport([property: Id(0)] long Access, [property: 
     /// <summary>Null for a silo of an earlier release, or without a security folder.</summary>
     [Id(3)]
     public SiloPresence? Presence { get; init; }
+
+    /// <summary>Its cluster keys, once there are several. A silo of an earlier release reports none.</summary>
+    [Id(4)]
+    public string[] ClusterKeys { get => field ?? []; init; }
 }
 
 /// <summary>What a silo says about itself.</summary>

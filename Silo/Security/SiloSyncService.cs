@@ -1,4 +1,5 @@
 using MesosOrleans.Connection;
+using MesosOrleans.Http;
 using MesosOrleans.Security;
 using MesosOrleans.Slaves;
 
@@ -39,7 +40,7 @@ internal sealed partial class SiloSyncService(
             try
             {
                 if (Array.TrueForAll(await Exchange(), one => one.Access >= accessRevision && one.Secrets >= secretsRevision
-                    && (key is null || one.Keys.Contains(key.Format())))) return true;
+                    && (key is null || one.Keys.Concat(one.ClusterKeys).Contains(key.Format())))) return true;
             }
             catch (Exception e) when (e is OrleansException or TimeoutException)
             {
@@ -79,7 +80,7 @@ internal sealed partial class SiloSyncService(
     private async Task Sync()
     {
         if (!lifetime.ApplicationStarted.IsCancellationRequested) return;
-        if (access is not null) await access.Refresh();
+        if (access is not null) await RefreshAccess(access);
         var isUsed = (await secrets.Refresh()).Head.Revision > 0;
         if (!isUsed && access is not null) await secrets.AdoptKey();
         try
@@ -90,6 +91,20 @@ internal sealed partial class SiloSyncService(
         finally
         {
             _hasSynced = true;
+        }
+    }
+
+    private async Task RefreshAccess(AccessStore store)
+    {
+        try
+        {
+            await store.Refresh();
+        }
+        catch (ApiException)
+        {
+            // The cluster key was replaced while this silo was away, and the others may have the new one.
+            await Exchange();
+            await store.Refresh();
         }
     }
 
@@ -111,12 +126,18 @@ internal sealed partial class SiloSyncService(
         var report = new SiloSyncReport(_savedRevision, head.Revision, [.. own.Select(key => key.Format())])
         {
             Presence = identity is null ? null : new(identity.Self.Address, Flags.ProgramFlags.Version, time.GetUtcNow(), TimeSpan.Zero),
+            ClusterKeys = identity?.Keys.All is { Length: > 1 } keys ? [.. keys.Select(key => key.Format())] : [],
         };
         var reports = await grains.GetGrain<ISiloSyncGrain>(0).Exchange(local.SiloAddress, report);
         _silos = CompareClocks([.. reports.Select(one => one.Presence).OfType<SiloPresence>()]);
         foreach (var key in reports.SelectMany(one => one.Keys).Distinct().Select(SealingKey.Parse).OfType<SealingKey>())
         {
             if (head.KeyIds.Contains(key.Id) && secrets.Keys.Find(key.Id) is null) secrets.Keys.Add(key);
+        }
+
+        foreach (var key in reports.SelectMany(one => one.ClusterKeys).Distinct().Select(SealingKey.Parse).OfType<SealingKey>())
+        {
+            identity?.AddKey(key);
         }
 
         return reports;

@@ -18,6 +18,7 @@ internal static class TrustHosting
         if (identity is null) return;
         services.AddSingleton(identity).AddSingleton<IUserDirectory>(identity).AddSingleton(tls!);
         services.AddSingleton<AccessStore>().AddSingleton<NodeConnections>().AddSingleton<JoinEndpoint>().AddSingleton<UserStreams>();
+        services.AddSingleton<SignOn.SignOnFlow>();
         services.AddSingleton<NodeRetirement>().AddHostedService<EphemeralNodesService>();
     }
 }

@@ -8,13 +8,13 @@ namespace MesosOrleans.Silo.Security;
 /// </summary>
 internal sealed class UserStreams(SiloIdentity identity)
 {
-    private readonly Dictionary<HttpContext, (Authentication.Credential Login, long? Revision)> _open = [];
+    private readonly Dictionary<HttpContext, (Authentication.Credential Login, string? Rights)> _open = [];
 
     public async Task Track(HttpContext http, RequestDelegate next)
     {
         if (http.Principal() is { } principal && identity.Find(principal) is { } login)
         {
-            lock (_open) _open[http] = (login, identity.View.User(principal)?.Revision);
+            lock (_open) _open[http] = (login, RightsOf(principal));
         }
 
         try
@@ -32,14 +32,19 @@ internal sealed class UserStreams(SiloIdentity identity)
     {
         lock (_open)
         {
-            // An operator who removes or updates its own user still gets the answer.
-            var ended = _open.Where(one => !IsCurrent(one.Value.Login, one.Value.Revision) && !ChangesUser(one.Key.Request));
+            // An operator who ends or changes its own login still gets the answer.
+            var ended = _open.Where(one => !IsCurrent(one.Value.Login, one.Value.Rights) && !ChangesUser(one.Key.Request));
             foreach (var (http, _) in ended.ToList()) http.Abort();
         }
     }
 
-    private static bool ChangesUser(HttpRequest request) => request.Method is "DELETE" or "PATCH";
+    private static bool ChangesUser(HttpRequest request) =>
+        request.Method is "DELETE" or "PATCH" || request.Path == "/v2/key/rotate" || request.Path == "/v2/sso/groups";
 
-    private bool IsCurrent(Authentication.Credential login, long? revision) =>
-        identity.Find(login.Principal) == login && identity.View.User(login.Principal)?.Revision == revision;
+    private bool IsCurrent(Authentication.Credential login, string? rights) =>
+        identity.Find(login.Principal) == login && RightsOf(login.Principal) == rights;
+
+    private string? RightsOf(string principal) => identity.View.User(principal) is { } user
+        ? $"{user.Kind}\n{string.Join(' ', user.Roles)}\n{string.Join(' ', user.UnixUsers)}"
+        : null;
 }

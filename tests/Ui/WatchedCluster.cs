@@ -81,6 +81,13 @@ public sealed class WatchedCluster : IAsyncLifetime
         return await Window.Of(context, Screenshots);
     }
 
+    /// <summary>A window for servers with CAs of their own.</summary>
+    public async Task<Window> OpenSecure(string origin)
+    {
+        var context = await _browser.NewContextAsync(new() { BaseURL = origin, IgnoreHTTPSErrors = true }).WaitAsync(Window.Patience);
+        return await Window.Of(context, Screenshots);
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_browser is not null)

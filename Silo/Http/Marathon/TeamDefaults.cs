@@ -8,7 +8,7 @@ internal static class TeamDefaults
 {
     public static JsonNode? Apply(MarathonRequest request, JsonNode? body)
     {
-        var users = request.Http.RequestServices.GetService<SiloIdentity>()?.View.State.Users ?? [];
+        var users = request.Http.RequestServices.GetService<SiloIdentity>()?.View.Users ?? [];
         if (users.FirstOrDefault(user => user.Name == request.Principal) is not { } member) return body;
         foreach (var definition in DefinitionsIn(body))
         {

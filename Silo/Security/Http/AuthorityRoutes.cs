@@ -8,8 +8,7 @@ using MesosOrleans.Silo.Http.Api;
 namespace MesosOrleans.Silo.Security.Http;
 
 /// <summary>Serves <c>/v2/ca</c> and <c>/v2/certificates</c>.</summary>
-internal sealed class AuthorityRoutes(
-    ApiRequest request, AccessStore store, SiloIdentity identity, SiloSyncService sync, ISiloGateways gateways)
+internal sealed class AuthorityRoutes(ApiRequest request, AccessStore store, SiloSyncService sync, ISiloGateways gateways)
 {
     public async Task<IResult> Answer()
     {
@@ -43,7 +42,7 @@ internal sealed class AuthorityRoutes(
         var advice = "";
         await store.Change(state =>
         {
-            var step = AuthorityRotation.Advance(state, rotation, () => CertificateAuthority.Create(identity.Key, request.Now)).OrThrow();
+            var step = AuthorityRotation.Advance(state, rotation, () => CertificateAuthority.Create(view.Key, request.Now)).OrThrow();
             advice = step.Advice;
             return step.State;
         });

@@ -45,12 +45,16 @@ internal sealed partial class JoinEndpoint(
         var key = CertificateAuthority.KeyOf(request.SigningRequest) ?? throw new ApiException(400, "signingRequest is not valid");
         var id = Certificates.NodeId(key);
         var names = AccessRules.Normalize(request.Names.OfType<string>());
-        var attempt = new JoinAttempt(request.Kind, id, names, source, request.Login, identity.View.LoginOfNode(id));
+        var view = identity.View;
+        var attempt = new JoinAttempt(request.Kind, id, names, source, request.Login, view.LoginOfNode(id))
+        {
+            FormerLogin = view.FormerLoginOfNode(id),
+        };
 
         // A stranger costs no call to the registry.
-        if (JoinRules.Authenticate(identity.View.State, attempt, time.GetUtcNow()) is { } refusal) throw refusal.ToException();
+        if (JoinRules.Authenticate(view.State, attempt, time.GetUtcNow()) is { } refusal) throw refusal.ToException();
         if (AccessRules.ValidateNames(names) is { } problem) throw new ApiException(400, problem);
-        return request.Kind == JoinToken.Silo ? Silo(attempt) : Agent(attempt, request, key);
+        return request.Kind == JoinToken.Silo ? Silo(attempt) : Agent(view, attempt, request, key);
     }
 
     private async Task<JoinAnswer> Silo(JoinAttempt attempt)
@@ -58,32 +62,38 @@ internal sealed partial class JoinEndpoint(
         var view = await store.Change(state => JoinRules.AdmitSilo(state, attempt, time.GetUtcNow()).OrThrow());
         Announce(attempt);
         return new(
-            view.Trust, ClusterKey: identity.Key.Format(), Access: JsonSerializer.Serialize(view.State),
+            view.Trust, ClusterKey: identity.Keys.Format(), Access: JsonSerializer.Serialize(view.State),
             Settings: SiloSetup.Given(flags, SiloSetup.Shared));
     }
 
-    private async Task<JoinAnswer> Agent(JoinAttempt attempt, JoinRequest request, PublicKey key)
+    private async Task<JoinAnswer> Agent(AccessView view, JoinAttempt attempt, JoinRequest request, PublicKey key)
     {
         var id = attempt.Node;
-        var view = identity.View;
         var now = time.GetUtcNow();
         var token = attempt.IsRenewal ? null : attempt.Login.Principal;
         using var current = token is null ? CertificateAuthority.ParseOrNull(request.Certificate) : null;
         var isDue = view.Signer.IsDue(current, key, attempt.Names, now);
         var known = (await store.Nodes(id)).GetValueOrDefault(id);
+        if (JoinRules.ValidateExchange(attempt, known) is { } refusal) throw refusal.ToException();
+
         var node = new StoredNode(
             id, attempt.Names, attempt.Source, token ?? known?.Token, isDue ? now + identity.Lifetime : current!.NotAfter,
             [.. Certificates.Fingerprints(view.Trust.Authorities).Intersect(request.Trusts ?? [])],
             current?.Issuer == view.Signer.Certificate.Subject ? current.Issuer : "")
         {
             RetireAfter = JoinRules.RetireAfter(view.State, attempt, known),
+            Key = attempt.ShowsFormerSecret ? null : view.State.Keys?.Active,
         };
-        if (isDue || known?.Issuer != node.Issuer || !known.Trusts.SequenceEqual(node.Trusts)) view = await Record(attempt, node, known);
+        var isOnRecord = known?.Issuer == node.Issuer && known.Key == node.Key && known.Trusts.SequenceEqual(node.Trusts);
+        if (isDue || !isOnRecord) view = await Record(attempt, node, known);
         if (token is not null) Announce(attempt);
-        return new(
-            view.Trust, isDue ? view.Signer.Issue(key, JoinToken.Agent, id, node.Names, now) : null,
-            token is null ? null : view.LoginOfNode(id), Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime),
-            IsEphemeral: node.RetireAfter is null ? null : true);
+
+        var certificate = isDue ? view.Signer.Issue(key, JoinToken.Agent, id, node.Names, now) : null;
+        var login = token is not null || attempt.ShowsFormerSecret ? view.LoginOfNode(id) : null;
+
+        // A change of the key waits until the agent has shown its new secret.
+        var pause = attempt.ShowsFormerSecret ? 1 : Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime);
+        return new(view.Trust, certificate, login, pause, IsEphemeral: node.RetireAfter is null ? null : true);
     }
 
     private Task<AccessView> Record(JoinAttempt attempt, StoredNode node, StoredNode? known) => store.Change(

@@ -1,5 +1,6 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Http;
+using MesosOrleans.Silo.Security.SignOn;
 using MesosOrleans.Web;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -10,8 +11,9 @@ internal static class LoginEndpoints
 {
     public static void MapLogin(this IEndpointRouteBuilder app)
     {
-        app.MapGet(LoginPage.Path, static IResult (SiloFacts silo, IHttpCallers callers, string? to) =>
-            callers.IsOn ? Page(silo, to, problem: null) : TypedResults.Redirect(LoginPage.Wanted(to))).WithAccess(HttpAccess.Open);
+        app.MapGet(LoginPage.Path, static IResult (HttpContext http, IHttpCallers callers, string? to) =>
+            callers.IsOn ? Page(http, to, problem: null, StatusCodes.Status200OK) : TypedResults.Redirect(LoginPage.Wanted(to)))
+            .WithAccess(HttpAccess.Open);
         app.MapPost(LoginPage.Path, LogIn).WithAccess(HttpAccess.Open);
         app.MapPost("/ui/logout", static IResult (HttpContext http, SessionCookie cookie) =>
         {
@@ -24,9 +26,41 @@ internal static class LoginEndpoints
             return SeeOther(http, LoginPage.Path);
         }).WithAccess(HttpAccess.Open);
         app.MapGet("/ui/session", static () => TypedResults.NoContent()).WithAccess(HttpAccess.Read);
+        MapSignOn(app, LoginPage.SignOnPath, static (flow, http) => flow.Begin(http, LoginPage.Wanted(http.Request.Query["to"])));
+        MapSignOn(app, LoginPage.CodePath, static (flow, http) => flow.Begin(http, page: null));
+        MapSignOn(app, LoginPage.CallbackPath, static (flow, http) => flow.Finish(http));
     }
 
-    private static async Task<IResult> LogIn(HttpContext http, SiloFacts silo, AuthenticationService authentication, SessionCookie cookie, TimeProvider time)
+    public static string ClusterName(HttpContext http) => http.RequestServices.GetRequiredService<SiloFacts>().Cluster ?? "MesosOrleans";
+
+    /// <summary>With <paramref name="wantsCode"/>, the link to the provider leads to a code for <c>mesos login</c>.</summary>
+    public static ContentHttpResult Page(HttpContext http, string? to, string? problem, int status, bool wantsCode = false)
+    {
+        var hasProvider = http.RequestServices.GetService<SiloIdentity>()?.View.State.SignOn?.Provider is not null;
+        var link = wantsCode ? LoginPage.CodePath : LoginPage.SignOnAddressFor(to);
+        var page = LoginPage.Render(ClusterName(http), to, problem, hasProvider ? link : null);
+        return TypedResults.Content(page, "text/html; charset=utf-8", statusCode: status);
+    }
+
+    public static StatusCodeHttpResult SeeOther(HttpContext http, string address)
+    {
+        http.Response.Headers.Location = address;
+        return TypedResults.StatusCode(StatusCodes.Status303SeeOther);
+    }
+
+    private static void MapSignOn(IEndpointRouteBuilder app, string path, Func<SignOnFlow, HttpContext, Task<IResult>> step)
+    {
+        RequestDelegate answer = async http =>
+        {
+            var result = http.RequestServices.GetService<SignOnFlow>() is { } flow
+                ? await step(flow, http)
+                : TypedResults.Text("Single sign-on needs a cluster from 'mesos init'.\n", statusCode: StatusCodes.Status404NotFound);
+            await result.ExecuteAsync(http);
+        };
+        app.MapGet(path, answer).WithAccess(HttpAccess.Open);
+    }
+
+    private static async Task<IResult> LogIn(HttpContext http, AuthenticationService authentication, SessionCookie cookie, TimeProvider time)
     {
         // A page of another site must not log somebody in as somebody else.
         if (IsForeign(http))
@@ -44,21 +78,11 @@ internal static class LoginEndpoints
         if (authentication.Check(shown, http.Connection.RemoteIpAddress) is { } delay)
         {
             await Task.Delay(delay, time, http.RequestAborted);
-            return Page(silo, form["to"], "The principal or the secret is wrong.");
+            return Page(http, form["to"], "The principal or the secret is wrong.", StatusCodes.Status401Unauthorized);
         }
 
         cookie.Write(http, authentication.Succeed(shown.Principal));
         return SeeOther(http, LoginPage.Wanted(form["to"]));
-    }
-
-    private static ContentHttpResult Page(SiloFacts silo, string? to, string? problem) => TypedResults.Content(
-        LoginPage.Render(silo.Cluster ?? "MesosOrleans", to, problem), "text/html; charset=utf-8",
-        statusCode: problem is null ? StatusCodes.Status200OK : StatusCodes.Status401Unauthorized);
-
-    private static StatusCodeHttpResult SeeOther(HttpContext http, string address)
-    {
-        http.Response.Headers.Location = address;
-        return TypedResults.StatusCode(StatusCodes.Status303SeeOther);
     }
 
     private static bool IsForeign(HttpContext http) => ForeignPage.Sent(

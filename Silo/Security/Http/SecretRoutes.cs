@@ -35,7 +35,7 @@ internal sealed class SecretRoutes(
     /// <summary>The secret that the route names, without a value. A member with one role need not name it.</summary>
     private StoredSecret Named(string? role)
     {
-        var users = identity?.View.State.Users ?? [];
+        var users = identity?.View.Users ?? [];
         role ??= users.FirstOrDefault(user => user.Name == request.Principal)?.Roles is [var only] ? only : "*";
         var name = string.Join('/', request.Parts);
         if ((SecretCatalog.ValidateName(name) ?? access.ValidateRole(role)) is { } problem) throw new ApiException(422, problem);

@@ -40,6 +40,10 @@ internal static partial class TrustEndpoints
             "nodes", managers, "Joined machines: GET, GET and DELETE of /ID, and POST /ID/retire.",
             request => Managed<NodeRoutes>(request).Answer());
         app.MapV2("ca", managers, "The CAs: GET, and POST /rotate.", request => Managed<AuthorityRoutes>(request).Answer());
+        app.MapV2("key", managers, "The cluster key's ID: GET, and POST /rotate.", request => Managed<ClusterKeyRoutes>(request).Answer());
+        app.MapV2(
+            "sso", managers, "Single sign-on: GET, PATCH and DELETE, PUT /groups, and DELETE /groups?name=GROUP.",
+            request => Managed<SignOn.SignOnRoutes>(request).Answer());
         app.MapV2(
             "certificates", ResourceRights.OwnWork, "POST signs a client certificate for a C# scheduler.",
             request => Managed<AuthorityRoutes>(request).IssueToClient());

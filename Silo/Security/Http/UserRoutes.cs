@@ -14,10 +14,12 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
         {
-            ("GET", []) => ApiRequest.Json((await store.Refresh()).State.Users.Select(Describe).ToArray()),
+            ("GET", []) => ApiRequest.Json((await store.Refresh()).Users.Select(Describe).ToArray()),
             ("POST", []) => ApiRequest.Json(await Add(AccessView.NewUser(await request.Http.ReadBody<UserRequest>()))),
             ("PATCH", [var name]) => ApiRequest.Json(await Update(name, await request.Http.ReadBody<UserChange>())),
-            ("DELETE", [var name]) => ApiRequest.Json(await Remove(name)),
+            ("PATCH", ["sso", _]) => throw new ApiException(409, "A user of single sign-on has the rights of its groups, which "
+                + "'mesos sso map' changes. 'mesos user remove' ends its login"),
+            ("DELETE", [_] or ["sso", _]) => ApiRequest.Json(await Remove(string.Join('/', request.Parts))),
             _ => throw request.NoRoute(),
         };
     }
@@ -33,15 +35,8 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
         return Task.FromResult(ApiRequest.Json(user is null ? new UserAnswer(name, "principal", [], []) : Describe(user)));
     }
 
-    private static UserAnswer Describe(StoredUser user) => new(user.Name, user.Kind, user.Roles, user.UnixUsers);
-
-    private static UserAnswer DescribeWithSecret(AccessView view, StoredUser user)
-    {
-        var login = view.Find(user.Name)!;
-        return Describe(user) with { Secret = login.Secret, Code = view.Format(JoinToken.Login, login) };
-    }
-
-    private void Validate(StoredUser user)
+    /// <exception cref="ApiException">The name or the rights are not valid.</exception>
+    public static void Validate(StoredUser user, ServiceAccess access)
     {
         var problem = user.Roles.Concat(user.UnixUsers).Any(string.IsNullOrEmpty) ? "a role or a Unix user is empty"
             : AccessRules.ValidateUser(user)
@@ -49,11 +44,20 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
         if (problem is not null) throw new ApiException(422, problem);
     }
 
+    private static UserAnswer Describe(StoredUser user) =>
+        new(user.Name, user.Kind, user.Roles, user.UnixUsers, LoginExpires: user.Login?.Expires);
+
+    private static UserAnswer DescribeWithSecret(AccessView view, StoredUser user)
+    {
+        var login = view.Find(user.Name)!;
+        return Describe(user) with { Secret = login.Secret, Code = view.Format(JoinToken.Login, login) };
+    }
+
     private async Task<UserAnswer> Add(StoredUser user)
     {
-        Validate(user);
+        Validate(user, access);
         var view = await store.Change(state => credentials.Find(user.Name) is null
-            ? state with { Users = state.Users.Add(user) }
+            ? UserRules.Add(state, user)
             : throw new ApiException(409, $"User '{user.Name}' exists; 'mesos user update' changes its rights or secret"));
         await request.Publish($"Added the {user.Kind} {user.Name}.");
         return DescribeWithSecret(view, user);
@@ -69,7 +73,7 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
         {
             var before = state.Users.FirstOrDefault(one => one.Name == name) ?? throw ApiException.NotFound("User", name);
             user = UserRules.Edit(before, edit, request.Now);
-            Validate(user);
+            Validate(user, access);
             return UserRules.Replace(state, before, user).OrThrow();
         });
         await request.Publish($"Updated the {user!.Kind} {name}.");
@@ -78,13 +82,13 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
 
     private async Task<MessageAnswer> Remove(string name)
     {
-        await store.Change(state => state.Users.RemoveAll(user => user.Name == name) switch
+        await store.Change(state =>
         {
-            var rest when rest.Length == state.Users.Length => throw ApiException.NotFound("User", name),
-            var rest when rest.Any(user => user.Kind == StoredUser.Operator) =>
-                state with { Users = rest, RemovedUsers = state.RemovedUsers.Add(state.Users.First(user => user.Name == name).Salt) },
-            _ => throw new ApiException(409, $"'{name}' is the last operator; add another one first"),
+            var user = state.Users.FirstOrDefault(one => one.Name == name) ?? throw ApiException.NotFound("User", name);
+            return UserRules.Remove(state, user).OrThrow();
         });
-        return await request.Publish($"Removed the user {name}. Its services and jobs go on.");
+        var isOfProvider = name.StartsWith(SignOnRules.Prefix, StringComparison.Ordinal);
+        var warning = isOfProvider ? " It can log in again for as long as the provider has it in a group with rights." : "";
+        return await request.Publish($"Removed the user {name}. Its services and jobs go on.{warning}");
     }
 }

@@ -1,4 +1,3 @@
-using MesosOrleans.Tests.EndToEnd.Secure;
 using MesosOrleans.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using MesosOrleans.Tests.EndToEnd.Routes;
-using MesosOrleans.Tests.EndToEnd.Secure;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using Xunit;

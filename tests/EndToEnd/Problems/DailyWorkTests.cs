@@ -1,7 +1,6 @@
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tasks;
-using MesosOrleans.Tests.EndToEnd.Secure;
 using MesosOrleans.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using MesosOrleans.Tests.Containers.Running;
-using MesosOrleans.Tests.EndToEnd.Secure;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using Xunit;

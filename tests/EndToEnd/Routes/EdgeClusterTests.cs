@@ -1,5 +1,4 @@
 using System.Net;
-using MesosOrleans.Tests.EndToEnd.Secure;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using Xunit;

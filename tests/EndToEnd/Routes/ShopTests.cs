@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using MesosOrleans.Tests.EndToEnd.Secure;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using Xunit;

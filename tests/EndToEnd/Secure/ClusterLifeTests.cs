@@ -28,14 +28,14 @@ public sealed class ClusterLifeTests
         await mesos.Run($"service run {master} --name=web --command='echo $$; exec sleep 1000'");
         var process = await mesos.Run($"logs {master} web");
 
-        await Stop(silo);
+        await Operator.Stop(silo);
         var token = (await mesos.Run($"init --force --ip={first.Address} --work_dir=silo --silo_names={second.Address}")).Split('=')[^1];
         silo = await mesos.Start("silo --work_dir=silo", first);
-        await Stop(agent);
+        await Operator.Stop(agent);
         await mesos.Start($"agent --work_dir=agent --join={token}", edge);
         await IsStillRunning();
 
-        await Stop(silo);
+        await Operator.Stop(silo);
         await mesos.Start($"silo --work_dir=silo --ip={second.Address}", second);
         await IsStillRunning();
         await Eventually.Holds("the former address is forgotten", async () =>
@@ -48,11 +48,5 @@ public sealed class ClusterLifeTests
             Assert.Equal(process, await mesos.Run("logs web"));
             Assert.True(Directory.Exists($"/proc/{process}"), $"process {process} has ended");
         }
-    }
-
-    private static async Task Stop(TestProgram program)
-    {
-        program.Signal("TERM");
-        await program.Exit();
     }
 }

@@ -16,7 +16,7 @@ public sealed class SiloNamesTests
         var key = SealingKey.Create();
         var state = new AccessState { Authorities = [CertificateAuthority.Create(key, DateTimeOffset.UtcNow)], Silos = [first, second] };
 
-        var token = JoinToken.Parse(new AccessView(state, key, TimeSpan.FromDays(1)).Format(JoinToken.Agent, new("id", "secret")));
+        var token = JoinToken.Parse(new AccessView(state, new([key]), TimeSpan.FromDays(1)).Format(JoinToken.Agent, new("id", "secret")));
 
         Assert.Equal(["10.0.0.1", "mesos.example.com", "fd00::1"], first.Names);
         Assert.Equal("10.0.0.1:5050,10.0.0.2:5050,mesos.example.com:5050,[fd00::1]:5050", token.Masters);

@@ -1,10 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using Xunit;
 
-namespace MesosOrleans.Tests.EndToEnd.Secure;
+namespace MesosOrleans.Tests.Support.Commands;
 
 /// <summary>Runs the command line in a temporary folder, with one saved login for each user, and ends what it has started.</summary>
 internal sealed class Operator : IAsyncDisposable
@@ -22,6 +21,16 @@ internal sealed class Operator : IAsyncDisposable
 
     /// <summary>All that the commands and programs have printed.</summary>
     public string Transcript => _transcript + string.Concat(_programs.Select(program => program.Output));
+
+    /// <summary>The flags that put a silo of <c>mesos init</c> on free ports.</summary>
+    public static string OnLoopback() =>
+        $"--ip=127.0.0.1 --port={FreePorts.Next()} --silo_port={FreePorts.Next()} --gateway_port={FreePorts.Next()}";
+
+    public static async Task Stop(TestProgram program)
+    {
+        program.Signal("TERM");
+        await program.Exit();
+    }
 
     public string Write(string name, string text) => _folder.File(name, text);
 
@@ -55,7 +64,8 @@ internal sealed class Operator : IAsyncDisposable
     public async Task<TestProgram> StartThrough(IReadOnlyList<string> wrapper, string line)
     {
         var program = BeginThrough(wrapper, line, "admin");
-        _programs.Add(program);
+        lock (_programs) _programs.Add(program);
+
         await program.Says(" ready: ");
         return program;
     }

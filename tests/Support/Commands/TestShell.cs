@@ -1,6 +1,4 @@
-using MesosOrleans.Tests.Support;
-
-namespace MesosOrleans.Tests.EndToEnd;
+namespace MesosOrleans.Tests.Support.Commands;
 
 /// <summary>A script of bash as a process.</summary>
 internal static class TestShell

@@ -1,6 +1,4 @@
-using MesosOrleans.Tests.Support;
-
-namespace MesosOrleans.Tests.EndToEnd;
+namespace MesosOrleans.Tests.Support.Commands;
 
 /// <summary>What a command has answered.</summary>
 public sealed record Answer(int Code, string Printed, string Errors);
