@@ -141,7 +141,13 @@ internal sealed class ProblemReader(
 
     private IEnumerable<(string, DateTimeOffset, TimeSpan)> OwnCertificates()
     {
-        if (web.Tls?.Own is { } own) yield return ("this silo", own.NotAfter, own.NotAfter - own.NotBefore);
+        if (web.Tls?.Own is { } own)
+        {
+            // The cluster's own CA dates a certificate back, so its dates overstate its lifetime.
+            var lifetime = nodes is null ? own.NotAfter - own.NotBefore : flags.Get(JoinFlags.CertificateLifetime);
+            yield return ("this silo", own.NotAfter, lifetime);
+        }
+
         if (web.Tls?.Files.Current.Authorities.MaxBy(one => one.NotAfter) is { } ca)
             yield return ("the CA", ca.NotAfter, TimeSpan.MaxValue);
     }

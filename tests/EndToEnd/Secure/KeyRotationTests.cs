@@ -51,6 +51,9 @@ public sealed class KeyRotationTests
         await mesos.Refused("refused authentication", "whoami", "ada");
         await mesos.Refused("delete its file security/credential", Agent("missed"));
         File.Delete($"{mesos.Folder}/missed/security/credential");
+
+        // The first token names only the silo that has stopped.
+        token = await mesos.Run("token create");
         await mesos.Start(Agent("missed"));
         Assert.Equal(3, (await mesos.Json("node list")).AsArray().Count(node => (string?)node!["kind"] == "agent"));
 

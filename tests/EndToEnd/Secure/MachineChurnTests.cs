@@ -67,7 +67,7 @@ public sealed class MachineChurnTests : IAsyncDisposable
         }
 
         await Eventually.Holds("all jobs have run", () => File.ReadAllLines(Ran).Distinct().Count() == rounds);
-        await Eventually.Holds("no problem is left", async () => (await _mesos.Try("status")).Code == 0);
+        await NoProblemIsLeft();
         Assert.Equal(rounds, (await File.ReadAllLinesAsync(Ran)).Length);
         Assert.Equal(_pool.Select(machine => machine.Name).Order(), (await Nodes()).Order());
         await RegistryHoldsOnlyTombstones(count, rounds);
@@ -141,6 +141,18 @@ public sealed class MachineChurnTests : IAsyncDisposable
 
     private Task Completes(string command, string step) =>
         Eventually.Holds($"{command}: {step}", async () => (await _mesos.Try(command)).Printed.StartsWith(step, StringComparison.Ordinal));
+
+    private async Task NoProblemIsLeft()
+    {
+        try
+        {
+            await Eventually.Holds("no problem is left", async () => (await _mesos.Try("status")).Code == 0);
+        }
+        catch (TimeoutException)
+        {
+            Assert.Fail($"problems are left: {await _mesos.Try("status")}");
+        }
+    }
 
     private async Task<List<string>> Nodes()
     {
