@@ -29,8 +29,9 @@ internal static class KeyCommands
         if (key.Former is not null)
         {
             lines.Add($"The former key {key.Former} gives logins until the next 'mesos key rotate'.");
-            lines.Add(key.Lagging is [] ? "Nobody needs it any more." : "These still need it:");
+            lines.Add(key.Lagging is [] ? "No machine or local user needs it any more." : "These still need it:");
             lines.AddRange(key.Lagging.Select(name => $"  {name}"));
+            lines.Add("Earlier logins by single sign-on end with it.");
         }
 
         session.Print(string.Concat(lines.Select(line => TerminalText.Escape(line) + "\n")), answer.Text);

@@ -93,8 +93,12 @@ internal static class NodeCommands
     {
         try
         {
-            var shown = await session.Client.Transport.Poll($"v2/nodes/{Uri.EscapeDataString(node.Id)}", session.Cancel);
-            return shown.Read<NodeAnswer>().ConnectedAgents is [] ? await SendRetirement(session, node) : null;
+            var answer = await session.Client.Transport.Poll($"v2/nodes/{Uri.EscapeDataString(node.Id)}", session.Cancel);
+            var shown = answer.Read<NodeAnswer>();
+
+            // Each refused retirement would be a line in the audit trail.
+            var isGone = shown.ConnectedAgents is [] && (shown.MayRunTasks is false || session.Values.Get(DrainOptions.Force));
+            return isGone ? await SendRetirement(session, node) : null;
         }
         catch (SiloException e) when (e.Status is HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable)
         {

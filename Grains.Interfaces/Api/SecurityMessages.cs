@@ -61,8 +61,11 @@ internal sealed record NodeAnswer(string Id, string Kind, string[] Names, DateTi
     /// <summary>Set for an ephemeral node.</summary>
     public double? RetireAfterSeconds { get; init; }
 
-    /// <summary>The agents that a retirement must drain. This and the next two fields are only in the answer about one node.</summary>
+    /// <summary>The agents that a retirement must drain. This and the next three fields are only in the answer about one node.</summary>
     public string[]? ConnectedAgents { get; init; }
+
+    /// <summary>Whether one of its agents is connected, or does not count as lost yet.</summary>
+    public bool? MayRunTasks { get; init; }
 
     /// <summary>Why it cannot be retired.</summary>
     public string? VolumeProblem { get; init; }

@@ -62,6 +62,7 @@ internal static class KeyRotation
             Authorities = [.. state.Authorities.Select(one => one with { SealedKey = key.Reseal(one.SealedKey, one.Certificate) })],
         };
         return new RotationStep(next, $"Step 1 of 2: the cluster uses the key {key.Id}. Take a new copy of a silo's security folder now. "
+            + "Logs and exec may be refused for a minute. "
             + "Give each user a new code with 'mesos user update NAME --new_secret', and then repeat this command.");
     }
 

@@ -40,7 +40,12 @@ internal sealed class SignOnClaims(params JsonElement[] sources)
             return "You are in too many groups, so the provider has sent none. Ask an operator to limit the groups that it sends.";
         }
 
-        if (claim == Email && Text(Email) is not null) return "The provider has not verified your email address, so it gives no rights.";
+        if (claim == Email && Text(Email) is not null)
+        {
+            return Find(EmailVerified) is null
+                ? $"The provider sends no claim '{EmailVerified}', so your email address gives no rights. Ask an operator to add it."
+                : "The provider has not verified your email address, so it gives no rights.";
+        }
 
         var sent = sources.SelectMany(source => source.EnumerateObject()).Select(field => field.Name).Distinct();
         return $"The provider names no group of yours in the claim '{claim}'. It has sent these claims: {string.Join(", ", sent)}. "

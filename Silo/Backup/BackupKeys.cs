@@ -10,11 +10,17 @@ namespace MesosOrleans.Silo.Backup;
 /// <summary>Names the key files that a backup needs and does not hold.</summary>
 internal static class BackupKeys
 {
-    public static async Task Report(Registry registry, FlagValues flags)
+    public static async Task Report(Registry registry, FlagValues flags, bool isRestore = false)
     {
         var isKnown = flags.Get(LogFlags.WorkDir) is not null;
         var folder = isKnown ? SecurityFolder.OfWorkDir(flags.Get(LogFlags.WorkDir)!) : new("WORK_DIR/security");
         var access = OfflineRegistry.Records.GetAll(registry.Records, RecordKinds.Access);
+        if (isRestore && isKnown && access.Count > 0 && !Directory.Exists(folder.Root))
+        {
+            await Console.Out.WriteLineAsync($"Now put your newest copy of the security folder at {folder.Root}. It has the keys.");
+            return;
+        }
+
         if (access.Select(record => record.Value.Keys?.Active ?? record.Key).ToList() is [_, ..] clusterKeys)
         {
             await Console.Out.WriteLineAsync($"The users and the CA need the folder {folder.Root}, with cluster.key. Keep a copy apart.");

@@ -23,7 +23,7 @@ internal static class RestoreCommand
         await StartLog(registry, flags, cancellation);
         await Console.Out.WriteLineAsync($"Restored {BackupCommand.Describe(registry)}.\n"
             + "Start the silos without --registry_strict until all agents are back, or agents that joined after the backup are shut down.");
-        await BackupKeys.Report(registry, flags);
+        await BackupKeys.Report(registry, flags, isRestore: true);
         await ReportPrivileges(registry);
         return ExitCodes.Ok;
     }

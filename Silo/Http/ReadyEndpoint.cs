@@ -1,6 +1,7 @@
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Security;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -43,6 +44,12 @@ internal static class ReadyEndpoint
         {
             yield return new ReadinessProbe(
                 () => CheckDatabase(services.GetRequiredService<IMembershipTable>()), "the cluster database does not answer", time, log);
+        }
+
+        if (services.GetService<SiloIdentity>() is { } identity)
+        {
+            yield return new ReadinessProbe(
+                () => Task.FromResult(identity.LacksKey ? SiloIdentity.StaleFolder : null), SiloIdentity.StaleFolder, time, log);
         }
 
         yield return new ReadinessProbe(

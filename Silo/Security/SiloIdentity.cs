@@ -18,6 +18,10 @@ internal sealed class SiloIdentity : IUserDirectory
 {
     public const string AccessFile = "access.json";
 
+    /// <summary>Strangers may read this, so it names no path.</summary>
+    public const string StaleFolder = "the silo's security folder is older than the cluster key; start a silo that has the key, "
+        + "or put back a copy of the folder from after 'mesos key rotate'";
+
     private readonly Lock _gate = new();
     private PublicKey _publicKey;
     private string _savedKeyId;
@@ -25,6 +29,7 @@ internal sealed class SiloIdentity : IUserDirectory
     private AccessView? _saved;
     private volatile AccessView _view;
     private volatile ClusterKeyring _keys;
+    private volatile bool _lacksKey;
 
     /// <exception cref="CredentialsException">A file is missing or damaged.</exception>
     public SiloIdentity(SecurityFolder folder, StoredSilo self, TimeSpan lifetime)
@@ -52,6 +57,9 @@ internal sealed class SiloIdentity : IUserDirectory
     public ClusterKeyring Keys => _keys;
 
     public AccessView View => _view;
+
+    /// <summary>Whether the latest records need a key that the folder does not have.</summary>
+    public bool LacksKey => _lacksKey;
 
     public static (ClusterKeyring Keys, AccessState State) Read(SecurityFolder folder)
     {
@@ -119,7 +127,8 @@ internal sealed class SiloIdentity : IUserDirectory
         lock (_gate)
         {
             var merged = state is null ? _view.State : AccessMerge.Of(_view.State, state);
-            if (_keys.ActiveIn(merged) is null)
+            _lacksKey = _keys.ActiveIn(merged) is null;
+            if (_lacksKey)
             {
                 throw new ApiException(503, $"{Folder.ClusterKey} lacks the key {merged.Keys!.Active}, which has replaced its own. "
                     + "Start a silo that has it, or put back a copy of the folder from after the change");

@@ -146,7 +146,7 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await guest.Page.GotoAsync(namesake.Page.Url);
         await IsTold(guest, "begun in another browser");
         await namesake.Page.ReloadAsync();
-        await IsTold(namesake, "invalid_grant");
+        await IsTold(namesake, "already used");
     }
 
     private async Task TheProviderFails(TestProgram silo, Window ada)

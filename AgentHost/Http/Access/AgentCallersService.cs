@@ -101,9 +101,12 @@ internal sealed partial class AgentCallersService(
         }
 
         http.Response.Headers.WWWAuthenticate = "Basic realm=\"mesos-slave\"";
+        var hint = BearerHeader.Read(http.Request.Headers.Authorization) is null
+            ? ""
+            : " The given token is not valid here. If the cluster key has just been replaced, try again in a minute.";
         return TypedResults.Text(
             "Authentication required. Use Basic authentication with a login from this agent's --metrics_credentials (for metrics) "
-            + "or --http_credentials, or a Bearer token from a master's /master/passes.\n",
+            + $"or --http_credentials, or a Bearer token from a master's /master/passes.{hint}\n",
             statusCode: StatusCodes.Status401Unauthorized).ExecuteAsync(http);
     }
 

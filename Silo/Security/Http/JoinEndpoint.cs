@@ -51,6 +51,9 @@ internal sealed partial class JoinEndpoint(
             FormerLogin = view.FormerLoginOfNode(id),
         };
 
+        // The agent's secret may well be right, so it must not be told to delete it.
+        if (identity.LacksKey) throw new ApiException(503, SiloIdentity.StaleFolder);
+
         // A stranger costs no call to the registry.
         if (JoinRules.Authenticate(view.State, attempt, time.GetUtcNow()) is { } refusal) throw refusal.ToException();
         if (AccessRules.ValidateNames(names) is { } problem) throw new ApiException(400, problem);

@@ -92,6 +92,7 @@ internal sealed class NodeRoutes(
         return NodeList.WithAgents(node, shown, await grains.Allocator().ReadOrders(), await SickMachines()) with
         {
             ConnectedAgents = connected,
+            MayRunTasks = connected.Length > 0 || Array.Exists(shown, NodeLife.MayRunTasks),
             VolumeProblem = await retirement.VolumeProblem(shown, node.Names),
             RemovalRevokes = revokes && token is not null && AccessRules.StateOf(token, request.Now) == "valid" ? token.Id : null,
         };

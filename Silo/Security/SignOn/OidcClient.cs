@@ -146,13 +146,13 @@ internal sealed class OidcClient : IDisposable
         if (answer.AccessToken?.Any(letter => letter is < ' ' or > '~') == true) throw Failure("its access token is malformed");
         if (answer.Error is null) return answer.IdToken is null ? throw Failure("it has sent no ID token") : answer;
 
-        var advice = answer.Error switch
-        {
-            "invalid_client" => "; an operator must check --client_id and --client_secret of 'mesos sso set'",
-            "invalid_grant" => "; try again",
-            _ => "",
-        };
         var said = string.Concat($"{answer.Error} {answer.ErrorDescription}".Trim().Take(MaxShownError));
+        if (answer.Error == "invalid_grant")
+        {
+            throw new ApiException(400, $"This login was already used, or is too old: the provider says '{said}'. Try again.");
+        }
+
+        var advice = answer.Error == "invalid_client" ? "; an operator must check --client_id and --client_secret of 'mesos sso set'" : "";
         throw Failure($"it has refused the login with '{said}'{advice}");
     }
 

@@ -24,7 +24,8 @@ internal sealed partial class SignOnFlow(
     /// <summary>A stranger can begin logins, and must not make the silo flood the provider.</summary>
     private const int MaxProviderCalls = 16;
 
-    private readonly SemaphoreSlim _calls = new(MaxProviderCalls);
+    /// <summary>These are apart, so that a stranger's new logins do not hold up a person who returns from the provider.</summary>
+    private readonly SemaphoreSlim _beginnings = new(MaxProviderCalls), _returns = new(MaxProviderCalls);
 
     public static string RedirectUri(string origin) => origin + LoginPage.CallbackPath;
 
@@ -40,7 +41,8 @@ internal sealed partial class SignOnFlow(
         var wanted = page?.Length > MaxPageLength ? LoginPage.Wanted(null) : page;
         var login = PendingLogin.Begin(MarkBrowser(http), provider, wanted, time.GetUtcNow());
         var state = login.Seal(identity.View.Key);
-        return TypedResults.Redirect(await Call(http, provider, client => client.Authorize(login, state, ReturnAddress(http, provider))));
+        var link = await Call(_beginnings, http, provider, client => client.Authorize(login, state, ReturnAddress(http, provider)));
+        return TypedResults.Redirect(link);
     });
 
     public Task<IResult> Finish(HttpContext http)
@@ -61,13 +63,31 @@ internal sealed partial class SignOnFlow(
 
             var code = ReadCode(http.Request.Query);
             var secret = SecretOf(provider);
-            var claims = await Call(http, provider, client => client.Redeem(login, code, ReturnAddress(http, provider), secret));
+            var claims = await Call(_returns, http, provider, client => client.Redeem(login, code, ReturnAddress(http, provider), secret));
             var user = await Admit(http, provider, claims);
             return login.Page is null ? ShowCode(http, user) : StartSession(http, user, login.Page);
         });
     }
 
-    public void Dispose() => _calls.Dispose();
+    public void Dispose()
+    {
+        _beginnings.Dispose();
+        _returns.Dispose();
+    }
+
+    private static async Task<T> Call<T>(SemaphoreSlim slots, HttpContext http, StoredProvider provider, Func<OidcClient, Task<T>> call)
+    {
+        await slots.WaitAsync(http.RequestAborted);
+        try
+        {
+            using var client = new OidcClient(provider, http.RequestAborted);
+            return await call(client);
+        }
+        finally
+        {
+            slots.Release();
+        }
+    }
 
     private static string SourceOf(HttpContext http) => AccessRules.Normalize($"{http.Connection.RemoteIpAddress}")[0];
 
@@ -114,20 +134,6 @@ internal sealed partial class SignOnFlow(
         {
             var problem = "The cluster's registry does not answer, so it cannot store your login. Try again in a moment.";
             return LoginEndpoints.Page(http, page, problem, 503, wantsCode: page is null);
-        }
-    }
-
-    private async Task<T> Call<T>(HttpContext http, StoredProvider provider, Func<OidcClient, Task<T>> call)
-    {
-        await _calls.WaitAsync(http.RequestAborted);
-        try
-        {
-            using var client = new OidcClient(provider, http.RequestAborted);
-            return await call(client);
-        }
-        finally
-        {
-            _calls.Release();
         }
     }
 

@@ -59,8 +59,30 @@ public sealed class KeyRotationTests
 
         var backup = await mesos.Try("backup --work_dir=leaked backup");
         Assert.Contains("older than the key", backup.Errors, StringComparison.Ordinal);
+        await TheFormerFolderIsNamedAfterARestore(mesos);
         Assert.DoesNotContain("mesos-key-", mesos.Transcript, StringComparison.Ordinal);
 
         string Agent(string name) => $"agent --work_dir={name} --hostname={name} --port=0 --join={token}";
+    }
+
+    private static async Task TheFormerFolderIsNamedAfterARestore(Operator mesos)
+    {
+        var restored = await mesos.Try("restore backup --work_dir=restored");
+        Assert.Equal((0, ""), (restored.Code, restored.Errors));
+        Assert.Contains("Now put your newest copy", restored.Printed, StringComparison.Ordinal);
+
+        const string Copy = "cd $1; cp -a leaked/security restored; echo {} > restored/security/settings.json";
+        await using var copy = TestShell.Start(Copy, mesos.Folder);
+        Assert.Equal(0, await copy.Exit());
+        var port = FreePorts.Next();
+        await mesos.Start(
+            $"silo --work_dir=restored --ip=127.0.0.1 --port={port} --silo_port={FreePorts.Next()} --gateway_port={FreePorts.Next()}");
+        await Eventually.Holds("the silo says why it is not ready", async () =>
+        {
+            var script = $"curl -s --cacert $1/restored/security/ca.crt https://127.0.0.1:{port}/master/ready";
+            await using var curl = TestShell.Start(script, mesos.Folder);
+            await curl.Exit();
+            return curl.Printed.Contains("older than the cluster key", StringComparison.Ordinal);
+        });
     }
 }

@@ -100,8 +100,14 @@ public sealed class SignOnRulesTests
     }
 
     [Fact]
-    public void An_address_as_the_group_needs_the_word_that_it_is_verified() =>
-        Assert.False(Claims("""{"email": "a@b"}""").IsComplete(Provider with { GroupsClaim = "email" }));
+    public void An_address_as_the_group_needs_the_word_that_it_is_verified()
+    {
+        var provider = Provider with { GroupsClaim = "email" };
+        var claims = Claims("""{"email": "a@b"}""");
+
+        Assert.False(claims.IsComplete(provider));
+        Assert.Contains("sends no claim 'email_verified'", claims.DescribeRefusal(provider), StringComparison.Ordinal);
+    }
 
     [Fact]
     public void An_operator_of_the_provider_does_not_replace_the_last_local_one()
