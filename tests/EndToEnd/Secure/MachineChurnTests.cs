@@ -55,9 +55,8 @@ public sealed class MachineChurnTests : IAsyncDisposable
             await _mesos.Run($"job run --name=job{round} --retries=3 --retry_delay=1secs --no-wait --command='echo {round} >> {Ran}'");
             await Join(2);
 
-            // An ephemeral machine retires by itself.
+            // An ephemeral machine retires by itself, while the next rounds go on.
             if (!lost.IsEphemeral) await _mesos.Run($"node retire {lost.Name} --force");
-            await Eventually.Holds($"{lost.Name} has retired", async () => !(await Nodes()).Contains(lost.Name));
 
             if (round == rounds / 3) await Completes("key rotate", "Step 2 of 2");
             if (round == 2 * rounds / 3) await Completes("ca rotate", "Step 3 of 3");
@@ -67,9 +66,9 @@ public sealed class MachineChurnTests : IAsyncDisposable
         }
 
         await Eventually.Holds("all jobs have run", () => File.ReadAllLines(Ran).Distinct().Count() == rounds);
+        await OnlyThePoolIsLeft();
         await NoProblemIsLeft();
         Assert.Equal(rounds, (await File.ReadAllLinesAsync(Ran)).Length);
-        Assert.Equal(_pool.Select(machine => machine.Name).Order(), (await Nodes()).Order());
         await RegistryHoldsOnlyTombstones(count, rounds);
     }
 
@@ -154,11 +153,12 @@ public sealed class MachineChurnTests : IAsyncDisposable
         }
     }
 
-    private async Task<List<string>> Nodes()
+    private Task OnlyThePoolIsLeft() => Eventually.Holds("all former machines have retired", async () =>
     {
         var agents = (await _mesos.Json("node list")).AsArray().Where(node => (string?)node!["kind"] != "silo");
-        return [.. agents.Select(node => (string)node!["names"]![0]!)];
-    }
+        var names = agents.Select(node => (string)node!["names"]![0]!);
+        return names.Order().SequenceEqual(_pool.Select(machine => machine.Name).Order());
+    });
 
     private async Task<int> RunningCopies()
     {
