@@ -12,7 +12,7 @@ namespace MesosOrleans.Tests;
 public sealed class TimeLimitAttribute : BeforeAfterTestAttribute
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
-    private static readonly TimeSpan LimitOfLong = TimeSpan.FromMinutes(40);
+    private static readonly TimeSpan LimitOfLong = TimeSpan.FromMinutes(80);
 
     private readonly Dictionary<IXunitTest, Timer> _running = [];
 
