@@ -122,6 +122,7 @@ internal static class CommandTable
 
     public static async Task<int> Run(string[] args)
     {
+        args = Aliases.Resolve(args);
         var name = args.Length == 0 ? "" : args[0];
         switch (name)
         {

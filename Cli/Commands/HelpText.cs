@@ -6,16 +6,43 @@ namespace MesosOrleans.Cli.Commands;
 /// <summary>What <c>mesos help</c> says, and what a mistyped command is told.</summary>
 internal static class HelpText
 {
+    private static readonly (string Title, string Names)[] Sections =
+    [
+        ("Run applications", "service job secret status describe logs exec ps top"),
+        ("Run single tasks, and read their files", "execute batch tasks kill ls cat tail"),
+        ("Log in and set up this command", "login logout whoami cluster config completion version help"),
+        ("Start a cluster", "local init silo agent doctor migrate"),
+        ("Manage machines", "agents machines node drain undrain maintenance"),
+        ("Manage access", "user sso token publish privilege audit ca key"),
+        ("Share resources", "roles quota volumes reserve unreserve"),
+        ("Inspect and protect a cluster", "state events frameworks offers resolve log backup restore"),
+        ("Develop MesosOrleans", "bench sim fuzz"),
+    ];
+
     public static string Overview(IReadOnlyList<Command> commands)
     {
-        var text = new StringBuilder("Usage: mesos COMMAND [flags]\n\n");
-        foreach (var command in commands)
+        var text = new StringBuilder("Usage: mesos COMMAND [flags]\n");
+        foreach (var (title, names) in Sections)
         {
-            text.Append("  ").Append(command.Name.PadRight(12)).Append(command.Summary).Append('\n');
+            var listed = names.Split(' ').SelectMany(name => commands.Where(command => command.Name == name)).ToList();
+            if (listed is []) continue;
+
+            text.Append('\n').Append(title).Append(":\n");
+            foreach (var command in listed)
+            {
+                text.Append("  ").Append(command.Name.PadRight(12)).Append(command.Summary).Append('\n');
+            }
         }
 
         text.Append(
             """
+
+            Examples:
+              mesos local                         # starts a cluster on this machine
+              mesos service run shop.yaml         # deploys or updates what the file describes
+              mesos status                        # says what is wrong, and why
+              mesos logs -f shop/web              # follows all copies of a service
+              mesos service rollback shop/web     # undoes an update
 
             'mesos help COMMAND' lists the flags of a command. Write flags as --name=value.
             To omit --master, set MESOS_MASTER=HOST:PORT or run 'mesos config master HOST:PORT'.

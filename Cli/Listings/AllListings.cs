@@ -33,7 +33,7 @@ internal static class AllListings
         ],
         null, []);
 
-    public static readonly Listing Agents = Slaves with { Name = "agents", Summary = "Is another name for 'mesos slaves'." };
+    public static readonly Listing Agents = Slaves with { Name = "agents" };
 
     public static readonly Listing Offers = new(
         "offers", "Lists outstanding offers.", State,
