@@ -32,9 +32,11 @@ internal static class ProblemText
     private static IEnumerable<string> Lines(Problem problem, bool withNext)
     {
         yield return problem.Summary;
-        yield return $"  cause:  {problem.Cause}";
+        yield return $"  {(problem.Kind == Problem.Starting ? "so far:" : "cause: ")} {problem.Cause}";
         foreach (var (index, line) in (problem.Stderr ?? []).Index())
             yield return (index == 0 ? "  stderr: " : "          ") + line.Replace('\t', ' ');
+        foreach (var (index, line) in (problem.Stdout ?? []).Index())
+            yield return (index == 0 ? "  stdout: " : "          ") + line.Replace('\t', ' ');
         if (withNext) yield return $"  next:   {problem.Next}";
     }
 }

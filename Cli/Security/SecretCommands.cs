@@ -52,23 +52,26 @@ internal static class SecretCommands
         var answer = await session.Submit(HttpMethod.Put, route, new SecretRequest(value));
         var secret = answer.Read<SecretAnswer>();
         session.Print(TerminalText.Escape($"Secret {secret.Name} of role {secret.Role} is set.") + "\n", answer.Text);
+        foreach (var warning in SecretWarnings.Of(value)) ServiceSession.Report($"warning: {warning}");
+
         foreach (var id in secret.Services)
         {
             // A copy that is still starting has not reported its versions.
-            var copies = (await session.Read<ServiceAnswer>($"services/{ServiceSession.RouteOf(id)}")).Tasks;
-            if (!copies.Any(copy => copy.Stopping is not true
+            var service = await session.Read<ServiceAnswer>($"services/{ServiceSession.RouteOf(id)}");
+            if (!service.Tasks.Any(copy => copy.Stopping is not true
                 && (copy.OldSecrets?.Contains(secret.Name) == true || (copy.StartedAt is null && copy.StagedAt < secret.Version))))
                 continue;
-            if (session.Values.Get(Restart)) await Roll(session, id);
+            if (session.Values.Get(Restart)) await Roll(session, id, isPod: service.Containers is not null);
             else ServiceSession.Report($"{id} still has an old version; repeat with --restart, or run 'mesos service restart {id}'");
         }
     }
 
-    private static async Task Roll(ServiceSession session, string id)
+    private static async Task Roll(ServiceSession session, string id, bool isPod)
     {
         try
         {
-            var begun = await session.Send(HttpMethod.Post, $"apps/{ServiceSession.RouteOf(id)}/restart");
+            var name = ServiceSession.RouteOf(id);
+            var begun = await session.Send(HttpMethod.Post, isPod ? $"pods/{name}::restart" : $"apps/{name}/restart");
             await DeploymentWatch.Show(session, begun.Read<ChangeAnswer>().DeploymentId!, [id]);
         }
         catch (Transport.SiloException e) when (e.Error?.Deployments is [_, ..])

@@ -38,7 +38,8 @@ internal static class ServiceCommands
         Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Promote, Waiting),
         Of("versions NAME", "Lists the stored versions, newest first.", Versions),
         Of("rollback NAME", "Undoes the running deployment, or restores the previous configuration.", Rollback, [To, Force, .. Waiting]),
-        Of("stop NAME", "Stops all copies and removes the service.", Stop, [Group, DestroyVolumes, Force, .. Waiting]),
+        Of("stop NAME", "Stops all copies and deletes the service. To pause it, scale it to 0.", Stop,
+            [Group, DestroyVolumes, Force, .. Waiting]),
     ];
 
     private static Command Of(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] own) =>
@@ -81,6 +82,7 @@ internal static class ServiceCommands
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
         var answer = await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate);
+        Warn(answer.Read<ChangeAnswer>().Warnings ?? []);
         session.PrintList(ServiceText.Plan(answer.Read<ChangeAnswer>().Changes ?? []), answer, "changes");
     }
 
@@ -90,6 +92,7 @@ internal static class ServiceCommands
         var result = await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
         var changes = result.Read<ChangeAnswer>().Changes ?? [];
         Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));
+        Warn(result.Read<ChangeAnswer>().Warnings ?? []);
         await DeploymentWatch.Show(
             session, DeploymentOf(result), changes.Where(change => change.IsJob is null).Select(change => change.Id));
     }
@@ -101,9 +104,24 @@ internal static class ServiceCommands
 
     private static Task Restart(ServiceSession session) => DeployAppOrPod(session, HttpMethod.Post, "restart");
 
-    private static Task Rollback(ServiceSession session) => Deploy(session, HttpMethod.Post,
-        $"services/{session.Name}/rollback?{Forced(session)}"
-        + (session.Values.Get(To) is { } version ? $"&version={Uri.EscapeDataString(version)}" : ""));
+    private static async Task Rollback(ServiceSession session)
+    {
+        // A service that is being deleted is not found, and can still be rolled back.
+        var before = await session.Find($"services/{session.Name}");
+        var target = session.Values.Get(To) is { } version ? $"&version={Uri.EscapeDataString(version)}" : "";
+        var id = DeploymentOf(await session.Send(HttpMethod.Post, $"services/{session.Name}/rollback?{Forced(session)}{target}"));
+        if (before is not null && await session.Find($"deployments/{id}") is { } rollback)
+        {
+            Warn(RollbackLimits.Of(before.Read<ServiceAnswer>(), rollback.Read<DeploymentAnswer>()));
+        }
+
+        await DeploymentWatch.Show(session, id, [$"/{session.Name}"]);
+    }
+
+    private static void Warn(IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings) ServiceSession.Report($"warning: {warning}");
+    }
 
     private static async Task Promote(ServiceSession session)
     {
@@ -208,7 +226,4 @@ internal static class ServiceCommands
 
     private static string DeploymentOf(SiloAnswer answer) =>
         answer.Read<ChangeAnswer>().DeploymentId ?? throw answer.Unexpected("no deployment ID");
-
-    private static async Task Deploy(ServiceSession session, HttpMethod method, string route) =>
-        await DeploymentWatch.Show(session, DeploymentOf(await session.Send(method, route)), [$"/{session.Name}"]);
 }

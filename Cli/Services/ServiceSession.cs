@@ -123,7 +123,7 @@ internal sealed class ServiceSession : IDisposable
     {
         foreach (var problem in await _client.ProblemsOf(kind, name, _cancel.Token))
         {
-            if (problem.Task is not null && _reported.Add($"{name} {problem.Cause.Split(": ", 2)[^1]}"))
+            if (problem.Task is not null && _reported.Add($"{name} {problem.Kind == Problem.Starting} {problem.Cause.Split(": ", 2)[^1]}"))
                 await Console.Error.WriteAsync(ProblemText.Of(problem));
         }
     }

@@ -24,7 +24,8 @@ internal sealed record ResponseAnswer(int Status, string ContentType, string Bod
 internal sealed record ProgressAnswer(string Id, int Wanted, int Started, int Healthy, int Old, int Waiting, FailureAnswer? LastFailure);
 
 /// <summary>The answer to a change. Only <c>POST /v2/services</c> lists the changes, and its dry run has no deployment.</summary>
-internal sealed record ChangeAnswer(DateTimeOffset? Version = null, string? DeploymentId = null, ServiceDifference[]? Changes = null);
+internal sealed record ChangeAnswer(
+    DateTimeOffset? Version = null, string? DeploymentId = null, ServiceDifference[]? Changes = null, string[]? Warnings = null);
 
 internal sealed record ServiceDifference(string Id, string Action, FieldDifference[] Fields, bool? IsJob = null)
 {

@@ -4,8 +4,12 @@ namespace MesosOrleans.Api;
 
 /// <summary>Something that needs a person's attention, with its cause and the command to run next.</summary>
 internal sealed record Problem(
-    string Kind, string Subject, string Summary, string Cause, string Next, ProblemTask? Task = null, string[]? Stderr = null)
+    string Kind, string Subject, string Summary, string Cause, string Next, ProblemTask? Task = null, string[]? Stderr = null,
+    string[]? Stdout = null)
 {
+    /// <summary>This is no problem. It tells somebody who asks about one service what its checks answer so far.</summary>
+    public const string Starting = "starting";
+
     public const string ServiceShort = "service_short", UpdateFailing = "update_failing", CrashLoop = "crash_loop", JobFailed =
         "job_failed",
         AddressFailing = "address_failing", DrainBlocked = "drain_blocked", MachineLost = "machine_lost", MachineSick = "machine_sick",

@@ -5,11 +5,9 @@ namespace MesosOrleans.Services.Marathon;
 /// <summary>Chooses the version that a rollback goes to.</summary>
 internal static class ServiceRollback
 {
-    // Undoing any other deployment would delete a new service, change other services, or return to a failed version.
-    public static bool Undoes(Deployment deployment) => deployment is
-    {
-        State: DeploymentState.Running, Reverts: null, Actions: [{ Type: not DeploymentActionType.Start }],
-    };
+    // Undoing any other deployment would delete a new service with its data, or return to a failed version.
+    public static bool Undoes(Deployment deployment) => deployment is { State: DeploymentState.Running, Reverts: null }
+        && deployment.Actions.All(action => action.Type != DeploymentActionType.Start);
 
     /// <summary>The newest version with other settings, at the current scale. Versions that only scaled or restarted are skipped.</summary>
     public static ServiceDefinition? Previous(ServiceDefinition current, IEnumerable<ServiceDefinition> versions) => versions

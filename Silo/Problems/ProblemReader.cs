@@ -25,18 +25,18 @@ internal sealed class ProblemReader(
     AccessStore? nodes = null)
 {
     /// <summary>These bound the calls to agents, and the walks over all agents, that one reading makes.</summary>
-    private const int MaxInspected = 100, MaxWithStderr = 10;
+    private const int MaxInspected = 100, MaxWithOutput = 10;
 
-    private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(6), StderrTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(6), OutputTimeout = TimeSpan.FromSeconds(2);
 
     /// <param name="principal">Who asks.</param>
     /// <param name="only">The ID of one service, with its slash, or of one job. Null means the whole cluster.</param>
     public async Task<ProblemList> Read(string? principal, string? only = null)
     {
         var facts = await ReadFacts(principal, acls.ViewOf(principal), only);
-        var problems = only is null ? ProblemRules.Of(facts) : [.. new WorkProblems(facts).All()];
-        await Task.WhenAll(problems.Index().Where(one => one.Item.Task is not null).Take(MaxWithStderr).ToList()
-            .Select(async one => problems[one.Index] = one.Item with { Stderr = await ReadStderr(one.Item.Task!, facts, principal) }));
+        var problems = only is null ? ProblemRules.Of(facts) : [.. new WorkProblems(facts).AllWithStarts()];
+        await Task.WhenAll(problems.Index().Where(one => one.Item.Task is not null).Take(MaxWithOutput).ToList()
+            .Select(async one => problems[one.Index] = await AddOutput(one.Item, facts, principal)));
         return new(problems, facts.Agents.Count(agent => agent.Connected), facts.Services.Services.Length, facts.Jobs.Count);
     }
 
@@ -152,20 +152,26 @@ internal sealed class ProblemReader(
             yield return ("the CA", ca.NotAfter, TimeSpan.MaxValue);
     }
 
-    /// <summary>The agent decides by the principal's own pass, so this shows nothing that <c>mesos logs</c> would refuse.</summary>
-    private async Task<string[]?> ReadStderr(ProblemTask task, ProblemFacts facts, string? principal)
+    private async Task<Problem> AddOutput(Problem problem, ProblemFacts facts, string? principal)
     {
-        const int TailBytes = 2048, Lines = 5;
+        var reading = ReadOutput(problem.Task!, "stdout", facts, principal);
+        var stderr = await ReadOutput(problem.Task!, "stderr", facts, principal);
+        var stdout = await reading;
+        return problem with { Stderr = stderr, Stdout = stdout is not null && OutputExcerpt.AddsTo(stdout, stderr) ? stdout : null };
+    }
+
+    /// <summary>The agent decides by the principal's own pass, so this shows nothing that <c>mesos logs</c> would refuse.</summary>
+    private async Task<string[]?> ReadOutput(ProblemTask task, string file, ProblemFacts facts, string? principal)
+    {
+        const int TailBytes = 16 << 10;
         if (facts.Agents.FirstOrDefault(one => one.Connected && $"{one.Info.Id}" == task.AgentId)?.Info is not { } agent) return null;
         try
         {
-            using var timeout = new CancellationTokenSource(StderrTimeout, time);
-            var path = $"{SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.Id)}/stderr";
+            using var timeout = new CancellationTokenSource(OutputTimeout, time);
+            var path = $"{SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.Id)}/{file}";
             var from = Math.Max(0, await files.Size(agent, principal, path, timeout.Token) - TailBytes);
-            var text = System.Text.Encoding.UTF8.GetString(
-                [.. (await files.Read(agent, principal, path, from, timeout.Token)).Take(TailBytes)]);
-            return text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).TakeLast(Lines).ToArray() is [_, ..] lines
-                ? lines : null;
+            var bytes = await files.Read(agent, principal, path, from, timeout.Token);
+            return OutputExcerpt.Of(System.Text.Encoding.UTF8.GetString([.. bytes.Take(TailBytes)]));
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {

@@ -9,11 +9,14 @@ namespace MesosOrleans.Services;
 /// <summary>The part of <see cref="ProblemRules"/> about services and jobs. An ordinary deployment is no problem.</summary>
 internal sealed class WorkProblems(ProblemFacts facts)
 {
-    /// <summary>A new copy may wait for an offer, or fail its checks, for this long.</summary>
+    /// <summary>A new copy may wait for an offer for this long, and its checks are not looked at before.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan JobWait = TimeSpan.FromMinutes(1), LoopWindow = TimeSpan.FromMinutes(30), RollbackShown =
         TimeSpan.FromHours(1);
+
+    /// <summary>How an agent's check and the scheduler's own one word a status of 4xx.</summary>
+    private static readonly string[] ClientErrors = ["the answer was 4", "HTTP status 4"];
 
     private readonly Dictionary<string, SlaveView> _absent =
         facts.Agents.Where(one => !one.Connected && !ProblemRules.IsAwaited(one)).ToDictionary(one => one.Info.Id!.Value.Value);
@@ -28,6 +31,13 @@ internal sealed class WorkProblems(ProblemFacts facts)
 
     public IEnumerable<Problem> All() => facts.Services.Services.SelectMany(service => OfAddresses(service).Prepend(Of(service)))
         .Concat(facts.Jobs.Select(Of)).OfType<Problem>();
+
+    public IEnumerable<Problem> AllWithStarts() => All().Concat(
+        from service in facts.Services.Services
+        let name = service.Definition.Id[1..]
+        let check = FailingCheck(service)
+        where check is not null && IsStarting(service, check) && Of(service) is null
+        select Describe(Problem.Starting, name, $"{name} is starting", check));
 
     /// <summary>The copy whose timeline would explain the service's trouble. A failure in the grace period shows nowhere else.</summary>
     public ServiceTask? Suspect(ServiceStatus service) =>
@@ -76,9 +86,21 @@ internal sealed class WorkProblems(ProblemFacts facts)
             _ => null,
         };
 
-        Problem Make(string kind, string summary, Evidence why) => new(
-            kind, name, summary, why.Text, $"mesos describe service {name}",
-            why.Copy is { } copy ? new(facts.Services.FrameworkId ?? "", copy.CauseId, copy.AgentId) : null);
+        Problem Make(string kind, string summary, Evidence why) => Describe(kind, name, summary, why);
+    }
+
+    private Problem Describe(string kind, string name, string summary, Evidence why) => new(
+        kind, name, summary, why.Text, $"mesos describe service {name}",
+        why.Copy is { } copy ? new(facts.Services.FrameworkId ?? "", copy.CauseId, copy.AgentId) : null);
+
+    /// <summary>A server that answers 4xx is up, so its check is wrong and waiting will not help.</summary>
+    private bool IsStarting(ServiceStatus service, Evidence check)
+    {
+        if (service.DeploymentId is null || check.Copy is not { Healthy: not false } copy || !IsCurrent(service, copy)) return false;
+
+        var grace = service.Definition.HealthChecks.DefaultIfEmpty(new()).Max(one => one.GracePeriodSeconds);
+        var isRejected = Array.Exists(ClientErrors, words => check.Text.Contains(words, StringComparison.Ordinal));
+        return (facts.Now - copy.StartedAt)?.TotalSeconds < grace && !isRejected;
     }
 
     private Evidence? EvidenceOf(ServiceStatus service)
@@ -91,7 +113,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
             : service.Wanted == 0 && facts.Now - service.Definition.Version > StartTime;
         if (hasWaited && facts.WhyWaiting(service.Definition.Id) is { } why) return new(why);
         var recent = new[] { service.Definition.ConfigVersion, facts.Now - LoopWindow }.Max();
-        return FailingCheck(service)
+        return (FailingCheck(service) is { } check && !IsStarting(service, check) ? check : null)
             ?? (service.LastFailure is { } failure && IsCurrent(service, failure.Task) && !IsOver(service, failure)
                 ? Ended(failure, recent) : null);
     }
@@ -124,6 +146,9 @@ internal sealed class WorkProblems(ProblemFacts facts)
         return job.Deleting ? null
             : job.Failure is { } failure ? Make($"job {name} cannot run", failure)
             : waiting is not null && facts.WhyWaiting(name) is { } why ? Make($"run {waiting.Id} of job {name} cannot start", why)
+            : HungRuns.Find(job, facts.Now) is var (hung, skipped) ? Make(
+                $"job {name} has skipped {skipped} of its times",
+                $"run {hung.Id} has not ended since {hung.LaunchedAt:u}; end it with 'mesos job stop {name} --run={hung.Id}'", hung)
             : last?.State == JobRunState.Failed
                 ? Make($"run {last.Id} of job {name} has failed", last.Message ?? "its task has failed", last)
             : null;

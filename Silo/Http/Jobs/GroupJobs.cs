@@ -34,6 +34,8 @@ internal sealed class GroupJobs
     /// <summary>The file has nothing but jobs, so it changes no group.</summary>
     public bool IsAlone { get; }
 
+    public IEnumerable<string> Ids => _jobs.Select(job => job.Next.Id);
+
     public async Task Validate(ServiceChange beside)
     {
         foreach (var (path, next) in _jobs) _stored[next.Id] = await _routes.Validate(next, path, beside);

@@ -38,6 +38,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var (body, dryRun) = (TeamDefaults.Apply(request, await request.Definitions()), request.Flag("dryRun"));
         var jobs = new GroupJobs(request, body);
         var before = new Dictionary<string, ServiceStatus>();
+        string[] warnings = [];
         var result = await _scheduler.Change(async () =>
         {
             var change = jobs.IsAlone ? new() : GroupUpdate.IsGroup(body)
@@ -45,13 +46,27 @@ internal sealed class ServiceRoutes(MarathonRequest request)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false, isPod: null);
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
             await jobs.Validate(change);
+            warnings = await Warnings(change, jobs);
             return change with { DryRun = dryRun };
         });
         var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
         var changes = result.Definitions.Select(app =>
             DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
-        return Json(
-            (dryRun ? new() : DeploymentWriter.Receipt(result.Deployment)) with { Changes = [.. changes, .. await jobs.Apply(dryRun)] });
+        var receipt = dryRun ? new() : DeploymentWriter.Receipt(result.Deployment);
+        return Json(receipt with { Changes = [.. changes, .. await jobs.Apply(dryRun)], Warnings = warnings is [] ? null : warnings });
+    }
+
+    /// <summary>Hidden services count as missing, so that a warning tells nothing about another team's names.</summary>
+    private async Task<string[]> Warnings(ServiceChange change, GroupJobs jobs)
+    {
+        var given = change.Edits.Select(edit => edit.Definition).OfType<ServiceDefinition>().ToList();
+        var ofServices = given.SelectMany(service => service.Dependencies, (service, target) => (service.Id, target));
+        var ofGroups = change.PutGroups.SelectMany(group => group.Dependencies, (group, target) => (group.Id, target));
+        var dependencies = ofServices.Concat(ofGroups).ToList();
+        if (dependencies is []) return [];
+
+        var stored = (await _scheduler.Read()).Services.Select(service => service.Definition);
+        return DependencyWarnings.Of(dependencies, stored.Concat(given).Select(service => service.Id), jobs.Ids);
     }
 
     private async Task<ServiceResult> RollBack(string id)
@@ -60,6 +75,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         if (version is null
             && (await _scheduler.Ask(grain => grain.Deployments(id))).FirstOrDefault(ServiceRollback.Undoes) is { } running)
         {
+            await _scheduler.RefuseIfHidden(app => app.DeploymentId == running.Id);
             return await _scheduler.Command(grain => grain.Cancel(running.Id, revert: true, request.Principal));
         }
 

@@ -85,6 +85,45 @@ public sealed class DailyWorkTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_failing_file_is_explained_from_standard_output_and_rolled_back_as_a_whole()
+    {
+        const string Shop = """
+            {"id": "shop", "apps": [{"id": "web", "cmd": "exec sleep 999", "cpus": 0.1},
+                {"id": "worker", "cmd": "exec sleep 999", "cpus": 0.1, "dependencies": ["databse"]}]}
+            """;
+        var first = await _mesos.Try("deploy -", input: Shop);
+        Assert.Contains("warning: /shop/worker depends on /shop/databse", first.Errors, StringComparison.Ordinal);
+
+        await _mesos.Run("deploy --no-wait -", input: Shop.Replace("exec sleep 999", "echo no queue; exit 1", StringComparison.Ordinal));
+        await Eventually.Holds("status shows the last words", async () =>
+            (await _mesos.Try("status")).Printed.Contains("stdout: no queue", StringComparison.Ordinal));
+        await _mesos.Run("service rollback shop/web");
+
+        Assert.Equal("exec sleep 999", (string?)(await _mesos.Json("service status shop/worker"))["cmd"]);
+    }
+
+    [Fact]
+    public async Task A_changed_secret_rolls_a_pod_and_a_rollback_says_that_it_stays()
+    {
+        const string Pod = """
+            {"id": "api", "secrets": {"p": {"source": "password"}}, "containers": [{"name": "main", "resources": {"cpus": 0.1, "mem": 32},
+                "exec": {"command": {"shell": "echo $P; exec sleep 999"}}, "environment": {"P": {"secret": "p"}}}]}
+            """;
+        await _mesos.Run("secret set password", input: "first");
+        await _mesos.Run("deploy -", input: Pod);
+        await _mesos.Run("secret set password --restart", input: "second");
+        await Eventually.Holds("the pod has the new value", async () =>
+            (await _mesos.Try("logs api")).Printed.EndsWith("second", StringComparison.Ordinal));
+
+        await _mesos.Run("deploy -", input: Pod.Replace("999", "998", StringComparison.Ordinal));
+        var set = await _mesos.Try($"secret set password {_mesos.Write("typed", "third\n")}");
+        var rollback = await _mesos.Try("rollback api");
+
+        Assert.Contains("warning: the value is one line with a line end", set.Errors, StringComparison.Ordinal);
+        Assert.Contains("warning: the secret password has changed", rollback.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_connection_error_names_its_cause()
     {
         var ports = FreePorts.Next(4);

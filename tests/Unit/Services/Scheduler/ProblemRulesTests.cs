@@ -23,6 +23,21 @@ public sealed class ProblemRulesTests
         Assert.Equal(DeploymentState.Succeeded, _world.Deploy(ServiceWorld.App("v2", 5)).State);
     }
 
+    [Theory]
+    [InlineData("connection refused", 300, false), InlineData("connection refused", 6, true), InlineData("the answer was 404", 300, true)]
+    public void A_start_within_its_grace_period_is_progress(string answer, int grace, bool isProblem)
+    {
+        _world.Probe = _ => answer;
+        var check = new ServiceHealthCheck { IntervalSeconds = 1, GracePeriodSeconds = grace, MaxConsecutiveFailures = 0 };
+        _world.Put(ServiceWorld.App("v1", 1) with { HealthChecks = [check, check with { OnAgent = true }] });
+        _world.Pass(12);
+
+        Assert.Equal(isProblem, ProblemRules.Of(Facts) is [_]);
+        var shown = Assert.Single(new WorkProblems(Facts).AllWithStarts());
+        Assert.Equal(isProblem ? "web is down" : "web is starting", shown.Summary);
+        Assert.Contains(answer, shown.Cause, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_replaced_copy_is_not_blamed_while_the_service_scales_up()
     {
