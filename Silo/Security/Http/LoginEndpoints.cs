@@ -60,7 +60,8 @@ internal static class LoginEndpoints
         app.MapGet(path, answer).WithAccess(HttpAccess.Open);
     }
 
-    private static async Task<IResult> LogIn(HttpContext http, AuthenticationService authentication, SessionCookie cookie, TimeProvider time)
+    private static async Task<IResult> LogIn(
+        HttpContext http, AuthenticationService authentication, SessionCookie cookie, TimeProvider time)
     {
         // A page of another site must not log somebody in as somebody else.
         if (IsForeign(http))

@@ -20,7 +20,8 @@ internal static class LoginPage
     /// <summary>The address within the pages that was wanted; the first page if it is none, so that a login never leads elsewhere.</summary>
     public static string Wanted(string? to) =>
         to is not null && (to == Start || to.StartsWith(Start + "/", StringComparison.Ordinal) || to.StartsWith(Start + "?", StringComparison.Ordinal))
-        && !to.Contains('\\', StringComparison.Ordinal) && to.All(letter => letter is >= ' ' and <= '~') && !to.StartsWith(Path, StringComparison.Ordinal)
+        && !to.Contains('\\', StringComparison.Ordinal) && to.All(letter => letter is >= ' ' and <= '~')
+        && !to.StartsWith(Path, StringComparison.Ordinal)
             ? to
             : Start;
 
