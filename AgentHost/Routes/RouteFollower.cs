@@ -43,14 +43,14 @@ internal sealed partial class RouteFollower(
     private async Task Supervise(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(Tick, time);
-        (Epoch?, int, int) reported = default;
+        (Epoch?, int, int, int) reported = default;
         do
         {
             // Until the recovery has ended, the agent does not know all of its containers.
             if (agent.Session is not null) leases.Sweep(container => containers.Has(new(container)));
             await router.Tend();
             instruments.Show(router.Traffic);
-            var state = (agent.Session?.MachineLine?.Epoch, router.Problems.Count, leases.Uses.Length);
+            var state = (agent.Session?.MachineLine?.Epoch, router.Problems.Count, leases.Uses.Length, FailingClients().Length);
             if (state != reported) await Notify();
             reported = state;
         }
@@ -94,10 +94,19 @@ internal sealed partial class RouteFollower(
         {
             HasEdgeFeatures = true,
             IsDraining = flags.Get(RouterFlags.HealthPort) is null ? null : store.IsDraining,
+            Failing = FailingClients(),
         };
         router.AgentId = grain.GetPrimaryKeyString();
         return await grain.PullRoutes(epoch, pull, _self);
     }
+
+    private FailingClients[] FailingClients() =>
+    [
+        .. from traffic in router.Traffic
+           let failure = traffic.Failing
+           where failure is not null
+           select new FailingClients(traffic.Service, failure.Cause, failure.TaskId, failure.Address),
+    ];
 
     [LoggerMessage(7411, LogLevel.Debug, "The router keeps its last table: {Reason}")]
     private static partial void LogNotPulled(ILogger log, string reason);

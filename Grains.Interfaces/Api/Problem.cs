@@ -10,6 +10,10 @@ internal sealed record Problem(
     /// <summary>This is no problem. It tells somebody who asks about one service what its checks answer so far.</summary>
     public const string Starting = "starting";
 
+    public const string ClientsFailing = "clients_failing";
+    public const string UsedServiceDown = "used_service_down";
+    public const string RestartWouldFail = "restart_would_fail";
+
     public const string ServiceShort = "service_short", UpdateFailing = "update_failing", CrashLoop = "crash_loop", JobFailed =
         "job_failed",
         AddressFailing = "address_failing", DrainBlocked = "drain_blocked", MachineLost = "machine_lost", MachineSick = "machine_sick",
@@ -19,9 +23,16 @@ internal sealed record Problem(
     /// <summary>All kinds in the order of a list, in which causes come before their effects.</summary>
     public static readonly string[] Kinds =
     [
-        LogDegraded, Unknown, ClockSkew, MachineLost, MachineSick, ServiceShort, CrashLoop, UpdateFailing, AddressFailing, JobFailed,
-        DrainBlocked, MachinesOut, OffersHoarded, CertificateExpiring,
+        LogDegraded, Unknown, ClockSkew, MachineLost, MachineSick, UsedServiceDown, ServiceShort, CrashLoop, ClientsFailing, UpdateFailing,
+        AddressFailing, RestartWouldFail, JobFailed, DrainBlocked, MachinesOut, OffersHoarded, CertificateExpiring,
     ];
+
+    public bool IsOfService() =>
+        Kind is ServiceShort or CrashLoop or UpdateFailing or AddressFailing or ClientsFailing or UsedServiceDown or RestartWouldFail;
+
+    /// <summary>Whether this is about a service or job in the group, whose ID begins with a slash.</summary>
+    public bool IsIn(string group) =>
+        (IsOfService() || Kind == JobFailed) && $"/{Subject}".StartsWith(group.TrimEnd('/') + "/", StringComparison.Ordinal);
 }
 
 /// <summary>The task that shows a problem best.</summary>

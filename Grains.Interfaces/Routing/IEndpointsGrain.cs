@@ -16,6 +16,10 @@ internal interface IEndpointsGrain : IGrainWithIntegerKey
 
     [Alias("Addresses")]
     Task<ServiceAddress[]> Addresses(string service);
+
+    /// <summary>The services whose latest requests have all failed at some router. The caller leaves out the hidden ones.</summary>
+    [Alias("ReadFailingClients")]
+    Task<FailingClients[]> ReadFailingClients();
 }
 
 /// <summary>The endpoints grain's reader of access logs. A silo that has it knows all fields of <c>publish</c>.</summary>
@@ -64,7 +68,19 @@ internal sealed record RoutePull(
     /// <summary>What the agent has last been told. If that is outdated, it gets an update, if need be an empty one.</summary>
     [Id(9)]
     public bool? IsDraining { get; init; }
+
+    [Id(10)]
+    public FailingClients[]? Failing { get; init; }
 }
+
+/// <summary>The router on one host could serve none of a service's latest requests. It tried that copy at that address last.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.FailingClients")]
+internal sealed record FailingClients(
+    [property: Id(0)] string Service,
+    [property: Id(1)] string Cause,
+    [property: Id(2)] string? TaskId,
+    [property: Id(3)] string? Address,
+    [property: Id(4)] string Router = "");
 
 /// <summary>Rows as JSON by key, with null for a removed row. A stream begins by listing the keys that the reader may keep.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RouteUpdate")]

@@ -116,6 +116,10 @@ internal sealed class HttpProxy(RouterContext context, Lazy<Http2Forwarder> http
             upstream.Report(error.Failure, exchange.Target?.Backend, error);
             await Answer(http, error.Failure);
         }
+        else if (http.Response.StatusCode >= StatusCodes.Status500InternalServerError)
+        {
+            upstream.Counters.Streak.Extend(ClientFailure.ServerError, exchange.Target?.Backend);
+        }
 
         if (!exchange.Route.Published.LogsAccess) return;
 

@@ -12,6 +12,8 @@ internal sealed class TrafficCounters
 
     public bool IsUsed { get; private set; }
 
+    public FailureStreak Streak { get; } = new();
+
     /// <summary>A caller that gets true must call <see cref="Leave"/>.</summary>
     public bool TryEnter(int limit) => TryCount(ref _open, limit);
 
@@ -35,12 +37,14 @@ internal sealed class TrafficCounters
         Interlocked.Increment(ref _buckets[bucket]);
         Interlocked.Add(ref _ticks, latency.Ticks);
         if (isError) Interlocked.Increment(ref _errors);
+        else Streak.End();
     }
 
     public ServiceTraffic Read(string service) =>
         new(service, _errors, _rejected, _retries, _open + _udpSessions, TimeSpan.FromTicks(_ticks).TotalSeconds, [.. _buckets])
         {
             Failures = new(_failures),
+            Failing = Streak.Read(),
         };
 
     private bool TryCount(ref int count, int limit)

@@ -27,6 +27,7 @@ internal sealed class Upstream(string service)
         _links = portNames.ToDictionary(name => name, name => BalancerOf(new(0, RouteProtocol.Tcp, "", "/", name)));
         _routes = routes.Distinct().ToDictionary(route => route, BalancerOf);
         foreach (var (address, backend) in former) backend.IsWithdrawn = !_backends.ContainsKey(address);
+        if (former.Values.Any(backend => backend.IsWithdrawn) || former.Count != _backends.Count) Counters.Streak.End();
 
         Balancer BalancerOf(PublishedRoute route) =>
             new([.. CopyPorts.Serving(route, tasks).Select(one => new Target(BackendAt(one.Address), one.Route))], _whenEmpty);
@@ -46,6 +47,14 @@ internal sealed class Upstream(string service)
     public void Report(Failure failure, Backend? backend = null, Exception? reason = null)
     {
         Counters.RecordFailure(failure.Cause);
+
+        // The scheduler itself knows which copies are missing or have left.
+        if (failure != Failure.NoCopy && backend is not { IsWithdrawn: true })
+        {
+            var isUnconnected = failure == Failure.Refused || failure == Failure.Unreachable;
+            Counters.Streak.Extend(failure.Cause, backend, isUnconnected && reason is FailureException);
+        }
+
         var where = backend is null ? "" : $" Copy {backend.Address.TaskId} at {backend.Authority}.";
         var why = reason?.InnerException is null ? "" : $" {reason.GetBaseException().Message}";
         FailureLog.Write($"{service} {failure.Cause}", $"{service}: {failure.Cause}: {failure.Message}{where}{why}");

@@ -39,6 +39,13 @@ internal sealed partial record SecretCatalog(
            select key.Split(' ')[^1],
     ];
 
+    /// <summary>The stored secrets that have replaced a task's versions.</summary>
+    public IEnumerable<StoredSecret> NewerThan(IEnumerable<Label> versions) =>
+        from label in versions
+        let secret = Secrets.GetValueOrDefault(label.Key[TaskSecrets.VersionLabel.Length..])
+        where secret is not null && secret.VersionLabel != label
+        select secret;
+
     public string? ValidateRoom(StoredSecret added)
     {
         var all = Secrets.Values.Where(one => one.Key != added.Key).Append(added).ToList();

@@ -12,7 +12,8 @@ internal static class ProblemEndpoints
     private const string PlanUsage = "machine=HOST or an agent's ID, once for each; force=true for a forced drain.";
 
     public static void AddProblems(this IServiceCollection services) =>
-        services.AddSingleton<ProblemReader>().AddSingleton<DrainPreview>().AddSingleton<ITimelineSource, TimelineSource>();
+        services.AddSingleton<ProblemReader>().AddSingleton<LatentFactsReader>().AddSingleton<DrainPreview>()
+            .AddSingleton<ITimelineSource, TimelineSource>();
 
     public static void MapProblems(this WebApplication app)
     {

@@ -22,7 +22,7 @@ namespace MesosOrleans.Silo.Problems;
 internal sealed class ProblemReader(
     IGrainFactory grains, SupplyReader supplies, ServicesWaker scheduler, RegistrarLogHomeStore log, ServiceAccess access,
     AuthorizationService acls, AgentFiles files, WebOptions web, FlagValues flags, TimeProvider time, SiloSyncService sync,
-    AccessStore? nodes = null)
+    LatentFactsReader latent, AccessStore? nodes = null)
 {
     /// <summary>These bound the calls to agents, and the walks over all agents, that one reading makes.</summary>
     private const int MaxInspected = 100, MaxWithOutput = 10;
@@ -61,6 +61,7 @@ internal sealed class ProblemReader(
             Now = time.GetUtcNow(),
         };
 
+        facts = await latent.AddTo(facts, isWhole, task => !viewer.HidesAny || access.Shows(principal, task));
         var timelines =
             Task.WhenAll(facts.Services.Services.Select(new WorkProblems(facts).Suspect).OfType<ServiceTask>().Take(MaxInspected)
             .Select(async copy => (copy.Id, (IReadOnlyList<TaskEvent>)await Part("", true, () => TimelineOf(copy), []))));
@@ -157,7 +158,9 @@ internal sealed class ProblemReader(
         var reading = ReadOutput(problem.Task!, "stdout", facts, principal);
         var stderr = await ReadOutput(problem.Task!, "stderr", facts, principal);
         var stdout = await reading;
-        return problem with { Stderr = stderr, Stdout = stdout is not null && OutputExcerpt.AddsTo(stdout, stderr) ? stdout : null };
+        if (stdout is not null && !OutputExcerpt.AddsTo(stdout, stderr)) stdout = null;
+
+        return NextCommands.ForOutput(problem with { Stderr = stderr, Stdout = stdout }, facts);
     }
 
     /// <summary>The agent decides by the principal's own pass, so this shows nothing that <c>mesos logs</c> would refuse.</summary>

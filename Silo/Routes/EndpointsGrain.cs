@@ -62,6 +62,8 @@ internal sealed partial class EndpointsGrain(
 
     public Task<ServiceAddress[]> Addresses(string service) => Task.FromResult(Directory.Addresses(service, Now));
 
+    public Task<FailingClients[]> ReadFailingClients() => Task.FromResult(Directory.FailingClients());
+
     public async Task<AccessLogLines> ReadAccessLog(string service, DateTimeOffset since)
     {
         var agents = Directory.AgentsLogging(service)

@@ -34,11 +34,14 @@ internal sealed class SecretUse(SecretStore store, ServiceAccess access, Authori
 
         // A service whose secret is lost can still be suspended.
         if (!launches) return;
+        if (LaunchError(task, catalog) is { } problem) throw MarathonException.Invalid(("/secrets", $"{id}: {problem}"));
+    }
+
+    /// <summary>Why a task would not get its secrets, or null.</summary>
+    public static string? LaunchError(TaskTemplate task, SecretCatalog catalog)
+    {
         var declared = task.Secrets.Select(one => new SecretReference(one.Value!));
         var variables = task.Env.AddRange((task.Pod?.Containers ?? []).SelectMany(container => container.Task.Env));
-        if (catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(variables), declared).Problem is { } problem)
-        {
-            throw MarathonException.Invalid(("/secrets", $"{id}: {problem}"));
-        }
+        return catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(variables), declared).Problem;
     }
 }

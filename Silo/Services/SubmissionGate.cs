@@ -16,7 +16,10 @@ internal sealed class SubmissionGate(RoleGrantStore store, IServiceAccess access
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns the refusals by the definitions' IDs.</summary>
-    public async Task<Dictionary<string, string>> Judge(IEnumerable<(string Id, TaskTemplate Task)> definitions)
+    /// <param name="definitions">What to judge.</param>
+    /// <param name="agents">The agents, if the caller has read them already.</param>
+    public async Task<Dictionary<string, string>> Judge(
+        IEnumerable<(string Id, TaskTemplate Task)> definitions, IReadOnlyList<Slaves.SlaveView>? agents = null)
     {
         Dictionary<string, string> refusals = [];
         RoleGrants? grants = null;
@@ -30,7 +33,7 @@ internal sealed class SubmissionGate(RoleGrantStore store, IServiceAccess access
             bool IsPortOfOthers(int port) => known.IsPortOfOthers(task.Role, port);
             if (Validate(task, known, [], IsPortOfOthers) is not { } refusal) continue;
 
-            allowances ??= await ReadAllowances(known);
+            allowances ??= agents?.Select(agent => known.AllowedOn(agent.Info, agent.Allowance)).ToList() ?? await ReadAllowances(known);
             if (!allowances.Exists(allowed => Validate(task, known, allowed, IsPortOfOthers) is null)) refusals[id] = refusal;
         }
 

@@ -61,6 +61,16 @@ public sealed record ServiceTraffic(string Service, long Errors, long Rejected, 
 
     /// <summary>The failures that the router itself has met, by cause.</summary>
     public Dictionary<string, long>? Failures { get; init; }
+
+    /// <summary>Set while the latest requests have all failed.</summary>
+    public ClientFailure? Failing { get; init; }
+}
+
+/// <summary>Why the clients of a service fail, with the copy that was tried last and its address.</summary>
+public sealed record ClientFailure(string Cause, string? TaskId, string? Address)
+{
+    /// <summary>The cause if the copy itself answers with a status of 500 or more.</summary>
+    public const string ServerError = "server_error";
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]

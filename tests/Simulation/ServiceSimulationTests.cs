@@ -49,6 +49,10 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
         {
             AgentFacts = facts => facts with { Agents = facts.Agents?.Take(1).ToDictionary() },
         }),
+        ["status hides the services that are short of copies"] = ("is not listed", new()
+        {
+            Problems = problems => Array.FindAll(problems, one => one.Kind != Api.Problem.ServiceShort),
+        }),
         ["the masters' downtime counts against an agent"] = ("invariant 8", new() { MastersWereDown = _ => false }),
     };
 

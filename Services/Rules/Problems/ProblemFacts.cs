@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
@@ -40,4 +41,18 @@ internal sealed record ProblemFacts(DateTimeOffset Now)
     public Dictionary<string, IReadOnlyList<TaskEvent>> Timelines { get; init; } = [];
 
     public Dictionary<string, ServiceAddress[]> Addresses { get; init; } = [];
+
+    /// <summary>By the service's ID.</summary>
+    public Dictionary<string, FailingClients> FailingClients { get; init; } = [];
+
+    /// <summary>The IDs of the services that are scaled to 0.</summary>
+    public HashSet<string> Suspended { get; init; } = [];
+
+    /// <summary>Why a new copy would be refused, by the service's ID.</summary>
+    public Dictionary<string, string> LaunchErrors { get; init; } = [];
+
+    /// <summary>The secrets that have changed since a copy started.</summary>
+    public Func<ServiceTask, IEnumerable<(string Name, DateTimeOffset SetAt)>> NewerSecrets { get; init; } = _ => [];
+
+    public ProblemTask? TaskOf(ServiceTask? copy) => copy is null ? null : new(Services.FrameworkId ?? "", copy.CauseId, copy.AgentId);
 }

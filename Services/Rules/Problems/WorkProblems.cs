@@ -30,6 +30,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
             || (!IsCurrent(service, copy) && service.ServedConfigs.Contains(copy.ConfigVersion))));
 
     public IEnumerable<Problem> All() => facts.Services.Services.SelectMany(service => OfAddresses(service).Prepend(Of(service)))
+        .Concat(facts.Services.Services.SelectMany(new LatentProblems(facts).Of))
         .Concat(facts.Jobs.Select(Of)).OfType<Problem>();
 
     public IEnumerable<Problem> AllWithStarts() => All().Concat(
@@ -54,7 +55,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
         && service.Tasks.Any(copy => copy.Index == failure.Task.Index && IsReady(service, copy));
 
     private static Evidence? Ended(TaskFailure? failure, DateTimeOffset since) => failure is { Task: var task } && failure.At >= since
-        ? new($"copy {task.Index} on {task.Host} has ended: {task.Message ?? task.State.WireName()}", task)
+        ? new($"copy {task.Index} on {task.Host} has ended: {task.Message ?? task.State.WireName()}{CommonMistakes.OfEnd(task)}", task)
         : null;
 
     private Deployment? RolledBack(ServiceStatus service) => _deployments[service.Definition.Id].Take(2).ToList()
@@ -89,9 +90,8 @@ internal sealed class WorkProblems(ProblemFacts facts)
         Problem Make(string kind, string summary, Evidence why) => Describe(kind, name, summary, why);
     }
 
-    private Problem Describe(string kind, string name, string summary, Evidence why) => new(
-        kind, name, summary, why.Text, $"mesos describe service {name}",
-        why.Copy is { } copy ? new(facts.Services.FrameworkId ?? "", copy.CauseId, copy.AgentId) : null);
+    private Problem Describe(string kind, string name, string summary, Evidence why) =>
+        new(kind, name, summary, why.Text, $"mesos describe service {name}", facts.TaskOf(why.Copy));
 
     /// <summary>A server that answers 4xx is up, so its check is wrong and waiting will not help.</summary>
     private bool IsStarting(ServiceStatus service, Evidence check)
@@ -108,9 +108,12 @@ internal sealed class WorkProblems(ProblemFacts facts)
         if (service.Tasks.FirstOrDefault(copy => _absent.ContainsKey(copy.AgentId)) is { } away)
             return new($"copy {away.Index} is on {away.Host}, whose agent {ProblemRules.Absence(_absent[away.AgentId])}");
         if (service.HoldReason is { } hold) return new(hold);
+
+        // A version for every agent that fits none has no queue.
+        var mayFitNowhere = service.Wanted == 0 || (service.Definition.EveryAgent && !service.Tasks.Any(copy => IsCurrent(service, copy)));
         var hasWaited = service.Queue is { } queue
             ? queue.DelayedUntil is null && facts.Now - queue.Since > StartTime
-            : service.Wanted == 0 && facts.Now - service.Definition.Version > StartTime;
+            : mayFitNowhere && facts.Now - service.Definition.Version > StartTime;
         if (hasWaited && facts.WhyWaiting(service.Definition.Id) is { } why) return new(why);
         var recent = new[] { service.Definition.ConfigVersion, facts.Now - LoopWindow }.Max();
         return (FailingCheck(service) is { } check && !IsStarting(service, check) ? check : null)
@@ -127,7 +130,9 @@ internal sealed class WorkProblems(ProblemFacts facts)
         var cause = latest.FirstOrDefault(one => one.Kind == TaskEvent.CheckFailed) is { } check
             ? check.Message + (check.Output is { } output ? $": {output.Split('\n')[^1]}" : "")
             : copy.Health.FirstOrDefault(one => !one.Alive)?.LastFailureCause;
-        return cause is null ? null : new($"in copy {copy.Index} on {copy.Host}, {cause}", copy);
+        if (cause is null) return null;
+
+        return new($"in copy {copy.Index} on {copy.Host}, {cause}{CommonMistakes.OfCheck(service.Definition, copy, cause)}", copy);
     }
 
     private IEnumerable<Problem?> OfAddresses(ServiceStatus service) =>
@@ -143,6 +148,8 @@ internal sealed class WorkProblems(ProblemFacts facts)
         var waiting =
             job.Active.FirstOrDefault(run => run.State == JobRunState.Waiting && facts.Now - (run.RetryAt ?? run.PlannedAt) > JobWait);
         var last = job.History.Where(run => run.State is JobRunState.Succeeded or JobRunState.Failed).MaxBy(run => run.EndedAt);
+        var suspended = job.Definition.Task.Uses.FirstOrDefault(facts.Suspended.Contains);
+        var advice = suspended is null ? "" : $". It uses {suspended[1..]}, which is scaled to 0 copies";
         return job.Deleting ? null
             : job.Failure is { } failure ? Make($"job {name} cannot run", failure)
             : waiting is not null && facts.WhyWaiting(name) is { } why ? Make($"run {waiting.Id} of job {name} cannot start", why)
@@ -150,12 +157,24 @@ internal sealed class WorkProblems(ProblemFacts facts)
                 $"job {name} has skipped {skipped} of its times",
                 $"run {hung.Id} has not ended since {hung.LaunchedAt:u}; end it with 'mesos job stop {name} --run={hung.Id}'", hung)
             : last?.State == JobRunState.Failed
-                ? Make($"run {last.Id} of job {name} has failed", last.Message ?? "its task has failed", last)
-            : null;
+                ? Make($"run {last.Id} of job {name} has failed", (last.Message ?? "its task has failed") + advice, last)
+            : MissedRun(job);
 
         Problem Make(string summary, string cause, JobRun? run = null) => new(
             Problem.JobFailed, name, summary, cause, $"mesos describe job {name}",
             run is { TaskId: { } task, AgentId: { } agent } ? new(run.FrameworkId ?? facts.Services.FrameworkId ?? "", task, agent) : null);
+    }
+
+    /// <summary>A time that a restore has left without a record may have had its run.</summary>
+    private static Problem? MissedRun(Job job)
+    {
+        var latest = job.Active.Concat(job.History).MaxBy(run => run.Id);
+        if (!job.Definition.Enabled || latest is not { State: JobRunState.Missed, OutcomeUnknown: false }) return null;
+
+        var name = job.Definition.Id;
+        return new(
+            Problem.JobFailed, name, $"job {name} has missed its run of {latest.PlannedAt:u}", latest.Message ?? "it did not start",
+            $"mesos job start {name}");
     }
 
     private sealed record Evidence(string Text, ServiceTask? Copy = null);

@@ -161,6 +161,17 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         return [.. found.Row.Claims.Select(claim => AddressOf(service, claim, now)), .. inDns];
     }
 
+    /// <summary>One report for each service. An agent counts only for the services that it routes.</summary>
+    public FailingClients[] FailingClients()
+    {
+        var reports =
+            from agent in Subscribers.Values
+            from report in agent.Last?.Failing ?? []
+            where agent.Needs(_rows.GetValueOrDefault(report.Service).Row)
+            select report with { Router = agent.Info.Hostname };
+        return [.. reports.DistinctBy(report => report.Service)];
+    }
+
     /// <summary>The certificates that the cluster must get now, in the order of their turns.</summary>
     public IEnumerable<AcmeOrder> DueOrders(DateTimeOffset now) =>
         from row in _rows.Values

@@ -95,4 +95,7 @@ internal sealed record ClusterMachinery
 
     /// <summary>What the service scheduler hears about the agents.</summary>
     public Func<AgentFacts, AgentFacts> AgentFacts { get; init; } = facts => facts;
+
+    /// <summary>What a person reads of the problems.</summary>
+    public Func<Api.Problem[], Api.Problem[]> Problems { get; init; } = problems => problems;
 }

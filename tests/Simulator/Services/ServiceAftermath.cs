@@ -25,7 +25,8 @@ internal sealed class ServiceAftermath(SimulatedCluster cluster, SimulatedServic
         return running.Except(listed).Select(task => $"rule 4: {task} runs, and the API does not list it")
             .Concat(listed.Except(running).Select(task => $"rule 4: the API lists {task}, which does not run"))
             .Concat(all.Select(Unplaced)).Concat(jobs.Select(Unplaced)).FirstOrDefault(problem => problem is not null)
-            ?? cluster.Maintenance?.Unsettled() ?? Unloadable(snapshot);
+            ?? cluster.Maintenance?.Unsettled() ?? Unloadable(snapshot)
+            ?? new ProblemChecks(cluster, services).Misreported(snapshot, jobs);
     }
 
     private string? Unplaced(ServiceStatus service)

@@ -1,0 +1,26 @@
+using MesosOrleans.Api;
+using MesosOrleans.Tasks;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Chooses the command that adds most to a problem.</summary>
+internal static class NextCommands
+{
+    /// <summary>If the task has printed something, the lines around the excerpt say more than its timeline.</summary>
+    public static Problem ForOutput(Problem problem, ProblemFacts facts)
+    {
+        if (problem is not { Task.Id: var task } || problem is { Stdout: null, Stderr: null }) return problem;
+
+        var stream = problem.Stdout is null ? " --stderr" : "";
+        return problem with { Next = $"mesos logs --tail=100{stream} {NameOf(task, problem, facts)}" };
+    }
+
+    /// <summary>The masters forget ended tasks, but a job keeps its runs, and a service its last failure.</summary>
+    private static string NameOf(string task, Problem problem, ProblemFacts facts)
+    {
+        if (problem.Kind == Problem.JobFailed) return TaskNames.Of(task, task);
+
+        var service = facts.Services.Services.FirstOrDefault(one => one.Definition.Id[1..] == problem.Subject);
+        return service?.LastFailure?.Task.CauseId == task ? $"--previous {problem.Subject}" : TaskNames.ShortId(task);
+    }
+}
