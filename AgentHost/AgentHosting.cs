@@ -132,7 +132,8 @@ internal static class AgentHosting
             .AddLibprocess(flags, master.Tls)
             .AddSingleton<OperatorReads>()
             .AddSingleton<ExecLauncher>().AddSingleton<ExecSessions>().AddSingleton<ExecAuthorizer>()
-            .AddSingleton<SessionRunner>().AddSingleton<ExecEndpoint>()
+            .AddSingleton<SessionRunner>().AddSingleton<ExecEndpoint>().AddSingleton<PortForwardEndpoint>()
+            .AddSingleton<LogTimes>().AddHostedService<LogTimesService>()
             .AddNestedContainers()
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
@@ -177,6 +178,7 @@ internal static class AgentHosting
         app.MapMetrics(executors);
         app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
         app.MapTaskCommand(executors);
+        app.Services.GetRequiredService<PortForwardEndpoint>().Map(app);
         app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>(), executors);
         app.MapPrometheus();
         var about = new AboutProcess(identity.Flags, identity.BuiltAt);

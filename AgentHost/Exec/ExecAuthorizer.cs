@@ -71,14 +71,14 @@ internal sealed partial class ExecAuthorizer(
     }
 
     /// <summary>Ends with the session, or when its principal loses its login or the right. Silent masters end nothing.</summary>
-    public async Task WatchRights(NestedContainerId id, ExecSession session, Task ended, TimeProvider time)
+    public async Task WatchRights(NestedContainerId id, ExecQuestion owner, ExecRights granted, Task ended, TimeProvider time)
     {
         while (await Task.WhenAny(ended, Task.Delay(RecheckInterval, time)) != ended)
         {
-            if (session.Rights.Principal is not { } principal) continue;
-            if (await AskMasters(session.Owner with { Principal = principal, Ticket = null }) is not { } rights) continue;
+            if (granted.Principal is not { } principal) continue;
+            if (await AskMasters(owner with { Principal = principal, Ticket = null }) is not { } rights) continue;
 
-            var hasNewSecret = rights.LoginMark is { } mark && session.Rights.LoginMark is { } first && mark != first;
+            var hasNewSecret = rights.LoginMark is { } mark && granted.LoginMark is { } first && mark != first;
             if (hasNewSecret || !rights.Allowed.HasFlag(ExecActions.Launch))
             {
                 LogRefused(log, principal, ExecActions.Launch, id, hasNewSecret ? "its secret was replaced" : rights.Refusal);

@@ -82,7 +82,7 @@ internal sealed partial class SessionRunner(
         var serving = output.Serve(session, settings.HeartbeatInterval, time, cancel);
         Task copying = process.CopyOutput((stream, bytes) => session.Broadcast(stream, bytes).WaitAsync(cancel), cancel);
         var ended = Task.WhenAny(copying, parent.Ended);
-        var watching = authorizer.WatchRights(id, session, ended, time);
+        var watching = authorizer.WatchRights(id, session.Owner, session.Rights, ended, time);
         // A question that has failed is no refusal.
         if (await Task.WhenAny(ended, watching) is { IsFaulted: true }) await ended;
         process.Kill();

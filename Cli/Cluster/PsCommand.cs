@@ -14,7 +14,7 @@ internal static class PsCommand
 
     public static readonly FlagSet Set = new("mesos ps",
         "Shows running tasks and their resource usage.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout], "[SERVICE|JOB|TASK]...");
+        [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Timeout], "[SERVICE|JOB|GROUP|TASK]...");
 
     public static async Task<int> Run(string[] args)
     {
@@ -33,7 +33,7 @@ internal static class PsCommand
         if (values.Positional is [_, ..])
         {
             var named = values.Positional
-                .SelectMany(name => TaskFinder.OfWork(state, name, null) is [_, ..] all ? all : [TaskFinder.One(state, name, null)])
+                .SelectMany(name => TasksOf(state, name))
                 .Select(one => (one.Framework.Id, one.Task.Id)).ToHashSet();
             rows = [.. rows.Where(row => named.Contains((row.FrameworkId, row.TaskId)))];
         }
@@ -42,5 +42,12 @@ internal static class PsCommand
             ? ListingText.JsonLines(rows.Select(row => JsonSerializer.Serialize(row, UsageJson.Default.UsageRow)))
             : UsageTable.Render(rows));
         return ExitCodes.Ok;
+    }
+
+    private static List<FoundTask> TasksOf(StateDocument state, string name)
+    {
+        if (TaskFinder.OfWork(state, name, null) is [_, ..] work) return work;
+
+        return TaskFinder.OfGroup(state, name) is [_, ..] group ? group : [TaskFinder.One(state, name, null)];
     }
 }

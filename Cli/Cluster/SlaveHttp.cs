@@ -52,6 +52,11 @@ internal sealed class SlaveHttp : IDisposable
             : JsonSerializer.Deserialize(body, UsageJson.Default.FilePageEntry)!;
     }
 
+    /// <summary>The position in a log from which on it is at most so old. An agent of an earlier release answers its start.</summary>
+    public Task<FilePageEntry> FindTime(string slave, string address, string path, TimeSpan age, CancellationToken cancel) => Read(
+        slave, address, $"files/read.json?offset=0&length=0&path={Uri.EscapeDataString(path)}&file=first&age={(long)age.TotalSeconds + 1}",
+        UsageJson.Default.FilePageEntry, cancel);
+
     public Task<JsonElement> State(string slave, string address, CancellationToken cancel) =>
         Read(slave, address, "state.json", UsageJson.Default.JsonElement, cancel);
 

@@ -100,6 +100,16 @@ internal static class TaskFinder
             : [];
     }
 
+    /// <summary>The tasks of a group's services and jobs. A task of that name or ID comes first, so the list is then empty.</summary>
+    public static List<FoundTask> OfGroup(StateDocument state, string name)
+    {
+        var all = All(state, null).Where(PodTasks.StandsAlone).ToList();
+        if (all.Exists(one => one.Task.Id == name || one.Task.Name == name)) return [];
+
+        var prefix = name.Trim('/') + "/";
+        return all.FindAll(one => WorkNames.Of(one)?.StartsWith(prefix, StringComparison.Ordinal) == true);
+    }
+
     private static List<FoundTask>? ByNumber(StateDocument state, string text, string? framework) =>
         text.Contains('#') && OfWork(state, text, framework) is [.., var last] all ? Some(all.Where(one => one.IsLive)) ?? [last] : null;
 

@@ -44,6 +44,9 @@ internal sealed record FilePageEntry
     [JsonPropertyName("gap")]
     public bool HasGap { get; set; }
 
+    [JsonPropertyName("timed")]
+    public bool IsTimed { get; set; }
+
     [JsonPropertyName("offset")]
     public long Offset { get; set; }
 

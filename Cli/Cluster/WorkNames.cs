@@ -8,7 +8,7 @@ namespace MesosOrleans.Cli.Cluster;
 /// <summary>The names of services and jobs, which come before any part of a task's ID.</summary>
 internal static class WorkNames
 {
-    private const string Framework = "services";
+    public const string Framework = "services";
 
     /// <summary>The service or job of a task, such as <c>shop/db</c>, or null.</summary>
     public static string? Of(FoundTask found) =>

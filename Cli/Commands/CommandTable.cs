@@ -51,6 +51,7 @@ internal static class CommandTable
         new("job", "Runs a command on a cron schedule or on request, with retries.",
             args => CommandGroup.Run("job", JobCommands.All, args), () => JobCommands.All[0].Flags!())
             { Subcommands = () => JobCommands.All },
+        Group("deployments", "Lists, shows and undoes the changes of services.", () => DeploymentCommands.All),
         Group("publish", "Says which ports and host names a role may publish.", () => PublishCommands.All),
         Group("privilege", "Says which restricted container options a role may use.", () => PrivilegeCommands.All),
         Group("secret", "Stores passwords and keys for tasks.", () => SecretCommands.All),
@@ -75,6 +76,10 @@ internal static class CommandTable
             args => TailCommand.Run(args), () => TailCommand.Set, ArgumentKind.Tasks),
         new("logs", "Prints or follows a task's output.", args => LogsCommand.Run(args), () => LogsCommand.Set, ArgumentKind.Tasks),
         new("exec", "Runs a command inside a running task.", args => ExecCommand.Run(args), () => ExecCommand.Set, ArgumentKind.Tasks),
+        new("cp", "Copies a file or directory to or from a running task.", args => CopyCommand.Run(args), () => CopyCommand.Set,
+            ArgumentKind.Files),
+        new("port-forward", "Connects a port of this machine to one of a running task.", args => PortForwardCommand.Run(args),
+            () => PortForwardCommand.Set, ArgumentKind.Tasks),
         new("kill", "Kills tasks.", args => ManagedCli.IsRunning ? KillCommand.Run(args) : ManagedCli.Become("kill", args),
             () => KillCommand.Set, ArgumentKind.Tasks),
         new("reserve", "Lists reservations, or reserves an agent's resources for a role.",

@@ -8,7 +8,7 @@ internal static class HelpText
 {
     private static readonly (string Title, string Names)[] Sections =
     [
-        ("Run applications", "service job secret status describe logs exec ps top"),
+        ("Run applications", "service job deployments secret status describe logs exec cp port-forward ps top"),
         ("Run single tasks, and read their files", "execute batch tasks kill ls cat tail"),
         ("Log in and set up this command", "login logout whoami cluster config completion version help"),
         ("Start a cluster", "local init silo agent doctor migrate"),
@@ -30,7 +30,7 @@ internal static class HelpText
             text.Append('\n').Append(title).Append(":\n");
             foreach (var command in listed)
             {
-                text.Append("  ").Append(command.Name.PadRight(12)).Append(command.Summary).Append('\n');
+                text.Append("  ").Append(command.Name.PadRight(14)).Append(command.Summary).Append('\n');
             }
         }
 

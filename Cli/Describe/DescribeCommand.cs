@@ -38,7 +38,7 @@ internal static class DescribeCommand
         var reader = new DescriptionReader(client, name, interrupt.Token);
         var found = kind switch
         {
-            "service" => await reader.OfService(name) ?? await reader.OfServiceInGroup()
+            "service" => await reader.OfService(name) ?? await reader.OfServiceInGroup() ?? await reader.OfGroup()
                 ?? throw Missing("'mesos service list' lists them"),
             "job" => await reader.OfJob() ?? throw Missing("'mesos job list' lists them"),
             "task" => await reader.OfTask() ?? throw Missing("'mesos tasks --all' lists them"),
@@ -54,9 +54,11 @@ internal static class DescribeCommand
 
     /// <summary>Beside a problem, the explanation adds something only if work waits.</summary>
     private static string Verdict(Description found) =>
-        string.Concat(found.Problems.Select(one => "\nProblem: " + Problems.ProblemText.Of(one, withNext: false)))
+        string.Concat(found.Problems.Select(one => "\nProblem: " + Problems.ProblemText.Of(one, withNext: !IsDescribe(one.Next))))
         + (found.Problems is [] || found.Explanation?.GetProperty("waiting").GetBoolean() == true
             ? DescriptionText.Why(found.Explanation) : "");
+
+    private static bool IsDescribe(string command) => command.StartsWith(Set.Name, StringComparison.Ordinal);
 
     private static string Json(Description found) => new JsonObject
     {

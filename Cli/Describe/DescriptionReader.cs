@@ -35,7 +35,7 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
     {
         [not null, not null] => throw new CliException($"'{name}' is both a service and a job; write 'service {name}' or 'job {name}'"),
         var both => both[0] ?? both[1] ?? await OfAgent(exactly: true) ?? await OfServiceInGroup()
-            ?? await OfTask() ?? await OfAgent(exactly: false),
+            ?? await OfGroup() ?? await OfTask() ?? await OfAgent(exactly: false),
     };
 
     /// <summary>The last part of a service's name counts if it is unique, as in the commands that take a task.</summary>
@@ -49,6 +49,15 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
         var found = await WithProblems(new("service", service.Json(), "", why));
         var isShort = found.Problems.Any(one => one.Kind is Problem.ServiceShort or Problem.CrashLoop);
         return found with { Text = ServiceText.Status(service.Read<ServiceAnswer>(), isShort: isShort) + found.Text };
+    }
+
+    public async Task<Description?> OfGroup()
+    {
+        if (await WorkGroup.Find(name, route => master.Get($"v2/{route}", cancel)) is not { } group) return null;
+
+        var problems = (await master.Get("master/problems", cancel)).Read<ProblemList>().Problems;
+        var own = Array.FindAll(problems, one => one.IsIn("/" + group.Name));
+        return new("group", JsonElement.Parse(group.Json()), group.Text(), Explanation: null) { Problems = own };
     }
 
     public async Task<Description?> OfJob()

@@ -1,4 +1,3 @@
-using MesosOrleans.Authentication;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.SandboxFiles;
 using MesosOrleans.Exec;
@@ -41,40 +40,21 @@ internal static class ExecCommand
 
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
-        using var http = master.AgentClient(Timeout.InfiniteTimeSpan);
-        var state = await WorkNames.ReadState(master, [task], interrupt.Token);
-        var found = TaskFinder.One(state, task, values.Get(SandboxTarget.Framework));
-        var target = SandboxTarget.Of(state, values.Get(PodTasks.Container) is { } name ? PodTasks.Of(state, found, name)[0] : found, "");
-        var client = await Connect(master, http, target, interrupt.Token);
-        List<EnvironmentVariable> variables = [new("MESOS_TASK_ID", target.Found.Task.Id)];
+        using var passes = new SlavePasses(master);
+        var target = await ExecTarget.Find(master, values, task, interrupt.Token);
+        using var http = await target.OpenClient(master, passes, interrupt.Token);
+        List<EnvironmentVariable> variables = [];
         if (hasTerminal) variables.Add(new("TERM", Environment.GetEnvironmentVariable("TERM") ?? "xterm"));
         variables.AddRange(values.Get(Tasks.TaskFlags.Environment));
-        var words = values.Positional[1..];
-        var command = new CommandInfo { Shell = false, Value = words[0], Arguments = [.. words], Environment = [.. variables] };
+        var command = target.CommandOf(values.Positional[1..], variables);
         try
         {
-            return await Attend(client, command, isInteractive, hasTerminal, interrupt.Token);
+            return await Attend(target.NewSession(master, http), command, isInteractive, hasTerminal, interrupt.Token);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or MessageException)
         {
-            throw new CliException(
-                $"lost the connection to the agent at {target.Address}, which ends the command: {Connection.TlsException.ReasonOf(e)}");
+            throw target.Lost(e);
         }
-    }
-
-    private static async Task<ExecClient> Connect(MasterHttp master, HttpClient http, SandboxTarget target, CancellationToken cancel)
-    {
-        using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(30));
-        var found = target.Found;
-        var parent = (found.IsLive ? ExecClient.FindContainer(
-            await slaves.State(target.Slave, target.Address, cancel), found.Framework.Id, found.ExecutorId) : null)
-            ?? throw new CliException($"task {found.Task.Id} is not running; its last known state is {found.Task.State}");
-        if (await slaves.PassOf(target.Slave, cancel) is { } pass)
-            http.DefaultRequestHeaders.Add("Authorization", BearerHeader.Write(pass));
-        if (master.Credential is not null)
-            http.DefaultRequestHeaders.Add(ExecWire.TicketHeader, await master.ExecTicket(target.Slave, cancel));
-        var id = new NestedContainerId(Guid.NewGuid().ToString()) { Parent = new(parent) };
-        return new ExecClient(http, new Uri($"{master.Scheme}://{target.Address}/api/v1"), id);
     }
 
     private static async Task<int> Attend(

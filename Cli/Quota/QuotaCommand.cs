@@ -108,7 +108,7 @@ internal static class QuotaCommand
 
     private static string Table(JsonElement[] quotas)
     {
-        var table = new TextTable("ROLE", "RESOURCE", "GUARANTEE", "LIMIT", "CONSUMED");
+        var table = new TerminalTable("ROLE", "RESOURCE", "GUARANTEE", "LIMIT", "CONSUMED");
         foreach (var quota in quotas)
         {
             var consumed = quota.GetProperty("consumed");

@@ -31,7 +31,7 @@ internal sealed record ReservationRow(JsonElement Json, Resource Resource)
             return ListingText.Json(rows.Select(row => row.Json));
         }
 
-        var table = new TextTable(
+        var table = new TerminalTable(
             ["AGENT", "HOST", "ROLE", .. columns.Select(column => column.Name), "FRAMEWORK", "UNUSED_SINCE", "OWNER"]);
         foreach (var row in rows)
         {

@@ -17,13 +17,14 @@ internal sealed class AccessLogPrinter(MasterHttp master, string service)
     private Dictionary<string, int> _printed = [];
     private string _since = "";
 
-    public async Task<int> Print(bool follows, CancellationToken cancel)
+    public async Task<int> Print(bool follows, LogRange range, CancellationToken cancel)
     {
-        await PrintNew(cancel);
+        if (range.Since is { } since) _since = QueryOf(since);
+        await PrintNew(range, cancel);
         while (follows)
         {
             await Task.Delay(Pause, cancel);
-            await PrintNew(cancel);
+            await PrintNew(range with { Lines = null }, cancel);
         }
 
         return _reportedAgents.Count == 0 ? ExitCodes.Ok : ExitCodes.Failed;
@@ -32,7 +33,10 @@ internal sealed class AccessLogPrinter(MasterHttp master, string service)
     private static string[] TextsIn(JsonElement answer, string name) =>
         [.. answer.GetProperty(name).EnumerateArray().Select(one => string.Concat(one.ToString().Where(c => !char.IsControl(c))))];
 
-    private async Task PrintNew(CancellationToken cancel)
+    private static string QueryOf(DateTimeOffset since) =>
+        "?since=" + since.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+
+    private async Task PrintNew(LogRange range, CancellationToken cancel)
     {
         var id = string.Join('/', service.Trim('/').Split('/').Select(Uri.EscapeDataString));
         var answer = await master.Json($"v2/access-logs/{id}{_since}", cancel);
@@ -42,16 +46,17 @@ internal sealed class AccessLogPrinter(MasterHttp master, string service)
         // Equal requests in the same moment make equal lines, so they are counted.
         var lines = TextsIn(answer, "lines");
         Dictionary<string, int> seen = [];
-        foreach (var line in lines)
+        var skipped = lines.Length - (range.Lines ?? lines.Length);
+        foreach (var (index, line) in lines.Index())
         {
             seen[line] = seen.GetValueOrDefault(line) + 1;
-            if (seen[line] > _printed.GetValueOrDefault(line)) await Console.Out.WriteLineAsync(line);
+            if (index >= skipped && seen[line] > _printed.GetValueOrDefault(line)) await Console.Out.WriteLineAsync(line);
         }
 
         if (lines is not [.., var last]) return;
         if (!DateTimeOffset.TryParse(last.Split(' ')[0], CultureInfo.InvariantCulture, out var newest)) return;
 
         _printed = seen;
-        _since = "?since=" + (newest - Overlap).UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+        _since = QueryOf(range.Since > newest - Overlap ? range.Since.Value : newest - Overlap);
     }
 }

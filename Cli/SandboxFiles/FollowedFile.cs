@@ -39,6 +39,18 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
         _reader.Position = (last.File, last.Offset);
     }
 
+    public async Task SkipTo(LogRange range, CancellationToken cancel)
+    {
+        try
+        {
+            _reader.Position = await range.FindStart(slaves, target, cancel);
+        }
+        catch (FileNotFoundException)
+        {
+            // The task is still starting, so all that it writes is new.
+        }
+    }
+
     /// <summary>Prints what is added, until the task has ended and all of it is printed.</summary>
     public async Task Follow(Func<Task<bool>> hasEnded, CancellationToken cancel)
     {

@@ -14,7 +14,9 @@ internal static class LogsCommand
         Flag.Bool("follow", false, "Follows the output until the task ends, or the service is removed.").FromCommandLineOnly()
             .WithLetter('f');
 
-    private static readonly Flag<bool> Stderr = Flag.Bool("stderr", false, "Prints standard error instead.").FromCommandLineOnly();
+    private static readonly Flag<bool> Stderr =
+        Flag.Bool("stderr", false, "Prints only standard error. Without it, a terminal gets both outputs, and a pipe standard output.")
+            .FromCommandLineOnly();
 
     private static readonly Flag<bool> Previous =
         Flag.Bool("previous", false, "Prints the log of the copy or run that failed last.").FromCommandLineOnly().WithLetter('p');
@@ -23,8 +25,11 @@ internal static class LogsCommand
         Flag.Bool("access", false, "Prints the routers' access log of a service instead.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
-        "mesos logs", "Prints the output of a service's copies, a job's last run, or a task such as web#2, a partial ID or FRAMEWORK/TASK.",
-        [ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, PodTasks.Container, Follow, Stderr, Previous, Access],
+        "mesos logs", "Prints the output of a service, a job's last run, a group, or a task such as web#2, a partial ID or FRAMEWORK/TASK.",
+        [
+            ClusterFlags.Master, .. ClusterFlags.Access, SandboxTarget.Framework, PodTasks.Container, Follow, Stderr, Previous,
+            LogRange.TailFlag, LogRange.SinceFlag, Access,
+        ],
         "TASK");
 
     public static async Task<int> Run(string[] args)
@@ -32,6 +37,7 @@ internal static class LogsCommand
         if (!ProgramFlags.Read(Set, args, out var values, out var code)) return code;
         if (values.Positional is not [var task]) throw new FlagException("expected one TASK; 'mesos tasks' lists them");
 
+        var range = LogRange.Of(values);
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         if (values.Get(Access))
@@ -39,18 +45,50 @@ internal static class LogsCommand
             if (values.Get(Stderr) || values.Get(Previous) || values.Get(PodTasks.Container) is not null)
                 throw new FlagException("--access is about a whole service: leave out --stderr, --previous and --container");
 
-            return await new AccessLogPrinter(master, task).Print(values.Get(Follow), interrupt.Token);
+            return await new AccessLogPrinter(master, task).Print(values.Get(Follow), range, interrupt.Token);
         }
 
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(30));
         await using var output = Console.OpenStandardOutput();
-        var (framework, file) = (values.Get(SandboxTarget.Framework), values.Get(Stderr) ? "stderr" : "stdout");
-        var state = await WorkNames.ReadState(master, [task], interrupt.Token);
+        await using var errors = Console.OpenStandardError();
+        LogView[] views = values.IsGiven(Stderr) || Console.IsOutputRedirected
+            ? [new(values.Get(Stderr) ? "stderr" : "stdout", output, range)]
+            : [new("stdout", output, range), new("stderr", errors, range)];
+        var print = await Choose(values, master, slaves, interrupt.Token);
+        List<Task<bool>> printing = [];
+        foreach (var view in views)
+        {
+            printing.Add(print(view));
+            if (!values.Get(Follow)) await printing[^1];
+        }
+
+        // A failure of one output must not wait for the end of the other.
+        await await Task.WhenAny(printing);
+        return Array.TrueForAll(await Task.WhenAll(printing), isWhole => isWhole) ? ExitCodes.Ok : ExitCodes.Failed;
+    }
+
+    /// <summary>Finds the tasks that are meant. The result prints one of their outputs, and returns false if a log was not read.</summary>
+    private static async Task<Func<LogView, Task<bool>>> Choose(
+        FlagValues values, MasterHttp master, SlaveHttp slaves, CancellationToken cancel)
+    {
+        var task = values.Positional[0];
+        var framework = values.Get(SandboxTarget.Framework);
+        var state = await WorkNames.ReadState(master, [task], cancel);
+        if (framework is null && GroupLogs.Find(state, task) is { } group)
+        {
+            if (values.Get(Previous) || values.IsGiven(PodTasks.Container))
+                throw new FlagException($"'{task}' is a group; name one of its services or jobs for --previous and --container");
+
+            return view => values.Get(Follow)
+                ? Whole(group.Follow(() => new(master, slaves, view, isPrefixed: true, container: null), cancel))
+                : new ServiceLogs(master, slaves, view, isPrefixed: true, container: null).Print(state, group.Tasks, cancel);
+        }
+
+        await ForgottenTasks.AddTo(state, master, task, cancel);
         (task, var container) = values.Get(PodTasks.Container) is { } chosen ? (task, chosen) : PodTasks.Split(state, task);
         var work = TaskFinder.All(state, framework).Any(one => one.Task.Id == task) ? [] : TaskFinder.OfWork(state, task, framework);
         var ordered = work.OrderBy(one => TaskNames.Parse(one.Task.Id)?.Number).ToList();
-        var service = work is [var first, ..] && !task.Contains('#')
-            ? await ServiceLogs.Find(master, WorkNames.Of(first)!, interrupt.Token) : null;
+        var service = work is [var first, ..] && !task.Contains('#') ? await ServiceLogs.Find(master, WorkNames.Of(first)!, cancel) : null;
         if (service is { LastTaskFailure: not null } && !values.Get(Previous) && !Console.IsErrorRedirected)
             await Console.Error.WriteLineAsync("mesos logs: a copy of this service has failed; --previous prints its log");
         var merges = container is null && work.Exists(PodTasks.IsInPod);
@@ -58,36 +96,63 @@ internal static class LogsCommand
         if (service is not null && !values.Get(Previous) && (values.Get(Follow) || work.Count(one => one.IsLive) > 1))
         {
             var isPrefixed = merges || Math.Max(service.Wanted, service.Tasks.Length) > 1;
-            var logs = new ServiceLogs(master, slaves, file, output, isPrefixed, container);
 
             // Released scripts follow the only copy of a service by this name, and wait for the command to end.
             var endsWithCopy = Console.IsOutputRedirected && service.Wanted <= 1 && !task.Contains('/');
-            if (values.Get(Follow)) await logs.Follow(service.Id[1..], endsWithCopy, interrupt.Token);
-            return values.Get(Follow) || await logs.Print(state, ordered.Where(one => one.IsLive), interrupt.Token) ? ExitCodes.Ok
-                : ExitCodes.Failed;
+            return view => values.Get(Follow)
+                ? Whole(LogsOf(view, isPrefixed).Follow(service.Id[1..], endsWithCopy, cancel))
+                : LogsOf(view, isPrefixed).Print(state, ordered.Where(one => one.IsLive), cancel);
         }
 
-        var everyTask = work.SelectMany(one => PodTasks.Of(state, one, null)).ToList();
-        var found = values.Get(Previous)
-            ? everyTask.Find(one => one.Task.Id == service?.LastTaskFailure?.TaskId)
-                ?? everyTask.FindLast(one => one.Task.State == "TASK_FAILED")
-                ?? throw new CliException($"the masters remember no failed copy or run of '{task}'; leave out --previous")
-            : service is null && ordered.Where(one => TaskNames.Parse(one.Task.Id)!.Value.IsRun).ToList() is [.., var last] runs
-                ? runs.FindLast(one => one.IsLive) ?? last
-                : TaskFinder.One(state, task, framework);
+        var found = values.Get(Previous) ? FindFailed() : FindLatest();
         if (merges && !values.Get(Previous) && PodTasks.IsInPod(found))
         {
-            var logs = new ServiceLogs(master, slaves, file, output, isPrefixed: true, container);
-            if (values.Get(Follow)) await logs.FollowCopy(state, found, interrupt.Token);
-            return values.Get(Follow) || await logs.Print(state, [found], interrupt.Token) ? ExitCodes.Ok : ExitCodes.Failed;
+            return view => values.Get(Follow)
+                ? Whole(LogsOf(view, isPrefixed: true).FollowCopy(state, found, cancel))
+                : LogsOf(view, isPrefixed: true).Print(state, [found], cancel);
         }
 
         var sandbox = SandboxTarget.Of(state, container is null ? found : PodTasks.Of(state, found, container)[0], "");
-        var log = sandbox with { Path = $"{await FindDirectory(slaves, sandbox, interrupt.Token)}/{file}" };
-        await (values.Get(Follow)
-            ? new FollowedFile(slaves, log, output).Follow(new TaskEndWatch(master, log.Found, interrupt.Token).HasEnded, interrupt.Token)
-            : new LogReader(slaves, log.Slave, log.Address, log.Path).CopyTo(output, interrupt.Token));
-        return ExitCodes.Ok;
+        var directory = await FindDirectory(slaves, sandbox, cancel);
+        return view => Whole(PrintOne(sandbox with { Path = $"{directory}/{view.File}" }, view));
+
+        ServiceLogs LogsOf(LogView view, bool isPrefixed) => new(master, slaves, view, isPrefixed, container);
+
+        FoundTask FindFailed()
+        {
+            var everyTask = work.SelectMany(one => PodTasks.Of(state, one, null)).ToList();
+            return everyTask.Find(one => one.Task.Id == service?.LastTaskFailure?.TaskId)
+                ?? everyTask.FindLast(one => one.Task.State == "TASK_FAILED")
+                ?? throw new CliException($"the masters remember no failed copy or run of '{task}'; leave out --previous");
+        }
+
+        FoundTask FindLatest()
+        {
+            var runs = ordered.FindAll(one => TaskNames.Parse(one.Task.Id)!.Value.IsRun);
+            if (service is null && runs is [.., var last]) return runs.FindLast(one => one.IsLive) ?? last;
+
+            return TaskFinder.One(state, task, framework);
+        }
+
+        async Task PrintOne(SandboxTarget log, LogView view)
+        {
+            if (!values.Get(Follow))
+            {
+                var start = await view.Range.FindStart(slaves, log, cancel);
+                await new LogReader(slaves, log.Slave, log.Address, log.Path) { Position = start }.CopyTo(view.Output, cancel);
+                return;
+            }
+
+            var file = new FollowedFile(slaves, log, view.Output);
+            await file.SkipTo(view.Range, cancel);
+            await file.Follow(new TaskEndWatch(master, log.Found, cancel).HasEnded, cancel);
+        }
+    }
+
+    private static async Task<bool> Whole(Task printing)
+    {
+        await printing;
+        return true;
     }
 
     // A task of a group has its own directory. The tasks of other executors share the executor's logs.

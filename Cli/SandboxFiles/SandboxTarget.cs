@@ -47,6 +47,7 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
     public static async Task<SandboxTarget> Find(MasterHttp master, string task, string? framework, string file, CancellationToken cancel)
     {
         var state = await WorkNames.ReadState(master, [task], cancel);
+        await ForgottenTasks.AddTo(state, master, task, cancel);
         return Of(state, TaskFinder.One(state, task, framework), file);
     }
 

@@ -9,21 +9,23 @@ using MesosOrleans.Terminal;
 namespace MesosOrleans.Cli.SandboxFiles;
 
 /// <summary>Prints the logs of a service's copies line by line, and follows them through updates and outages.</summary>
-internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string file, Stream output, bool isPrefixed, string? container)
+internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView view, bool isPrefixed, string? container)
 {
     /// <summary>A longer line is cut, so that a copy without newlines cannot fill the memory.</summary>
     private const int MaxLine = 64 << 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
-    private readonly Lock _gate = new();
+    /// <summary>Both outputs may go to one terminal.</summary>
+    private static readonly Lock Gate = new();
+
     private volatile HashSet<string> _live = [];
 
     /// <summary>Returns false if a copy's log could not be read.</summary>
     public async Task<bool> Print(StateDocument state, IEnumerable<FoundTask> copies, CancellationToken cancel)
     {
         var isWhole = true;
-        foreach (var copy in copies.SelectMany(one => Chosen(state, one))) isWhole &= await Copy(state, copy, cancel);
+        foreach (var copy in copies.SelectMany(one => Chosen(state, one))) isWhole &= await Copy(state, copy, view.Range, cancel);
         return isWhole;
     }
 
@@ -42,12 +44,15 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
             // A copy can start and crash between two looks.
             var wanted = _live.Append(service.LastTaskFailure?.TaskId).OfType<string>().Select(TaskNames.CopyOf).ToHashSet();
             foreach (var old in isFirst ? wanted.Except(_live) : []) readers[old] = Task.CompletedTask;
+
+            // A copy that starts later is printed from its first line.
+            var range = isFirst ? view.Range : LogRange.Whole;
             if (!wanted.All(readers.ContainsKey)
                 && await Task.WhenAny(master.State(cancel)) is { IsCompletedSuccessfully: true, Result: var state })
             {
                 foreach (var copy in TaskFinder.All(state, null)
                     .Where(one => wanted.Contains(one.Task.Id) && !readers.ContainsKey(one.Task.Id)))
-                    readers[copy.Task.Id] = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, cancel)));
+                    readers[copy.Task.Id] = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, range, cancel)));
             }
 
             await Task.Delay(Pause * 2, cancel);
@@ -61,7 +66,7 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
     public async Task FollowCopy(StateDocument state, FoundTask copy, CancellationToken cancel)
     {
         _live = [copy.Task.Id];
-        var reading = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, cancel)));
+        var reading = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, view.Range, cancel)));
         while (await Find(master, WorkNames.Of(copy)!, cancel) is { } service && service.Tasks.Any(task => task.Id == copy.Task.Id))
             await Task.Delay(Pause * 2, cancel);
         _live = [];
@@ -84,7 +89,7 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
     private IEnumerable<FoundTask> Chosen(StateDocument state, FoundTask copy) =>
         PodTasks.Of(state, copy, null).Where(one => container is null || (PodTasks.IsInPod(one) && one.Task.Name == container));
 
-    private async Task<bool> Copy(StateDocument state, FoundTask copy, CancellationToken cancel)
+    private async Task<bool> Copy(StateDocument state, FoundTask copy, LogRange range, CancellationToken cancel)
     {
         var (name, rest, reader, hasFailed) =
             (TerminalText.Escape(PodTasks.NameOf(copy)), Array.Empty<byte>(), (LogReader?)null, false);
@@ -93,14 +98,15 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
             isLast = !_live.Contains(TaskNames.CopyOf(copy.Task.Id));
             try
             {
-                var log = SandboxTarget.Of(state, copy, file);
-                reader ??= new(slaves, log.Slave, log.Address, log.Path);
+                var log = SandboxTarget.Of(state, copy, view.File);
+                reader ??= new(slaves, log.Slave, log.Address, log.Path) { Position = await range.FindStart(slaves, log, cancel) };
                 while (await reader.Next(cancel) is [_, ..] page) rest = Write(name, [.. rest, .. page]);
                 hasFailed = false;
             }
             catch (FileNotFoundException)
             {
-                // The copy is still starting.
+                // The copy is still starting, so all that it writes is new.
+                range = LogRange.Whole;
             }
             catch (Exception e) when (e is IOException or CliException or MasterUnreachableException)
             {
@@ -124,7 +130,7 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, string fi
             data = data[length..];
         }
 
-        lock (_gate) output.Write(isPrefixed ? lines.ToArray() : data);
+        lock (Gate) view.Output.Write(isPrefixed ? lines.ToArray() : data);
         return isPrefixed ? data.ToArray() : [];
     }
 }

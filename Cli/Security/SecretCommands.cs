@@ -52,7 +52,11 @@ internal static class SecretCommands
         var answer = await session.Submit(HttpMethod.Put, route, new SecretRequest(value));
         var secret = answer.Read<SecretAnswer>();
         session.Print(TerminalText.Escape($"Secret {secret.Name} of role {secret.Role} is set.") + "\n", answer.Text);
-        foreach (var warning in SecretWarnings.Of(value)) ServiceSession.Report($"warning: {warning}");
+        ServiceSession.Warn(SecretWarnings.Of(value));
+        if (!session.Values.IsGiven(Role))
+        {
+            ServiceSession.Warn(SecretWarnings.OfNamesakes(secret, await session.Read<SecretAnswer[]>("secrets")));
+        }
 
         foreach (var id in secret.Services)
         {

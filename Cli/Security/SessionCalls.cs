@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Services;
 using MesosOrleans.Cli.Transport;
 using MesosOrleans.Flags;
@@ -35,7 +36,7 @@ internal static class SessionCalls
 
     public static async Task<T[]> List<T>(this ServiceSession session, string route, string[] columns, Func<T, string?[]> cells)
     {
-        var (answer, table) = (await session.Get(route), new TextTable(columns));
+        var (answer, table) = (await session.Get(route), new TerminalTable(columns));
         var rows = answer.Read<T[]>();
         foreach (var row in rows) table.Add([.. cells(row).Select(cell => string.IsNullOrEmpty(cell) ? "-" : cell)]);
         session.Print(table.Render(), answer.Text);

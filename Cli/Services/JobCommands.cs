@@ -32,8 +32,11 @@ internal static class JobCommands
         Of("stop NAME", "Stops the active runs, and removes the job with its history.", Stop, [RunId, .. Waiting]),
     ];
 
+    private static Func<ServiceSession, Task> Named(Func<ServiceSession, Task> command) => GroupCommands.OrOtherKind("job", command);
+
     private static Command Of(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] own) =>
-        ServiceSession.Command("job", usage, summary, run, ArgumentKind.Jobs, own);
+        ServiceSession.Command("job", usage, summary, usage.EndsWith(" NAME", StringComparison.Ordinal) ? Named(run) : run,
+            ArgumentKind.Jobs, own);
 
     private static string Route(ServiceSession session) =>
         session.Name.Split('/').Skip(1).Any(part => part is "runs" or "pause" or "resume")

@@ -44,7 +44,7 @@ internal static class JobText
 
     public static string History(IEnumerable<RunAnswer> runs)
     {
-        var table = new TextTable("RUN", "STATE", "PLANNED", "SECONDS", "ATTEMPTS", "HOST", "MESSAGE");
+        var table = new TerminalTable("RUN", "STATE", "PLANNED", "SECONDS", "ATTEMPTS", "HOST", "MESSAGE");
         foreach (var run in runs)
         {
             var seconds = run.EndedAt - run.LaunchedAt is { } time ? $"{time.TotalSeconds:0.0}" : "-";

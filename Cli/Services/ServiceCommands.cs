@@ -13,7 +13,7 @@ namespace MesosOrleans.Cli.Services;
 /// <summary>The subcommands of <c>mesos service</c>.</summary>
 internal static class ServiceCommands
 {
-    private static readonly Flag<bool> Force = Flag.Bool("force", false, "Cancels a deployment that is in the way.").FromCommandLineOnly();
+    public static readonly Flag<bool> Force = Flag.Bool("force", false, "Cancels a deployment that is in the way.").FromCommandLineOnly();
 
     private static readonly Flag<bool> Group =
         Flag.Bool("group", false, "Stops all services and jobs of the group NAME.").FromCommandLineOnly();
@@ -21,7 +21,7 @@ internal static class ServiceCommands
     private static readonly Flag<bool> DestroyVolumes =
         Flag.Bool("destroy_volumes", false, "Allows the removal of services with persistent volumes and their data.").FromCommandLineOnly();
 
-    private static readonly Flag<string?> To =
+    public static readonly Flag<string?> To =
         Flag.Optional("to", FlagKinds.Word, "A version from 'mesos service versions'.").FromCommandLineOnly();
 
     private static readonly Flag[] Waiting = [ServiceSession.Wait, ServiceSession.Timeout];
@@ -32,18 +32,24 @@ internal static class ServiceCommands
         Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML or Marathon's JSON.", Run,
             [.. DefinitionFlags.Service.Flags, Force, .. Waiting]),
         Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags]),
-        Of("status NAME", "Shows a service, its last deployment and its copies.", Status),
-        Of("scale NAME COPIES", "Changes the number of copies.", Scale, [Force, .. Waiting]),
-        Of("restart NAME", "Replaces all copies by a rolling update.", Restart, [Force, .. Waiting]),
-        Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Promote, Waiting),
-        Of("versions NAME", "Lists the stored versions, newest first.", Versions),
-        Of("rollback NAME", "Undoes the running deployment, or restores the previous configuration.", Rollback, [To, Force, .. Waiting]),
-        Of("stop NAME", "Stops all copies and deletes the service. To pause it, scale it to 0.", Stop,
+        Of("status NAME", "Shows a service with its last deployment and its copies, or a group.", Named(Status, GroupCommands.Status)),
+        Of("scale NAME COPIES", "Changes the number of copies.", Named(Scale), [Force, .. Waiting]),
+        Of("restart NAME", "Replaces all copies of a service or group by a rolling update.", Named(Restart, RestartGroup),
+            [Force, .. Waiting]),
+        Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Named(Promote), Waiting),
+        Of("versions NAME", "Lists the stored versions, newest first.", Named(Versions)),
+        Of("rollback NAME", "Undoes the last update of a service or group, for all services of its file.",
+            Named(Rollback, GroupCommands.Rollback), [To, Force, .. Waiting]),
+        Of("stop NAME", "Stops all copies and deletes the service. To pause it, scale it to 0.", Named(Stop, GroupCommands.Stop),
             [Group, DestroyVolumes, Force, .. Waiting]),
     ];
 
     private static Command Of(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] own) =>
         ServiceSession.Command("service", usage, summary, run, ArgumentKind.Services, own);
+
+    private static Func<ServiceSession, Task> Named(
+        Func<ServiceSession, Task> command, Func<ServiceSession, WorkGroup, Task>? forGroup = null) =>
+        GroupCommands.OrOtherKind("service", command, forGroup);
 
     private static string Forced(ServiceSession session) => session.Values.Get(Force) ? "force=true" : "force=false";
 
@@ -82,19 +88,35 @@ internal static class ServiceCommands
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
         var answer = await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate);
-        Warn(answer.Read<ChangeAnswer>().Warnings ?? []);
+        ServiceSession.Warn(answer.Read<ChangeAnswer>().Warnings ?? []);
         session.PrintList(ServiceText.Plan(answer.Read<ChangeAnswer>().Changes ?? []), answer, "changes");
     }
 
     private static async Task Run(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        var result = await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
+        var result = await Submit(session, definition, locate);
         var changes = result.Read<ChangeAnswer>().Changes ?? [];
         Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));
-        Warn(result.Read<ChangeAnswer>().Warnings ?? []);
+        ServiceSession.Warn(result.Read<ChangeAnswer>().Warnings ?? []);
         await DeploymentWatch.Show(
             session, DeploymentOf(result), changes.Where(change => change.IsJob is null).Select(change => change.Id));
+    }
+
+    private static async Task<SiloAnswer> Submit(ServiceSession session, JsonNode definition, Func<string, string> locate)
+    {
+        try
+        {
+            return await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
+        }
+        catch (SiloException e) when (e.Error?.Deployments is [_, ..] locks && !Console.IsOutputRedirected)
+        {
+            var plan = await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate);
+            if (!await Corrections.MayReplace(session, locks, plan.Read<ChangeAnswer>().Changes ?? [])) throw;
+
+            ServiceSession.Report($"deployment {locks[0].Id} has not succeeded, so this one takes its place");
+            return await session.Send(HttpMethod.Post, "services?force=true", definition, locate);
+        }
     }
 
     private static Task Scale(ServiceSession session) =>
@@ -104,6 +126,19 @@ internal static class ServiceCommands
 
     private static Task Restart(ServiceSession session) => DeployAppOrPod(session, HttpMethod.Post, "restart");
 
+    private static async Task RestartGroup(ServiceSession session, WorkGroup group)
+    {
+        if (group.Services is []) throw new CliException($"the group '{group.Name}' has only jobs; 'mesos job start' runs one");
+
+        foreach (var service in group.Services)
+        {
+            var name = ServiceSession.RouteOf(service.Id);
+            var route = service.Containers is null ? $"apps/{name}/restart" : $"pods/{name}::restart";
+            var answer = await session.Send(HttpMethod.Post, $"{route}?{Forced(session)}");
+            await DeploymentWatch.Show(session, DeploymentOf(answer), [service.Id]);
+        }
+    }
+
     private static async Task Rollback(ServiceSession session)
     {
         // A service that is being deleted is not found, and can still be rolled back.
@@ -112,15 +147,29 @@ internal static class ServiceCommands
         var id = DeploymentOf(await session.Send(HttpMethod.Post, $"services/{session.Name}/rollback?{Forced(session)}{target}"));
         if (before is not null && await session.Find($"deployments/{id}") is { } rollback)
         {
-            Warn(RollbackLimits.Of(before.Read<ServiceAnswer>(), rollback.Read<DeploymentAnswer>()));
+            await ReportRollback(session, before.Read<ServiceAnswer>(), rollback.Read<DeploymentAnswer>());
         }
 
         await DeploymentWatch.Show(session, id, [$"/{session.Name}"]);
     }
 
-    private static void Warn(IEnumerable<string> warnings)
+    private static async Task ReportRollback(ServiceSession session, ServiceAnswer before, DeploymentAnswer rollback)
     {
-        foreach (var warning in warnings) ServiceSession.Report($"warning: {warning}");
+        if (rollback.AffectedServices() is [])
+        {
+            ServiceSession.Report($"{Shown.Service(before.Id)} has gone back already; --to names any other version");
+            return;
+        }
+
+        List<ServiceAnswer> services = [before];
+        foreach (var other in rollback.AffectedServices().Except([before.Id]))
+        {
+            ServiceSession.Report($"{Shown.Service(other)} goes back too, because it was deployed with {Shown.Service(before.Id)}");
+            if (await session.Find($"services{other}") is { } found) services.Add(found.Read<ServiceAnswer>());
+        }
+
+        if (before.LastDeployment is { Reverts: null } last) ServiceSession.Warn(RollbackLimits.Left(last, rollback));
+        ServiceSession.Warn(RollbackLimits.Secrets(services));
     }
 
     private static async Task Promote(ServiceSession session)

@@ -70,6 +70,11 @@ internal sealed class ServiceSession : IDisposable
 
     public static void Report(string line) => Console.Error.WriteLine(TerminalText.Escape(line));
 
+    public static void Warn(IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings) Report($"warning: {warning}");
+    }
+
     public void Print(string text, string json) => Console.Out.Write(Values.Get(ClusterFlags.Json) ? json.TrimEnd() + "\n" : text);
 
     /// <summary>Prints the text, or with <c>--json</c> the answer's array of that name.</summary>
@@ -118,10 +123,12 @@ internal sealed class ServiceSession : IDisposable
         }
     }
 
+    public Task<Problem[]> ProblemsOf(string kind, string name) => _client.ProblemsOf(kind, name, _cancel.Token);
+
     /// <summary>Prints why the tasks of a service or job fail, once for each cause.</summary>
     public async Task ReportProblems(string kind, string name)
     {
-        foreach (var problem in await _client.ProblemsOf(kind, name, _cancel.Token))
+        foreach (var problem in await ProblemsOf(kind, name))
         {
             if (problem.Task is not null && _reported.Add($"{name} {problem.Kind == Problem.Starting} {problem.Cause.Split(": ", 2)[^1]}"))
                 await Console.Error.WriteAsync(ProblemText.Of(problem));

@@ -48,7 +48,7 @@ internal static class ServiceText
     {
         var services = given.ToList();
         var hasPods = services.Any(service => service.Tasks.Any(task => task.Containers is not null));
-        var table = new TextTable(["ADDRESS", "STATE", "TASK", "COPY", .. hasPods ? ["CONTAINERS"] : Array.Empty<string>()]);
+        var table = new TerminalTable(["ADDRESS", "STATE", "TASK", "COPY", .. hasPods ? ["CONTAINERS"] : Array.Empty<string>()]);
         foreach (var task in services.SelectMany(service => service.Tasks.OrderBy(task => task.Index)))
         {
             var state = task.Stopping is true ? "stopping"
@@ -69,7 +69,7 @@ internal static class ServiceText
 
     public static string Versions(IEnumerable<DefinitionAnswer> versions)
     {
-        var table = new TextTable("VERSION", "COPIES", "IMAGE", "COMMAND");
+        var table = new TerminalTable("VERSION", "COPIES", "IMAGE", "COMMAND");
         foreach (var one in versions.Select(PodText.AsApp))
         {
             table.Add(

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Listings;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
@@ -47,7 +48,7 @@ internal static class ConfigCommand
 
     private static string Table(IReadOnlyDictionary<string, string> settings)
     {
-        var table = new TextTable("NAME", "VALUE");
+        var table = new TerminalTable("NAME", "VALUE");
         foreach (var (name, value) in settings.OrderBy(setting => setting.Key, StringComparer.Ordinal))
         {
             table.Add(name, SettingNames.Of(name).IsSecret ? "***" : value);

@@ -8,7 +8,8 @@ internal sealed record DeploymentAnswer(
     string Id, DateTimeOffset Version, [property: JsonRequired] string[] AffectedApps, string[] AffectedPods, StepAnswer[] Steps,
     ActionAnswer[] CurrentActions, int CurrentStep, int TotalSteps,
     string? State = null, string? Message = null, bool? AwaitsPromotion = null, DateTimeOffset? Deadline = null,
-    DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null)
+    DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null,
+    string? Principal = null)
 {
     public string[] AffectedServices() => [.. AffectedApps, .. AffectedPods ?? []];
 }

@@ -52,6 +52,10 @@ internal sealed record Deployment
     [Id(12)]
     public string? Principal { get; init; }
 
+    /// <summary>The service whose rollback has taken the other services of this deployment along.</summary>
+    [Id(13)]
+    public string? RolledBackFor { get; init; }
+
     public int TotalSteps => Actions.IsEmpty ? 0 : Actions[^1].Step;
 }
 

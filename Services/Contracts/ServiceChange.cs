@@ -35,6 +35,10 @@ internal sealed record ServiceChange
 
     [Id(8)]
     public string? Uri { get; init; }
+
+    /// <summary>See <see cref="Deployment.RolledBackFor"/>.</summary>
+    [Id(9)]
+    public string? RolledBackFor { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServiceEdit")]

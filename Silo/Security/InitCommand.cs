@@ -69,6 +69,8 @@ internal static class InitCommand
         await Console.Error.WriteLineAsync($"""
             Keep a copy of {folder.Root}, apart from your backups.
             The silo uses the TCP ports {flags.Get(SiloFlags.Port)}, {settings["silo_port"]} and {settings["gateway_port"]}; agents 5051.
+            The web UI will be at https://{HostPortOf(hostname, flags)}/ui. Log in there with the principal and the secret in
+            {SavedSettings.Login.Credential}. Your browser must trust {SavedSettings.Login.Authority}.
             Run the first command here, and the second on each machine within 24 hours:
             """);
         await Console.Out.WriteLineAsync($"{start}\nmesos agent --join={view.Format(JoinToken.Agent, token.Secret)}");
@@ -82,6 +84,12 @@ internal static class InitCommand
     }
 
     private static IPAddress AddressOf(FlagValues flags) => flags.Get(ProcessFlags.AdvertiseIp) ?? flags.Get(SiloFlags.Ip);
+
+    private static string HostPortOf(string host, FlagValues flags)
+    {
+        var port = flags.Get(SiloFlags.Port);
+        return host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
+    }
 
     private static string Quote(string path) => path.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '-' or '_')
         ? path

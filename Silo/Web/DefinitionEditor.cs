@@ -1,6 +1,4 @@
-using System.Security.Claims;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Authorization;
@@ -13,18 +11,18 @@ using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Services;
-using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace MesosOrleans.Silo.Web;
 
 /// <summary>The changes that a definition makes, or what is wrong with it.</summary>
-internal sealed record EditResult(ServiceDifference[] Changes, string[] Errors, bool IsLocked = false);
+internal sealed record EditResult(ServiceDifference[] Changes, string[] Errors, bool IsLocked = false, string[]? Warnings = null);
 
 /// <summary>
 /// Reads, plans and applies definitions for the web UI. It runs the route of <c>mesos service run</c>, with all its checks.
 /// </summary>
 internal sealed class DefinitionEditor(
-    IGrainFactory grains, IServiceProvider services, Viewer viewer, ServiceAccess access, AuthorizationService acls)
+    IGrainFactory grains, IServiceProvider services, Viewer viewer, ServiceAccess access, AuthorizationService acls, ViewerApi api,
+    TimeProvider time)
 {
     private const string Route = "/v2/services";
 
@@ -34,21 +32,14 @@ internal sealed class DefinitionEditor(
         if (!acls.AllowsEndpoint(viewer.Principal, Route)) return null;
         if (isJob)
             return await grains.Jobs().ReadJobs(name) is [{ Definition: var job }] && May(job.Task)
-                ? (TextOf(JobJson.WriteSettings(job)), job.Version) : null;
+                ? (TextOf(BriefSettings.Of(job, time.GetUtcNow())), job.Version) : null;
         return (await grains.Services().Read("/" + name)).Services is [{ Definition: var app }] && May(app.Task)
-            ? (TextOf(AppWriter.WriteSettings(app)), app.Version)
+            ? (TextOf(BriefSettings.Of(app)), app.Version)
             : null;
 
         bool May(TaskTemplate task) => viewer.Sees(task) && viewer.MayChange(task);
 
-        // An empty list of ports differs from none, which means one port.
-        string TextOf(JsonObject settings)
-        {
-            foreach (var (key, _) in settings.Where(
-                one => one.Key != "portDefinitions" && one.Value!.ToJsonString() is "[]" or "{}" or "\"\"").ToList())
-                settings.Remove(key);
-            return JsonToYaml.Write(settings.With(("id", name)));
-        }
+        string TextOf(JsonObject settings) => JsonToYaml.Write(settings.With(("id", name)));
     }
 
     public async Task<EditResult> Submit(byte[] text, bool isJob, bool dryRun, bool force = false)
@@ -59,15 +50,14 @@ internal sealed class DefinitionEditor(
         try
         {
             file = new("line", text);
-            var http = new DefaultHttpContext { RequestServices = services };
-            if (viewer.Principal is { } name) http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "mesos"));
-            (http.Request.Method, http.Request.Path, http.Request.QueryString) = ("POST", Route, new($"?dryRun={dryRun}&force={force}"));
+            var http = api.NewRequest(HttpMethods.Post, Route);
+            http.Request.QueryString = new($"?dryRun={dryRun}&force={force}");
             http.Request.Body =
                 new MemoryStream(Encoding.UTF8.GetBytes(isJob ? $"{{\"jobs\":[{file.Root.ToJsonString()}]}}" : file.Root.ToJsonString()));
             http.Request.ContentLength = http.Request.Body.Length;
             using var permit = await services.GetRequiredService<ChangeThrottle>().Enter(http);
-            var answer = (ContentHttpResult)await new ServiceRoutes(new(http)).Answer();
-            return new(JsonSerializer.Deserialize(answer.ResponseContent!, ApiJson.Default.ChangeAnswer)!.Changes!, []);
+            var answer = ViewerApi.Read<ChangeAnswer>(await new ServiceRoutes(new(http)).Answer());
+            return new(answer.Changes!, [], Warnings: answer.Warnings);
         }
         catch (CliException e)
         {

@@ -22,30 +22,35 @@ internal static class DownloadEndpoint
     public static string AddressOf(TaskSummary task, string within) =>
         $"/ui/download?framework={Uri.EscapeDataString(task.FrameworkId.Value)}&task={Uri.EscapeDataString(task.TaskId.Value)}&path={Uri.EscapeDataString(within)}";
 
-    private static async Task<IResult> Answer(HttpContext http, ClusterFeed cluster, AgentFiles files, string framework, string task, string path)
+    private static async Task<IResult> Answer(
+        HttpContext http, ClusterFeed cluster, AgentFiles files, string framework, string task, string path)
     {
         using var watch = cluster.Watch(static () => { });
         await cluster.Fresh(Patience);
-        if (cluster.Current.Value is not { } model || model.Task(framework, task) is not { } row || SandboxPath.Clean(path) is not { } within)
+        var model = cluster.Current.Value;
+        var row = model?.Task(framework, task);
+        var found = row?.Task ?? await FindRun(http, framework, task);
+        if (model is null || found is null || SandboxPath.Clean(path) is not { } within)
         {
             return TypedResults.Text($"There is no task {framework}/{task} with a file '{path}'.\n", statusCode: StatusCodes.Status404NotFound);
         }
 
-        var owner = model.Framework(framework)!.Info;
-        if (ActionAuthorization.ViewOf(http).Rights.HiddenBy(owner, WorkOwner.Of(owner, row.Task)) is { } action)
+        var owner = row is null ? null : model.Framework(framework)!.Info;
+        if (owner is not null && ActionAuthorization.ViewOf(http).Rights.HiddenBy(owner, WorkOwner.Of(owner, found)) is { } action)
         {
             return TypedResults.Text($"--acls restricts {action} for this task.\n", statusCode: StatusCodes.Status403Forbidden);
         }
 
-        if (model.Slave(row.Task.SlaveId.Value) is not { } slave)
+        if (model.Slave(found.SlaveId.Value) is not { } slave)
         {
-            return TypedResults.Text($"Agent {row.Task.SlaveId} has left the cluster, so its files are unavailable.\n",
+            return TypedResults.Text($"Agent {found.SlaveId} has left the cluster, so its files are unavailable.\n",
                 statusCode: StatusCodes.Status404NotFound);
         }
 
         try
         {
-            var answer = await files.Download(slave.View.Info, http.User.Identity?.Name, SandboxPath.Of(row.Task, within), http.RequestAborted);
+            var reader = http.User.Identity?.Name;
+            var answer = await files.Download(slave.View.Info, reader, SandboxPath.Of(found, within), http.RequestAborted);
             http.Response.RegisterForDispose(answer);
             // Never as a page: a task may have written anything.
             return TypedResults.Stream(await answer.Content.ReadAsStreamAsync(http.RequestAborted), "application/octet-stream", SandboxPath.NameOf(within));
@@ -59,5 +64,19 @@ internal static class DownloadEndpoint
                 _ => StatusCodes.Status502BadGateway,
             });
         }
+    }
+
+    private static async Task<TaskSummary?> FindRun(HttpContext http, string framework, string task)
+    {
+        if (Tasks.TaskNames.Parse(task) is not { IsRun: true }) return null;
+
+        var feed = http.RequestServices.GetRequiredService<JobsFeed>();
+        using var watch = feed.Watch(static () => { });
+        await feed.Fresh(Patience);
+        if (feed.Current.Value is not { } all) return null;
+
+        var access = http.RequestServices.GetRequiredService<Services.ServiceAccess>();
+        var shown = all.Jobs.RemoveAll(job => !access.Shows(http.Principal(), job.Definition.Task));
+        return ForgottenRun.Find(all with { Jobs = shown }, framework, task);
     }
 }

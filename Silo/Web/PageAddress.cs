@@ -22,6 +22,8 @@ internal static class PageAddress
 
     public static string Service(string id) => $"ui/services{string.Join('/', id.Split('/').Select(Uri.EscapeDataString))}";
 
+    public static string Group(string id) => $"ui/groups{string.Join('/', id.Split('/').Select(Uri.EscapeDataString))}";
+
     public static string Deployment(string id) => $"ui/deployments/{Uri.EscapeDataString(id)}";
 
     public static string Job(string id) => $"ui/jobs/{string.Join('/', id.Split('/').Select(Uri.EscapeDataString))}";

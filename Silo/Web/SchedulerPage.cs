@@ -8,21 +8,21 @@ public abstract class SchedulerPage : ComponentBase, IDisposable
 {
     private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(1.5);
 
-    private IDisposable? _watch;
+    private readonly List<IDisposable> _watches = [];
 
     [Inject]
     internal VisibleModels Visible { get; set; } = null!;
 
     public void Dispose()
     {
-        _watch?.Dispose();
+        _watches.ForEach(watch => watch.Dispose());
         GC.SuppressFinalize(this);
     }
 
     private protected Task Watch<T>(Feed<T> feed)
         where T : class
     {
-        _watch = feed.Watch(() => _ = InvokeAsync(StateHasChanged));
+        _watches.Add(feed.Watch(() => _ = InvokeAsync(StateHasChanged)));
         return feed.Fresh(FirstReadTimeout);
     }
 }

@@ -2,6 +2,7 @@ using MesosOrleans.Pages;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Api;
+using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Web.Parts;
 using MudBlazor;
 
@@ -50,21 +51,18 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
     {
         try
         {
-            var (versions, deployments) = (await Scheduler.Versions(id), await Scheduler.Deployments(id));
-            versions = versions.RemoveAll(version => !viewer.Sees(version.Task));
-            if (deployments.FirstOrDefault(ServiceRollback.Undoes) is { } running)
+            if ((await Scheduler.Deployments(id)).FirstOrDefault(ServiceRollback.Undoes) is { } running)
             {
                 await Revert(running);
             }
-            else if (versions is [var current, ..]
-                && ServiceRollback.Previous(current, ServiceRollback.WithoutFailed(versions, deployments)) is { } target)
+            else if ((await Scheduler.Read(id)).Services is [var service] && viewer.Sees(service.Definition.Task))
             {
-                await RollBack(current, target);
+                await RollBack(service.Definition, await new Rollbacks(Scheduler, one => viewer.Sees(one.Task)).OfService(service));
             }
-            else
-            {
-                requests.Report($"Roll back {id[1..]}", "there is no earlier configuration to go back to");
-            }
+        }
+        catch (MarathonException)
+        {
+            requests.Report($"Roll back {id[1..]}", "there is no earlier configuration to go back to");
         }
         catch (Exception e) when (ApiEndpoints.IsOutage(e))
         {
@@ -73,15 +71,8 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
     }
 
     /// <summary>The scheduler refuses this if the service has changed since the question listed the differences.</summary>
-    public async Task RollBack(ServiceDefinition shown, ServiceDefinition target)
-    {
-        var question = $"The version of {ResourceText.Moment(target.Version)} is deployed again:\n"
-            + string.Concat(DeploymentText.Differences(shown, target).DefaultIfEmpty("no setting differs").Select(line => $"\n• {line}"));
-        if (await requests.Confirm($"Roll back {shown.Id[1..]}?", question, "Roll the service back"))
-        {
-            await Change($"Roll back {shown.Id[1..]}", shown.Id, _ => AppUpdate.Edit(shown, target));
-        }
-    }
+    public Task RollBack(ServiceDefinition shown, ServiceDefinition target) =>
+        RollBack(shown, new ServiceChange { Edits = [AppUpdate.Edit(shown, target)] });
 
     public Task Promote(Deployment deployment) => Command(
         "Promote", deployment, "The new version replaces all old copies.", principal => Scheduler.Promote(deployment.Id, principal));
@@ -96,12 +87,30 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
         "Stop", deployment, "Nothing is undone: its services keep their new definitions, without a deadline or automatic rollback.",
         principal => Scheduler.Cancel(deployment.Id, revert: false, principal));
 
+    private async Task RollBack(ServiceDefinition shown, ServiceChange change)
+    {
+        var what = $"Roll back {shown.Id[1..]}";
+        if (change.Edits is not [{ Definition: { } target }, .. var others])
+        {
+            requests.Report(what, "it has gone back with the other services of its file; Versions offers any other version");
+            return;
+        }
+
+        var question = $"The version of {ResourceText.Moment(target.Version)} is deployed again:\n"
+            + string.Concat(DeploymentText.Differences(shown, target).DefaultIfEmpty("no setting differs").Select(line => $"\n• {line}"));
+        if (!others.IsEmpty) question += $"\n\nThese services go back with it: {string.Join(", ", others.Select(one => one.Id[1..]))}";
+        if (await requests.Confirm($"{what}?", question, "Roll the service back")) await Submit(what, shown.Id, _ => change);
+    }
+
     private static string? RefusalOf(ServiceResult result) => result.Refusal is { } refusal ? result.Message ?? refusal.ToString() : null;
 
     private Task Command(string verb, Deployment deployment, string question, Func<string?, Task<ServiceResult>> send) => requests.Ask(
         $"{verb} “{DeploymentText.Title(deployment)}”", question, $"{verb} the deployment", async by => RefusalOf(await send(by)));
 
-    private async Task Change(string what, string id, Func<ServiceDefinition, ServiceEdit> edit, bool force = false)
+    private Task Change(string what, string id, Func<ServiceDefinition, ServiceEdit> edit) =>
+        Submit(what, id, current => new() { Edits = [edit(current)] });
+
+    private async Task Submit(string what, string id, Func<ServiceDefinition, ServiceChange> build, bool force = false)
     {
         ServiceResult? result = null;
         await requests.Send(what, async principal =>
@@ -113,7 +122,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
 
             try
             {
-                result = await Scheduler.Change(new() { Edits = [edit(service.Definition)], Force = force, Principal = principal });
+                result = await Scheduler.Change(build(service.Definition) with { Force = force, Principal = principal });
                 return result.Refusal == ServiceRefusal.Locked ? "another deployment is under way" : RefusalOf(result);
             }
             catch (MarathonException invalid) when (invalid.Details is { } details)
@@ -124,7 +133,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
         if (result?.Refusal == ServiceRefusal.Locked
             && await requests.Confirm($"{what} anyway?", "This cancels the deployment that is under way.", "Replace the deployment"))
         {
-            await Change(what, id, edit, force: true);
+            await Submit(what, id, build, force: true);
         }
     }
 }

@@ -50,6 +50,7 @@ internal static class WebHosting
         services.AddScoped<ServiceActions>();
         services.AddScoped<JobActions>();
         services.AddScoped<DefinitionEditor>();
+        services.AddScoped<ViewerApi>();
         services.AddSingleton<ServicesFeed>();
         services.AddSingleton<JobsFeed>();
         services.AddSingleton<ServiceHealthReader>();

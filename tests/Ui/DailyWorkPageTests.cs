@@ -33,6 +33,7 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
         await window.Link("Copies").ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "#1 " }).ClickAsync();
         await window.Reads("Placed");
+        await Window.Sees(window.Link("shop/web"));
         await window.Picture("task-timeline");
         await window.Link("Shell").ClickAsync();
         await window.Button("Open a shell").ClickAsync();
@@ -54,6 +55,7 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
 
         await window.Go("/ui/edit/service/shop/web");
         var stored = await text.InputValueAsync();
+        Assert.Equal(web.Split('\n').Length, stored.Split('\n').Length);
         await Plan(stored, "shop/web: no change");
         await text.FillAsync(stored.Replace("exec sleep 999", "cat missing.conf", StringComparison.Ordinal));
         await window.Button("Apply").ClickAsync();
@@ -62,7 +64,11 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
         await window.Button("Apply").ClickAsync();
         await window.Reads("missing.conf: No such file");
         await window.Reads("0 / 2 + 2 old");
-        await window.Picture("service-problem");
+        await Assertions.Expect(page.Locator("main").GetByText("exited with status 1")).ToHaveCountAsync(1);
+        await window.Pictures("service-problem");
+        await window.Link("shop").ClickAsync();
+        await window.Reads("missing.conf: No such file");
+        await window.Pictures("group");
         await window.Go("/ui");
         await window.Reads("the update of shop/web is failing");
         await window.Picture("overview-problem");
@@ -75,7 +81,13 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
             await ops.Picture("drain-plan");
         }
 
-        await window.Go("/ui/services/shop/web");
+        await window.Go("/ui/services/shop/web?view=versions");
+        await window.Button("Roll back").ClickAsync();
+        await window.Button("Undo the deployment").ClickAsync();
+        await Window.Sees(window.Link("Cancelled"));
+        await window.Pictures("versions");
+        await window.Reads("Succeeded");
+        await teams.Api("shop").Begin("PUT apps/shop/web", "{'disk':1e6}");
         foreach (var button in (string[])["Remove", "Remove the service", "Replace the deployment"])
             await window.Button(button).ClickAsync();
         await window.Reads("There is no service");
@@ -96,5 +108,47 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
             await window.Button("Show the plan").ClickAsync();
             await window.Reads(expected);
         }
+    }
+
+    [Fact]
+    public async Task The_pages_of_groups_secrets_volumes_and_addresses_show_a_team_only_its_own()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "tasks of other users need root");
+        await using var teams = new TeamCluster();
+        await teams.Start();
+        var shop = teams.Api("shop");
+        await shop.Expect(200, "PUT secrets/orders-key?role=shop", "{'value':'AQID'}");
+        await teams.Api("ops").Deploy("PUT apps/orders/db", TeamCluster.Work("shop",
+            $"'secrets':{{'k':{{'source':'orders-key'}}}},'portDefinitions':[{{}}],'publish':[{{'port':{FreePorts.Next()}}}],"
+            + "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}"), 201);
+        await shop.Expect(201, "POST pods", $$$"""
+            {"id":"orders/pod","role":"shop","user":"{{{TeamCluster.ShopUser}}}","containers":[
+                {"name":"a","resources":{"cpus":0.1,"mem":32},"exec":{"command":{"shell":"exec sleep 999"} } }]}
+            """);
+        await shop.Expect(201, "PUT jobs/orders/report", TeamCluster.Work("shop", "'cron':'0 0 29 2 *'"));
+        (string Path, string Own, string Other)[] pages =
+        [
+            ("groups/orders", "orders/report", "There is no group"), ("secrets", "orders-key", "No secrets yet"),
+            ("volumes", "orders/db#0: data", "No persistent volumes"), ("addresses", "tcp://", "No service publishes"),
+            ("services/orders", "is a group", "There is no service"), ("services/orders/pod", "Container", "There is no service"),
+            ("services/orders/pod?view=versions", "(current)", "There is no service"),
+            ("services/orders/pod?view=deployments", "Start orders/pod", "There is no service"),
+            ("jobs/orders/report", "No runs yet", "There is no job"), ("users", "mesos init", "mesos init"),
+        ];
+        await using var owner = await TeamPageTests.LogIn(watched, teams, "shop");
+        await using var other = await TeamPageTests.LogIn(watched, teams, "ads");
+
+        foreach (var (path, own, foreign) in pages)
+        {
+            await owner.Go($"/ui/{path}");
+            await owner.Reads(own);
+            await owner.Pictures("own-" + string.Concat(path.Select(letter => char.IsLetter(letter) ? letter : '-')));
+            await other.Go($"/ui/{path}");
+            await other.Reads(foreign);
+        }
+
+        await owner.Go("/ui/edit/service/orders/pod");
+        Assert.DoesNotContain("scheduling", await owner.Page.GetByLabel("Definition").InputValueAsync(), StringComparison.Ordinal);
+        Assert.Empty(owner.Problems);
     }
 }

@@ -85,6 +85,7 @@ internal sealed class ChangePlan
                 Version = Version,
                 Principal = Change.Principal,
                 Reverts = Reverts,
+                RolledBackFor = Change.RolledBackFor,
                 Actions =
                 [
                     .. steps.SelectMany((step, index) => step.Select(edit => new DeploymentAction

@@ -1,3 +1,4 @@
+using System.Globalization;
 using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Marathon;
@@ -18,6 +19,7 @@ internal sealed class DeploymentRoutes(MarathonRequest request)
         ("GET", [var id]) => await Show(await Find(id)),
         ("DELETE", [var id]) => await Cancel(await Find(id)),
         ("POST", [var id, "promote"]) => await Promote(await Find(id)),
+        ("POST", [var id, "undo"]) => Deployed(await Undo(await Find(id))),
         _ => throw request.NoRoute(),
     };
 
@@ -51,8 +53,25 @@ internal sealed class DeploymentRoutes(MarathonRequest request)
     {
         var view = await _scheduler.Read();
         var apps = view.Services.ToDictionary(app => app.Definition.Id);
-        return Json(view.Deployments.Select(deployment => DeploymentWriter.Write(deployment, apps.GetValueOrDefault)).ToArray());
+        if (request.Value("ended") is not { } ended)
+        {
+            return Json(view.Deployments.Select(deployment => DeploymentWriter.Write(deployment, apps.GetValueOrDefault)).ToArray());
+        }
+
+        var limit = int.MaxValue;
+        if (ended != "all" && !int.TryParse(ended, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
+        {
+            throw new MarathonException(400, $"ended is '{ended}': expected a number of deployments, or all");
+        }
+
+        var history = (await _scheduler.History(view)).ToLookup(one => one.State == DeploymentState.Running);
+        var listed = history[true].Concat(history[false].Take(limit)).OrderByDescending(one => one.Version);
+        return Json(listed.Select(deployment => DeploymentWriter.WriteProgress(deployment, apps.GetValueOrDefault)).ToArray());
     }
+
+    private Task<ServiceResult> Undo(Deployment deployment) => deployment.State == DeploymentState.Running
+        ? _scheduler.Command(grain => grain.Cancel(deployment.Id, revert: true, request.Principal))
+        : _scheduler.Change(() => _scheduler.Rollbacks.OfEnded(deployment));
 
     private async Task<IResult> Show(Deployment deployment)
     {

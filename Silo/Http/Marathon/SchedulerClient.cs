@@ -27,6 +27,8 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
     private readonly IServicesGrain _grain = request.Service<IGrainFactory>().Services();
     private readonly ServiceAccess _access = request.Service<ServiceAccess>();
 
+    public Rollbacks Rollbacks => new(_grain, Shows);
+
     private string Kind => isPod is true ? "Pod" : "App";
 
     public async Task<T> Ask<T>(Func<IServicesGrain, Task<T>> read)
@@ -93,6 +95,13 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
     public async Task<bool> Shows(Deployment deployment) =>
         !_access.HidesAny(request.Principal) || ServiceAccess.Shows(request.Principal, deployment, _ => false)
         || ServiceAccess.Shows(request.Principal, deployment, (await ReadSome(deployment.Actions.Select(a => a.ServiceId))).ContainsKey);
+
+    /// <summary>Running and ended deployments, newest first.</summary>
+    public async Task<IEnumerable<Deployment>> History(ServicesView visible)
+    {
+        var all = await Ask(grain => grain.Deployments());
+        return _access.Filter(request.Principal, visible with { Deployments = all }).Deployments;
+    }
 
     /// <summary>Builds a change from the current state and submits it. The scheduler checks the ACLs of each service in it.</summary>
     public async Task<ServiceResult> Change(Func<Task<ServiceChange>> build, bool forceByDefault = false)

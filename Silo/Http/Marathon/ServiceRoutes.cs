@@ -1,7 +1,9 @@
 using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Jobs;
 using MesosOrleans.Silo.Routes;
+using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
@@ -66,14 +68,17 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         if (dependencies is []) return [];
 
         var stored = (await _scheduler.Read()).Services.Select(service => service.Definition);
-        return DependencyWarnings.Of(dependencies, stored.Concat(given).Select(service => service.Id), jobs.Ids);
+        var storedJobs = (await _scheduler.Ask(_ => request.Service<IGrainFactory>().Jobs().ReadAll())).Select(job => job.Definition)
+            .Where(job => request.Service<ServiceAccess>().Shows(request.Principal, job.Task));
+        return DependencyWarnings.Of(
+            dependencies, stored.Concat(given).Select(service => service.Id), jobs.Ids.Concat(storedJobs.Select(job => job.Id)));
     }
 
     private async Task<ServiceResult> RollBack(string id)
     {
         var version = request.Value("version");
-        if (version is null
-            && (await _scheduler.Ask(grain => grain.Deployments(id))).FirstOrDefault(ServiceRollback.Undoes) is { } running)
+        var history = await _scheduler.Ask(grain => grain.Deployments(id));
+        if (version is null && history.FirstOrDefault(ServiceRollback.Undoes) is { } running && (running.RolledBackFor ?? id) == id)
         {
             await _scheduler.RefuseIfHidden(app => app.DeploymentId == running.Id);
             return await _scheduler.Command(grain => grain.Cancel(running.Id, revert: true, request.Principal));
@@ -81,15 +86,10 @@ internal sealed class ServiceRoutes(MarathonRequest request)
 
         return await _scheduler.Change(async () =>
         {
-            var current = (await _scheduler.App(id)).Definition;
-            var target = version is not null
-                ? await _scheduler.Version(id, version)
-                : ServiceRollback.Previous(current, await Succeeded(id))
-                    ?? throw new MarathonException(409, $"Service '{id}' has no earlier configuration to go back to");
-            return new ServiceChange { Edits = [AppUpdate.Edit(current, target)] };
+            var service = await _scheduler.App(id);
+            if (version is null) return await _scheduler.Rollbacks.OfService(service);
+
+            return new ServiceChange { Edits = [AppUpdate.Edit(service.Definition, await _scheduler.Version(id, version))] };
         });
     }
-
-    private async Task<IEnumerable<ServiceDefinition>> Succeeded(string id) => ServiceRollback.Proven(
-        await _scheduler.App(id), await _scheduler.Versions(id), await _scheduler.Ask(grain => grain.Deployments(id)));
 }

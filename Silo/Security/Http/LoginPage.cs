@@ -40,6 +40,9 @@ internal static class LoginPage
         <input type="hidden" name="to" value="{Text(Wanted(to))}">
         <button type="submit">Log in</button>
         </form>
+        <p>The principal is your user name in this cluster. After <b>mesos init</b> or <b>mesos login</b>, it is in the file
+        <b>~/.config/mesos/login/credential</b> with your secret.</p>
+        <p>If you have no login, ask an operator to run <b>mesos user add</b>, or to add you to the silos' <b>--credentials</b>.</p>
         """);
 
     /// <summary>The page that gives the user of a single sign-on its code for <c>mesos login</c>.</summary>

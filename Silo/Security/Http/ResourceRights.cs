@@ -22,6 +22,9 @@ internal sealed record ResourceRights(HttpAccess Access)
     /// <summary>The answers leave out hidden work, and a change needs ownership of the work or role that it names.</summary>
     public static readonly ResourceRights OwnWork = new(HttpAccess.Read);
 
+    /// <summary>For users, tokens, machines and keys.</summary>
+    public static readonly ResourceRights Managers = new(HttpAccess.Read) { Action = AclAction.ManageAccess };
+
     /// <summary>An action that every method needs.</summary>
     public AclAction? Action { get; init; }
 

@@ -31,7 +31,7 @@ internal static partial class TrustEndpoints
         MapOpen("/master/join", "Takes the POST of a machine that joins with a token, or renews its certificate.",
             http => http.RequestServices.GetRequiredService<JoinEndpoint>().Answer(http));
 
-        var managers = new ResourceRights(HttpAccess.Read) { Action = AclAction.ManageAccess };
+        var managers = ResourceRights.Managers;
         if (identity is null) managers = managers with { Advice = NotManaged };
         app.MapV2("whoami", ResourceRights.OwnWork, "The caller's name, kind, roles and Unix users.", UserRoutes.WhoAmI);
         app.MapV2("users", managers, "Users: GET, POST, and PATCH and DELETE of /NAME.", request => Managed<UserRoutes>(request).Answer());

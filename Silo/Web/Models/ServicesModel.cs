@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
+using MesosOrleans.Services.Marathon;
 
 namespace MesosOrleans.Pages;
 
@@ -31,8 +32,11 @@ internal sealed class ServicesModel
 
     public Deployment? Deployment(string? id) => Deployments.FirstOrDefault(one => one.Id == id);
 
-    public IEnumerable<Deployment> DeploymentsOf(string service) =>
-        Deployments.Where(one => one.Actions.Any(action => action.ServiceId == service));
+    public IEnumerable<ServiceRow> ServicesIn(string group) => Services.Where(row => ServiceIds.IsBelow(row.Id, group));
+
+    /// <summary>The ID is a service's or a group's.</summary>
+    public IEnumerable<Deployment> DeploymentsOf(string id) =>
+        Deployments.Where(one => one.Actions.Any(action => action.ServiceId == id || ServiceIds.IsBelow(action.ServiceId, id)));
 }
 
 internal sealed class ServiceRow(ServiceStatus status)
@@ -66,4 +70,7 @@ internal sealed class ServiceRow(ServiceStatus status)
     };
 }
 
-internal sealed record JobsModel(ImmutableArray<Job> Jobs, string? FrameworkId);
+internal sealed record JobsModel(ImmutableArray<Job> Jobs, string? FrameworkId)
+{
+    public IEnumerable<Job> JobsIn(string group) => Jobs.Where(job => ServiceIds.IsBelow("/" + job.Definition.Id, group));
+}

@@ -29,7 +29,7 @@ internal static class FilesEndpoint
                 Read(http, files, path, offset, length, jsonp)).WithAccess(HttpAccess.Read, RouteAccess.AccessMesosLogs).WithHelp(
                 route, "Reads up to 64 KiB of a file. Without an offset, it returns the file's size as the offset.",
                 "path=PATH: its virtual path. offset=BYTES. length=BYTES. file=first|last|ID: reads across rotations. "
-                + "jsonp=NAME: wraps the answer in NAME(...);");
+                + "age=SECONDS: with file, answers where the output of that time begins. jsonp=NAME: wraps the answer in NAME(...);");
         }
 
         foreach (var route in FileRoutes.Of("download"))
@@ -55,6 +55,8 @@ internal static class FilesEndpoint
         if (http.Request.Query["file"] is [{ } wanted] && path is not null && files.Find(path) is { } log)
         {
             if (SandboxReader.Refuse(http, log) is { } forbidden) return forbidden;
+            if (http.Request.Query["age"] is [var age]) return FindTime(http, log, age, jsonp);
+
             var isRaw = http.Request.Query.ContainsKey("raw");
             var most = isRaw ? RawPageMax : PageMax;
             if (RotatedFiles.Read(log, wanted, offset, length < 0 ? most : Math.Min(length, most)) is { } next)
@@ -72,6 +74,16 @@ internal static class FilesEndpoint
             ? new FilePage(opened.Length, "")
             : new FilePage(offset, Text(Page(file, offset, length < 0 ? PageMax : length)));
         return Answer(page, jsonp);
+    }
+
+    private static IResult FindTime(HttpContext http, SandboxAddress log, string? age, string? jsonp)
+    {
+        if (!uint.TryParse(age, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
+            return Bad($"Failed to parse age '{age}': expected a whole number of seconds.\n");
+
+        var since = TimeProvider.System.GetUtcNow().AddSeconds(-(double)seconds);
+        var times = http.RequestServices.GetService<LogTimes>() ?? new();
+        return RotatedFiles.FindTime(log, since, times) is { } page ? Answer(page, jsonp) : TypedResults.NotFound();
     }
 
     private static FileContentHttpResult Answer(FilePage page, string? jsonp)
@@ -166,6 +178,10 @@ internal sealed record FilePage([property: JsonPropertyName("offset")] long Offs
     /// <summary>True if the requested file was deleted, so that output may be missing before this page.</summary>
     [JsonPropertyName("gap"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasGap { get; init; }
+
+    /// <summary>True if the request names an age, and the position is known to be close to it.</summary>
+    [JsonPropertyName("timed"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTimed { get; init; }
 }
 
 /// <summary>The reflection-free JSON of it.</summary>

@@ -28,6 +28,39 @@ internal static class RotatedFiles
         return page;
     }
 
+    /// <summary>The identity and the size of a log's newest file, or null.</summary>
+    public static (string Identity, long Size)? Measure(SandboxAddress log)
+    {
+        var opened = SandboxFileStore.Open(log);
+        using var file = opened.File;
+        return file is not null && IdentityOf(opened) is { } identity ? (identity, opened.Length) : null;
+    }
+
+    /// <summary>An empty page before which all output is older than the time. It is null if the log has no file.</summary>
+    public static FilePage? FindTime(SandboxAddress log, DateTimeOffset since, LogTimes times)
+    {
+        FilePage? oldest = null;
+        for (var age = 0; age <= ContainerLogFlags.FilesMax; age++)
+        {
+            var opened = SandboxFileStore.Open(age == 0 ? log : log with { File = $"{log.File}.{age}" });
+            using var file = opened.File;
+            if (file is null || FileStatusStore.Of(file) is not { } status) break;
+
+            var start = new FilePage(0, "") { File = IdentityOf(opened), IsTimed = true };
+
+            // The time of the last write is cut to the second.
+            if (status.Modified < since.AddSeconds(-1)) return start with { Offset = opened.Length };
+            if (times.SizeAt(start.File!, since) is { } size && size <= opened.Length) return start with { Offset = size };
+
+            var born = DateTimeOffset.UnixEpoch.AddTicks(status.Identity.Born / TimeSpan.NanosecondsPerTick);
+            if (born < since) return start with { IsTimed = opened.Length == 0 || since - born < LogTimes.Interval * 2 };
+
+            oldest = start;
+        }
+
+        return oldest;
+    }
+
     private static FilePage? Search(SandboxAddress log, string wanted, long offset, long length)
     {
         OpenedFile? newer = null;

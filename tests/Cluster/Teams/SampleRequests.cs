@@ -44,6 +44,7 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
     {
         "/ui/download" => "?framework=FRAMEWORK&task=TASK&path=stdout",
         "/slave(1)/command" or "/master/kill" or "/master/task_state" => "?framework_id=FRAMEWORK&task_id=TASK",
+        "/slave(1)/port_forward" => "?container_id=CONTAINER&task_id=TASK&local=0",
         "/master/exec_ticket" => "?slave=AGENT",
         "/v2/secrets/NAME" => "?role=shop",
         "/master/timeline" => "?framework_id=FRAMEWORK&task_id=TASK",

@@ -35,6 +35,34 @@ public abstract class ExecContract(ExecCluster cluster)
     }
 
     [Fact]
+    public async Task Files_and_directories_are_copied_both_ways_and_links_stay_in_the_task()
+    {
+        using var local = new TemporaryFolder();
+        var name = "-a b:$(c)'ü";
+        var bytes = System.Security.Cryptography.RandomNumberGenerator.GetBytes(300_000);
+        Directory.CreateDirectory($"{local.Path}/tree/empty");
+        await File.WriteAllBytesAsync($"{local.Path}/tree/{name}", bytes);
+        File.CreateSymbolicLink($"{local.Path}/tree/link", "/etc");
+        var remote = (await Mesos.Run(Shell("mkdir $MESOS_SANDBOX/copied && ln -s copied $MESOS_SANDBOX/volume; echo $MESOS_SANDBOX")))
+            .Printed + "/volume";
+
+        Assert.Equal(new Answer(0, "", ""), await Copy($"{local.Path}/tree", $"idle:{remote}"));
+        Assert.Equal(new Answer(0, "", ""), await Copy($"{local.Path}/tree/{name}", $"idle:{remote}/"));
+        Assert.Equal(new Answer(0, "", ""), await Copy($"idle:{remote}/{name}", $"{local.Path}/single"));
+        var back = await Copy($"idle:{remote}", $"{local.Path}/back");
+
+        Assert.Contains("tree/link is left out", back.Errors, StringComparison.Ordinal);
+        Assert.Equal(bytes, await File.ReadAllBytesAsync($"{local.Path}/single"));
+        Assert.Equal(bytes, await File.ReadAllBytesAsync($"{local.Path}/back/tree/{name}"));
+        Assert.True(Directory.Exists($"{local.Path}/back/tree/empty"));
+        Assert.Contains("no file or directory", (await Copy("idle:missing", $"{local.Path}/single")).Errors, StringComparison.Ordinal);
+        Assert.Equal(1, (await Copy($"{local.Path}/single", "idle:/missing/file")).Code);
+        Assert.Equal(bytes, await File.ReadAllBytesAsync($"{local.Path}/single"));
+
+        Task<Answer> Copy(string source, string target) => Mesos.Run(cluster.Cli("cp", source, target));
+    }
+
+    [Fact]
     public async Task A_shell_on_a_terminal_follows_its_size_and_takes_Ctrl_C()
     {
         var script = Path.Combine(Repository.Root, "tests/EndToEnd/Exec/terminal.py");
@@ -137,6 +165,11 @@ public abstract class ImageExecContract(ExecCluster cluster) : ExecContract(clus
 
         await AwaitHealth("by-http", server, new() { Http = new HttpCheck { Port = port, Path = "/passwd" } });
         await AwaitHealth("by-tcp", server, new() { Tcp = new TcpCheck { Port = port } });
+
+        await using var forward = TestProgram.Start("Cli", Cluster.Cli("port-forward", "by-http", $"0:{port}"));
+        using var http = new HttpClient();
+        var local = (await forward.Says("leads to")).Split(' ')[0];
+        Assert.Contains("root:", await http.GetStringAsync(new Uri($"http://{local}/passwd")), StringComparison.Ordinal);
     }
 
     [Fact]

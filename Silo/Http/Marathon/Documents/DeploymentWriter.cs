@@ -25,6 +25,7 @@ internal static class DeploymentWriter
         EndedAt = one.EndedAt,
         RevertedBy = one.RevertedBy,
         Reverts = one.Reverts,
+        Principal = one.Principal,
         Progress = [.. one.Actions.Select(action => find(action.ServiceId)).OfType<ServiceStatus>().Select(app => Progress(one, app))],
     };
 

@@ -13,6 +13,7 @@ internal sealed class GroupUpdate
     private readonly List<ServiceStatus> _replacedApps = [];
     private readonly List<string> _replacedGroups = [];
     private readonly ChangeSize _size = new();
+    private readonly Dictionary<string, string[]> _writtenDependencies = [];
 
     private GroupUpdate(GroupTree tree) =>
         (_tree, _stored) = (tree, tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition));
@@ -36,6 +37,7 @@ internal sealed class GroupUpdate
         else update.Read(group, id);
         group.RefuseUnknown();
         errors.ThrowIfAny();
+        update.ResolveAsMarathon();
         return update.ToChange(prunes);
     }
 
@@ -71,6 +73,7 @@ internal sealed class GroupUpdate
         }
 
         var dependencies = group.Has("dependencies") ? ServiceIds.ReadDependencies(group, id) : _tree.Find(id)?.Dependencies ?? [];
+        if (group.Has("dependencies")) _writtenDependencies[id] = [.. group.Texts("dependencies")];
         group.Check(_groups.TryAdd(id, new ServiceGroup { Id = id, Dependencies = dependencies }), "id", "is given twice");
         _replacedApps.AddRange(_tree.AppsIn(id).Where(one => group.Has(one.Definition.IsPod ? "pods" : "apps")));
         if (group.Has("groups")) _replacedGroups.AddRange(_tree.GroupsIn(id));
@@ -87,6 +90,25 @@ internal sealed class GroupUpdate
             var childId = ServiceIds.Resolve(child.RequiredText("id"), id);
             child.Check(ServiceIds.IsBelow(childId, id), "id", $"must be below the group '{id}'");
             Read(child, childId);
+        }
+    }
+
+    /// <summary>Marathon starts a group's relative dependency at the group itself. That counts where our rule finds nothing.</summary>
+    private void ResolveAsMarathon()
+    {
+        if (_writtenDependencies.Count == 0) return;
+
+        var known = _stored.Keys.Concat(_edits.Keys).Concat(_groups.Keys).SelectMany(ServiceIds.Lineage).ToHashSet();
+        foreach (var (id, written) in _writtenDependencies)
+        {
+            _groups[id] = _groups[id] with { Dependencies = [.. written.Select(one => Resolve(one, id)).Distinct()] };
+        }
+
+        string Resolve(string dependency, string group)
+        {
+            var ours = ServiceIds.Resolve(dependency, ServiceIds.Parent(group));
+            var marathons = ServiceIds.Resolve(dependency, group);
+            return !known.Contains(ours) && known.Contains(marathons) ? marathons : ours;
         }
     }
 

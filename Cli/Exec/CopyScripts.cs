@@ -1,0 +1,37 @@
+namespace MesosOrleans.Cli.Exec;
+
+/// <summary>The task's side of <c>mesos cp</c>, for any POSIX shell. Paths come as arguments, and never become part of a script.</summary>
+internal static class CopyScripts
+{
+    public const byte Directory = (byte)'d', Program = (byte)'x';
+
+    /// <summary>Prints a letter for the kind of $1, and then its content. A link to a volume is followed.</summary>
+    public const string Read = """
+        if [ -d "$1" ]; then cd "$1" && printf d && exec tar -cf - .
+        elif [ ! -f "$1" ]; then echo "there is no file or directory $1" >&2; exit 1
+        elif [ -x "$1" ]; then printf x && exec cat "$1"
+        else printf f && exec cat "$1"
+        fi
+        """;
+
+    /// <summary>Takes the target, the name within a directory, the size and the mode. The target changes only when all has come.</summary>
+    public const string WriteFile = """
+        target=$1
+        if [ -d "$1" ]; then target=$1/$2; fi
+        case $target in */) echo "there is no directory $1" >&2; exit 1;; esac
+        if [ -d "$target" ]; then echo "$target is a directory" >&2; exit 1; fi
+        part=$target.part-$$
+        trap 'rm -f "$part"' EXIT
+        (umask 077 && cat > "$part") || exit
+        if [ "$(wc -c < "$part")" -ne "$3" ]; then echo "only a part of the file has arrived" >&2; exit 1; fi
+        chmod "$4" "$part" && mv -f "$part" "$target"
+        """;
+
+    /// <summary>Takes the target, and the name within it if it exists.</summary>
+    public const string WriteDirectory = """
+        target=$1
+        if [ -d "$1" ]; then target=$1/$2; fi
+        if [ ! -d "$target" ]; then mkdir "$target" || exit; fi
+        cd "$target" && exec tar -xof -
+        """;
+}

@@ -1,0 +1,72 @@
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Listings;
+using static MesosOrleans.Cli.Services.DefinitionText;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>Formats deployments for a terminal.</summary>
+internal static class DeploymentText
+{
+    private const int ShortIdLength = 8, MaxNamed = 5;
+
+    public static string Table(IEnumerable<DeploymentAnswer> deployments)
+    {
+        var table = new TerminalTable("ID", "STATE", "STARTED", "BY", "CHANGE");
+        foreach (var one in deployments)
+        {
+            var id = Console.IsOutputRedirected ? one.Id : one.Id[..ShortIdLength];
+            table.Add(id, State(one), Time(one.Version)!, Cell(one.Principal), Change(one));
+        }
+
+        return table.Render();
+    }
+
+    public static string Details(DeploymentAnswer deployment)
+    {
+        var steps = new TerminalTable("STEP", "ACTION", "SERVICE", "HEALTHY_NOW");
+        foreach (var (index, step) in deployment.Steps.Index())
+        {
+            foreach (var action in step.Actions)
+            {
+                var progress = deployment.Progress?.FirstOrDefault(one => one.Id == ServiceOf(action));
+                var healthy = progress is null ? "-" : $"{progress.Healthy}/{progress.Wanted}";
+                steps.Add($"{index + 1}", Verb(action), Shown.Service(ServiceOf(action)), healthy);
+            }
+        }
+
+        return Lines(
+        [
+            ("deployment", deployment.Id),
+            ("state", ServiceText.Outcome(deployment)),
+            ("step", deployment.State == "running" ? $"{deployment.CurrentStep} of {deployment.TotalSteps}" : null),
+            ("started", Join(" by ", Time(deployment.Version), deployment.Principal)),
+            ("ended", Time(deployment.EndedAt)),
+            ("undoes", deployment.Reverts),
+            ("undone by", deployment.RevertedBy),
+        ]) + (steps.RowCount == 0 ? "" : "\n" + steps.Render());
+    }
+
+    /// <summary>A silo of an earlier release lists only running deployments, without their state.</summary>
+    private static string State(DeploymentAnswer deployment) =>
+        deployment.AwaitsPromotion is true ? "paused" : deployment.State ?? "running";
+
+    private static string Change(DeploymentAnswer deployment)
+    {
+        var actions = deployment.Steps.SelectMany(step => step.Actions).ToList();
+        var named = actions.Take(MaxNamed).GroupBy(action => deployment.Reverts is null ? Verb(action) : "roll back")
+            .Select(same => $"{same.Key} {string.Join(", ", same.Select(action => Shown.Service(ServiceOf(action))))}");
+        var rest = actions.Count > MaxNamed ? $" and {actions.Count - MaxNamed} more" : "";
+        return actions is [] ? "no service" : string.Join("; ", named) + rest;
+    }
+
+    private static string ServiceOf(ActionAnswer action) => action.App ?? action.Pod!;
+
+    /// <summary>Marathon calls every replacement of the copies a restart.</summary>
+    private static string Verb(ActionAnswer action) => action.Action switch
+    {
+        "StartApplication" or "StartPod" => "create",
+        "StopApplication" or "StopPod" => "delete",
+        "ScaleApplication" or "ScalePod" => "scale",
+        _ => "update",
+    };
+}

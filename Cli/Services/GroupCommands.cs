@@ -1,0 +1,60 @@
+using System.Net;
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Transport;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>What a command of services or jobs does with the name of another kind of work.</summary>
+internal static class GroupCommands
+{
+    /// <summary>Runs the command. If its name is unknown, it runs <paramref name="forGroup"/> or says what the name is.</summary>
+    public static Func<ServiceSession, Task> OrOtherKind(
+        string kind, Func<ServiceSession, Task> command, Func<ServiceSession, WorkGroup, Task>? forGroup = null) => async session =>
+    {
+        try
+        {
+            await command(session);
+        }
+        catch (SiloException e) when (e.Status == HttpStatusCode.NotFound && session.Values.Positional is [var name, ..])
+        {
+            if (await session.Find($"{kind}s/{session.Name}") is not null) throw;
+
+            var other = kind == "job" ? "service" : "job";
+            if (await session.Find($"{other}s/{session.Name}") is not null)
+            {
+                throw new CliException($"'{name}' is a {other}; 'mesos {other} --help' lists its commands");
+            }
+
+            if (await WorkGroup.Find(name, session.Get) is not { } group) throw;
+
+            await (forGroup ?? throw new CliException(group.Advice()))(session, group);
+        }
+    };
+
+    public static Task Status(ServiceSession session, WorkGroup group)
+    {
+        session.Print(group.Text(), group.Json());
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The newest deployment that has changed something in the group.</summary>
+    public static async Task Rollback(ServiceSession session, WorkGroup group)
+    {
+        var members = group.Services.Select(service => service.Id).ToHashSet();
+        var all = await session.Read<DeploymentAnswer[]>("deployments?ended=all");
+        var last = all.FirstOrDefault(one => members.Overlaps(one.AffectedServices()));
+        if (last is null || session.Values.IsGiven(ServiceCommands.To)) throw new CliException(group.Advice());
+
+        // Undoing these would delete new services, or return to what has failed.
+        var creates = last.Steps.SelectMany(step => step.Actions).Any(one => one.Action.StartsWith("Start", StringComparison.Ordinal));
+        if (last.Reverts is not null || (creates && last.State == "running"))
+        {
+            throw new CliException($"deployment {last.Id} is a rollback or creates services; see 'mesos deployments show {last.Id}'");
+        }
+
+        await DeploymentCommands.Undo(session, last);
+    }
+
+    public static Task Stop(ServiceSession session, WorkGroup group) =>
+        throw new CliException($"'{group.Name}' is a group; add --group to delete all its services and jobs");
+}

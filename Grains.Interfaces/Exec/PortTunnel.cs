@@ -1,0 +1,63 @@
+using System.Net.Sockets;
+using MesosOrleans.Operators;
+using MesosOrleans.Wire;
+
+namespace MesosOrleans.Exec;
+
+/// <summary>
+/// Carries one TCP connection over an upgraded HTTP connection, as exec's records. An empty record ends one direction, which TLS alone
+/// cannot say. A connection that ends without one was reset.
+/// </summary>
+internal static class PortTunnel
+{
+    public const string Route = "/slave(1)/port_forward", Protocol = "mesos-port-forward";
+
+    /// <summary>Returns when both directions have ended. After a failure or a cancellation, the socket's peer gets a reset.</summary>
+    public static async Task Run(Socket socket, Stream tunnel, CancellationToken cancel)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var directions = new[] { Send(socket, tunnel, stop.Token), Receive(socket, tunnel, stop.Token) };
+        var first = await Task.WhenAny(directions).ConfigureAwait(false);
+
+        // A peer that resets has often said why just before, so a failed write waits briefly for the other direction.
+        if (!first.IsCompletedSuccessfully) stop.CancelAfter(first == directions[0] ? TimeSpan.Zero : TimeSpan.FromSeconds(1));
+
+        var both = Task.WhenAll(directions);
+        await both.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!both.IsCompletedSuccessfully) socket.Close(0);
+    }
+
+    private static async Task Send(Socket socket, Stream tunnel, CancellationToken cancel)
+    {
+        var chunk = new byte[ExecWire.ChunkBytes];
+        int count;
+        do
+        {
+            count = await socket.ReceiveAsync(chunk, cancel).ConfigureAwait(false);
+            var record = ProcessIo.Of(ProcessDataType.Stdin, chunk.AsSpan(0, count));
+            var frame = RecordIo.Frame(ProcessIoCodec.Instance.Write(record, MessageFormat.Protobuf, Dialect.V1));
+            await tunnel.WriteAsync(frame, cancel).ConfigureAwait(false);
+            await tunnel.FlushAsync(cancel).ConfigureAwait(false);
+        }
+        while (count > 0);
+    }
+
+    private static async Task Receive(Socket socket, Stream tunnel, CancellationToken cancel)
+    {
+        var output = new NetworkStream(socket, ownsSocket: false);
+        await using var disposal = output.ConfigureAwait(false);
+        await foreach (var record in ExecWire.Read(tunnel, ProcessIoCodec.Instance, MessageFormat.Protobuf, cancel).ConfigureAwait(false))
+        {
+            if (record.Data is not { } data) continue;
+            if (data.Data.IsEmpty)
+            {
+                socket.Shutdown(SocketShutdown.Send);
+                return;
+            }
+
+            await output.WriteAsync(data.Data.AsMemory(), cancel).ConfigureAwait(false);
+        }
+
+        throw new EndOfStreamException("the tunnel has ended before its connection");
+    }
+}
