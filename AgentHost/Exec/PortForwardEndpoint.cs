@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Exec;
 using MesosOrleans.Http;
@@ -94,20 +93,22 @@ internal sealed partial class PortForwardEndpoint(
         }
 
         http.Response.Headers.Upgrade = PortTunnel.Protocol;
-        await Relay(socket, await upgrade.UpgradeAsync(), running, ended => authorizer.WatchRights(id, caller, rights, ended, time));
+        var tunnel = await upgrade.UpgradeAsync();
+        var gone = Task.WhenAny(running.Ended, Task.Delay(Timeout.InfiniteTimeSpan, time, http.RequestAborted));
+        await Relay(socket, tunnel, gone, ended => authorizer.WatchRights(id, caller, rights, ended, time));
     }
 
-    private async Task Relay(Socket socket, Stream tunnel, IContainer container, Func<Task, Task> watchRights)
+    private async Task Relay(Socket socket, Stream tunnel, Task peerGone, Func<Task, Task> watchRights)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
         var relay = PortTunnel.Run(socket, tunnel, stop.Token);
-        var ended = Task.WhenAny(relay, container.Ended);
+        var ended = Task.WhenAny(relay, peerGone);
 
         // A question that has failed is no refusal.
         if (await Task.WhenAny(ended, watchRights(ended)) is { IsFaulted: true }) await ended;
 
-        // What an ending task has written last is still on its way.
-        stop.CancelAfter(container.Ended.IsCompleted ? ConnectTimeout : TimeSpan.Zero);
+        // What the task or the caller has written last is still on its way.
+        stop.CancelAfter(peerGone.IsCompleted ? ConnectTimeout : TimeSpan.Zero);
         await relay;
     }
 

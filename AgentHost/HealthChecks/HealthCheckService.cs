@@ -76,6 +76,10 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
         {
             return new CheckFinding($"no answer within {target.Limit?.TotalSeconds:0.###} seconds", IsTimeout: true);
         }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
+        {
+            return new CheckFinding($"the TLS handshake has failed, as with a server of plain HTTP: {e.GetBaseException().Message}");
+        }
         catch (Exception e) when (e is not OperationCanceledException)
         {
             // Whatever it is, the check did not succeed, and the owner of the task is told why.

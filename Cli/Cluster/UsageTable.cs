@@ -1,6 +1,5 @@
 using System.Globalization;
 using MesosOrleans.Cli.Listings;
-using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Cluster;
 

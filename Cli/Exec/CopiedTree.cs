@@ -37,7 +37,6 @@ internal static class CopiedTree
 
     public static async Task Unpack(Stream archive, string root, CancellationToken cancel)
     {
-        Directory.CreateDirectory(root);
         await using var reader = new TarReader(archive, leaveOpen: true);
         HashSet<string> written = [];
         while (await reader.GetNextEntryAsync(copyData: false, cancel) is { } entry)
@@ -46,7 +45,7 @@ internal static class CopiedTree
             switch (entry.EntryType)
             {
                 case TarEntryType.Directory:
-                    Directory.CreateDirectory(path);
+                    MakeDirectory(path, entry.Mode);
                     break;
                 case TarEntryType.RegularFile or TarEntryType.V7RegularFile:
                     await Replace(path, entry.DataStream ?? Stream.Null, entry, cancel);
@@ -60,6 +59,14 @@ internal static class CopiedTree
                     break;
             }
         }
+    }
+
+    /// <summary>The owner must be able to fill it.</summary>
+    private static void MakeDirectory(string path, UnixFileMode mode)
+    {
+        const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
+        else Directory.CreateDirectory(path, (mode & Permissions) | Owner);
     }
 
     private static async Task Replace(string path, Stream content, TarEntry entry, CancellationToken cancel)

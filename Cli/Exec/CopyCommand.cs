@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.SandboxFiles;
 using MesosOrleans.Flags;
@@ -32,6 +33,13 @@ internal static class CopyCommand
         using var master = new MasterHttp(values);
         using var passes = new SlavePasses(master);
         var target = await ExecTarget.Find(master, values, remote[0], interrupt.Token);
+        if (PodTasks.IsInPod(target.Sandbox.Found) && !values.IsGiven(PodTasks.Container) && remote[1].Split(':', 2) is [var name, var rest]
+            && !name.Contains('/', StringComparison.Ordinal))
+        {
+            target = await ExecTarget.Find(master, values, $"{remote[0]}:{name}", interrupt.Token);
+            remote[1] = rest;
+        }
+
         using var http = await target.OpenClient(master, passes, interrupt.Token);
 
         // Programs would take a leading dash for an option.
@@ -65,7 +73,7 @@ internal static class CopyCommand
         try
         {
             await script(CopyScripts.Read, [source]).Read(Receive, cancel);
-            if (File.Exists(part)) File.Move(part, target, overwrite: true);
+            if (File.Exists(part)) await Deliver(part, target, cancel);
         }
         finally
         {
@@ -74,9 +82,10 @@ internal static class CopyCommand
 
         async Task Receive(Stream content)
         {
-            var kind = new byte[1];
-            await content.ReadExactlyAsync(kind, cancel);
-            if (kind[0] == CopyScripts.Directory)
+            var head = new byte[CopyScripts.Directory.Length];
+            await content.ReadExactlyAsync(head, cancel);
+            var kind = Encoding.ASCII.GetString(head);
+            if (kind == CopyScripts.Directory)
             {
                 await CopiedTree.Unpack(content, target, cancel);
                 return;
@@ -85,15 +94,35 @@ internal static class CopyCommand
             var directory = Path.GetDirectoryName(Path.GetFullPath(target));
             if (!Directory.Exists(directory)) throw new CliException($"there is no directory '{directory}'", ExitCodes.BadUsage);
 
-            await CopiedTree.Save(content, part, kind[0] == CopyScripts.Program ? CopiedTree.Permissions : PlainFile, cancel);
+            // A target that exists keeps its own mode, and its directory may be closed, as /dev is.
+            var exists = File.Exists(target);
+            if (exists) part = CopiedTree.PartOf(Path.GetTempPath());
+
+            var mode = exists ? UnixFileMode.UserRead : (UnixFileMode)Convert.ToInt32(kind, 8);
+            await CopiedTree.Save(content, part, mode, cancel);
         }
+    }
+
+    /// <summary>An existing target may be a link or a device, so it is written to and not replaced.</summary>
+    private static async Task Deliver(string part, string target, CancellationToken cancel)
+    {
+        if (!File.Exists(target))
+        {
+            File.Move(part, target);
+            return;
+        }
+
+        await using var whole = File.OpenRead(part);
+        await using var existing = new FileStream(target, FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
+        await whole.CopyToAsync(existing, cancel);
     }
 
     private static async Task Upload(Func<string, string[], RemoteScript> script, string source, string target, CancellationToken cancel)
     {
         if (Directory.Exists(source))
         {
-            await script(CopyScripts.WriteDirectory, [target, NameOf(source)])
+            var content = Directory.EnumerateFileSystemEntries(source).Any() ? "filled" : "empty";
+            await script(CopyScripts.WriteDirectory, [target, NameOf(source), content])
                 .Write(archive => CopiedTree.Pack(source, archive, cancel), cancel);
             return;
         }

@@ -3,14 +3,13 @@ namespace MesosOrleans.Cli.Exec;
 /// <summary>The task's side of <c>mesos cp</c>, for any POSIX shell. Paths come as arguments, and never become part of a script.</summary>
 internal static class CopyScripts
 {
-    public const byte Directory = (byte)'d', Program = (byte)'x';
+    public const string Directory = "tree";
 
-    /// <summary>Prints a letter for the kind of $1, and then its content. A link to a volume is followed.</summary>
+    /// <summary>Prints four characters, <see cref="Directory"/> or a file's octal mode, and then the content of $1.</summary>
     public const string Read = """
-        if [ -d "$1" ]; then cd "$1" && printf d && exec tar -cf - .
-        elif [ ! -f "$1" ]; then echo "there is no file or directory $1" >&2; exit 1
-        elif [ -x "$1" ]; then printf x && exec cat "$1"
-        else printf f && exec cat "$1"
+        if [ -d "$1" ]; then cd "$1" && printf tree && exec tar -cf - .
+        elif [ -f "$1" ]; then printf %04d "$(stat -Lc %a "$1" 2> /dev/null || echo 600)" && exec cat "$1"
+        else echo "there is no file or directory $1" >&2; exit 1
         fi
         """;
 
@@ -24,14 +23,14 @@ internal static class CopyScripts
         trap 'rm -f "$part"' EXIT
         (umask 077 && cat > "$part") || exit
         if [ "$(wc -c < "$part")" -ne "$3" ]; then echo "only a part of the file has arrived" >&2; exit 1; fi
-        chmod "$4" "$part" && mv -f "$part" "$target"
+        if [ -e "$target" ] || [ -h "$target" ]; then cat "$part" > "$target"; else chmod "$4" "$part" && mv "$part" "$target"; fi
         """;
 
-    /// <summary>Takes the target, and the name within it if it exists.</summary>
+    /// <summary>Takes the target, the name within it if it exists, and "filled" unless the archive is empty, which tar refuses.</summary>
     public const string WriteDirectory = """
         target=$1
         if [ -d "$1" ]; then target=$1/$2; fi
         if [ ! -d "$target" ]; then mkdir "$target" || exit; fi
-        cd "$target" && exec tar -xof -
+        cd "$target" && if [ "$3" = filled ]; then exec tar -xof -; fi
         """;
 }

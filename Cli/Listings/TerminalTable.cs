@@ -2,17 +2,27 @@ using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Listings;
 
-/// <summary>A table whose long cells wrap within their columns on a terminal, so nothing is cut. A pipe gets a line for a row.</summary>
+/// <summary>
+/// A table that fits a terminal and cuts nothing: text wraps within its column, and if that is not enough, each row becomes a list of
+/// fields. A pipe gets a line for a row.
+/// </summary>
 internal sealed class TerminalTable(params string[] header)
 {
     private const int Gap = 2;
 
     /// <summary>Narrower text is harder to read than a line that is too long.</summary>
-    private const int MinTextWidth = 20, MinWordWidth = 12;
+    private const int MinTextWidth = 16;
 
     private readonly List<string[]> _rows = [];
 
     public int RowCount => _rows.Count;
+
+    public static TerminalTable Of(string[] header, IEnumerable<string[]> rows)
+    {
+        var table = new TerminalTable(header);
+        foreach (var row in rows) table.Add(row);
+        return table;
+    }
 
     public void Add(params string[] cells) => _rows.Add(Array.ConvertAll(cells, TerminalText.Blank));
 
@@ -26,6 +36,8 @@ internal sealed class TerminalTable(params string[] header)
     public string Render(int width, Func<int, string, string>? paintRow = null)
     {
         var widths = Fit(width);
+        if (_rows.Count > 0 && WidthOf(widths) > width) return string.Join('\n', _rows.Select(AsFields));
+
         var table = new TextTable(header);
         List<int> rowOfLine = [];
         foreach (var (index, row) in _rows.Index())
@@ -46,9 +58,8 @@ internal sealed class TerminalTable(params string[] header)
         List<string> lines = [];
         while (text.Length > width)
         {
+            // No column is narrower than its longest word.
             var end = text.LastIndexOf(' ', width);
-            if (end <= 0) end = char.IsLowSurrogate(text[width]) ? width - 1 : width;
-
             lines.Add(text[..end]);
             text = text[end..].TrimStart(' ');
         }
@@ -57,20 +68,26 @@ internal sealed class TerminalTable(params string[] header)
         return lines;
     }
 
-    /// <summary>Text with blanks wraps first, because people copy IDs and names.</summary>
+    private static int WidthOf(int[] columns) => columns.Sum() + (Gap * (columns.Length - 1));
+
+    private string AsFields(string[] row)
+    {
+        var indent = header.Max(name => name.Length) + Gap;
+        return string.Concat(header.Zip(row, (name, cell) => $"{name.PadRight(indent)}{cell}".TrimEnd() + "\n"));
+    }
+
+    /// <summary>Only text with blanks wraps, because people copy IDs and names.</summary>
     private int[] Fit(int width)
     {
         var columns = Enumerable.Range(0, header.Length).ToList();
         var widths = columns.Select(column => Longest(column, cell => cell.Length)).ToArray();
         var words = columns.Select(column => Longest(column, cell => cell.Split(' ').Max(word => word.Length))).ToArray();
         Shrink(column => Math.Max(words[column], MinTextWidth));
-        Shrink(column => Math.Max(header[column].Length, MinTextWidth));
-        Shrink(column => Math.Max(header[column].Length, MinWordWidth));
         return widths;
 
         void Shrink(Func<int, int> leastOf)
         {
-            for (var excess = widths.Sum() + (Gap * (widths.Length - 1)) - width; excess > 0; excess--)
+            for (var excess = WidthOf(widths) - width; excess > 0; excess--)
             {
                 var widest = columns.MaxBy(column => widths[column] - leastOf(column));
                 if (widths[widest] <= leastOf(widest)) return;

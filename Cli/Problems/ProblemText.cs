@@ -38,6 +38,8 @@ internal static class ProblemText
             yield return (index == 0 ? "  stderr: " : "          ") + line.Replace('\t', ' ');
         foreach (var (index, line) in (problem.Stdout ?? []).Index())
             yield return (index == 0 ? "  stdout: " : "          ") + line.Replace('\t', ' ');
+        foreach (var (index, line) in (problem.Log ?? []).Index())
+            yield return (index == 0 ? "  log:    " : "          ") + line.Replace('\t', ' ');
         if (withNext) yield return $"  next:   {problem.Next}";
     }
 }

@@ -17,12 +17,13 @@ internal static class StatusCommand
         using var interrupt = new Interrupt();
         using var master = new MasterHttp(values);
         var answer = await master.Get("master/problems", interrupt.Token);
-        var (problems, agents, services, jobs) = answer.Read<ProblemList>();
+        var list = answer.Read<ProblemList>();
+        var (problems, agents, services, jobs) = list;
         var totals = problems.Any(one => one.Kind == Problem.Unknown) ? ""
             : $" with {Count(agents, "connected agent")}, {Count(services, "service")} and {Count(jobs, "job")}";
         await Console.Out.WriteLineAsync(values.Get(ClusterFlags.Json)
             ? answer.Text
-            : string.Concat(problems.Select(one => ProblemText.Of(one) + "\n"))
+            : string.Concat(problems.Concat(list.Starting ?? []).Select(one => ProblemText.Of(one) + "\n"))
                 + $"{(problems is [] ? "No problems" : Count(problems.Length, "problem"))}{totals}.");
         return problems is [] ? ExitCodes.Ok : ExitCodes.Failed;
     }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using MesosOrleans.Cli.Listings;
-using MesosOrleans.Terminal;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Cli.Reservations;

@@ -14,6 +14,8 @@ internal sealed class TaskEndWatch(MasterHttp master, FoundTask task, Cancellati
 
     public async Task<bool> HasEnded()
     {
+        if (!task.IsLive) return true;
+
         try
         {
             var listed = TaskFinder.All(await master.State(cancel), null)

@@ -53,10 +53,7 @@ internal static class SecretCommands
         var secret = answer.Read<SecretAnswer>();
         session.Print(TerminalText.Escape($"Secret {secret.Name} of role {secret.Role} is set.") + "\n", answer.Text);
         ServiceSession.Warn(SecretWarnings.Of(value));
-        if (!session.Values.IsGiven(Role))
-        {
-            ServiceSession.Warn(SecretWarnings.OfNamesakes(secret, await session.Read<SecretAnswer[]>("secrets")));
-        }
+        if (!session.Values.IsGiven(Role)) await WarnOfNamesakes(session, secret);
 
         foreach (var id in secret.Services)
         {
@@ -67,6 +64,18 @@ internal static class SecretCommands
                 continue;
             if (session.Values.Get(Restart)) await Roll(session, id, isPod: service.Containers is not null);
             else ServiceSession.Report($"{id} still has an old version; repeat with --restart, or run 'mesos service restart {id}'");
+        }
+    }
+
+    private static async Task WarnOfNamesakes(ServiceSession session, SecretAnswer secret)
+    {
+        try
+        {
+            ServiceSession.Warn(SecretWarnings.OfNamesakes(secret, await session.Read<SecretAnswer[]>("secrets")));
+        }
+        catch (Transport.SiloException e) when (e.Status == System.Net.HttpStatusCode.Forbidden)
+        {
+            // The ACLs may allow a secret's own route without the list.
         }
     }
 

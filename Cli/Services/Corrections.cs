@@ -27,7 +27,8 @@ internal static class Corrections
     {
         foreach (var service in deployment.CurrentActions.Select(action => action.App ?? action.Pod!))
         {
-            if (await session.ProblemsOf("service", service) is [_, ..]) return true;
+            var problems = await session.ProblemsOf("service", service);
+            if (problems.Any(one => one.Kind is Problem.ServiceShort or Problem.UpdateFailing or Problem.CrashLoop)) return true;
         }
 
         return false;

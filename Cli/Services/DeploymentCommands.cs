@@ -36,10 +36,9 @@ internal static class DeploymentCommands
         session.Print(DeploymentText.Details(answer.Read<DeploymentAnswer>()), answer.Text);
     }
 
-    private static async Task Undo(ServiceSession session) => await Undo(session, await Find(session));
-
-    public static async Task Undo(ServiceSession session, DeploymentAnswer deployment)
+    private static async Task Undo(ServiceSession session)
     {
+        var deployment = await Find(session);
         List<ServiceAnswer> before = [];
         foreach (var service in deployment.AffectedServices())
         {

@@ -53,7 +53,8 @@ internal static class DeploymentText
     private static string Change(DeploymentAnswer deployment)
     {
         var actions = deployment.Steps.SelectMany(step => step.Actions).ToList();
-        var named = actions.Take(MaxNamed).GroupBy(action => deployment.Reverts is null ? Verb(action) : "roll back")
+        var isRollback = (deployment.Reverts ?? deployment.RolledBackFor) is not null;
+        var named = actions.Take(MaxNamed).GroupBy(action => isRollback ? "roll back" : Verb(action))
             .Select(same => $"{same.Key} {string.Join(", ", same.Select(action => Shown.Service(ServiceOf(action))))}");
         var rest = actions.Count > MaxNamed ? $" and {actions.Count - MaxNamed} more" : "";
         return actions is [] ? "no service" : string.Join("; ", named) + rest;

@@ -1,5 +1,4 @@
 using System.Net;
-using MesosOrleans.Api;
 using MesosOrleans.Cli.Transport;
 
 namespace MesosOrleans.Cli.Services;
@@ -35,24 +34,6 @@ internal static class GroupCommands
     {
         session.Print(group.Text(), group.Json());
         return Task.CompletedTask;
-    }
-
-    /// <summary>The newest deployment that has changed something in the group.</summary>
-    public static async Task Rollback(ServiceSession session, WorkGroup group)
-    {
-        var members = group.Services.Select(service => service.Id).ToHashSet();
-        var all = await session.Read<DeploymentAnswer[]>("deployments?ended=all");
-        var last = all.FirstOrDefault(one => members.Overlaps(one.AffectedServices()));
-        if (last is null || session.Values.IsGiven(ServiceCommands.To)) throw new CliException(group.Advice());
-
-        // Undoing these would delete new services, or return to what has failed.
-        var creates = last.Steps.SelectMany(step => step.Actions).Any(one => one.Action.StartsWith("Start", StringComparison.Ordinal));
-        if (last.Reverts is not null || (creates && last.State == "running"))
-        {
-            throw new CliException($"deployment {last.Id} is a rollback or creates services; see 'mesos deployments show {last.Id}'");
-        }
-
-        await DeploymentCommands.Undo(session, last);
     }
 
     public static Task Stop(ServiceSession session, WorkGroup group) =>

@@ -1,7 +1,6 @@
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Flags;
-using MesosOrleans.Terminal;
 using static MesosOrleans.Cli.Services.DefinitionText;
 
 namespace MesosOrleans.Cli.Services;
@@ -11,7 +10,7 @@ internal static class JobText
 {
     private const int RunsInStatus = 5;
 
-    public static string Table(IEnumerable<JobAnswer> jobs) => FittedTable.Of(
+    public static string Table(IEnumerable<JobAnswer> jobs) => TerminalTable.Of(
         ["JOB", "SCHEDULE", "NEXT", "ACTIVE", "LAST"],
         [
             .. jobs.Select(job => new[]
@@ -19,8 +18,7 @@ internal static class JobText
                 job.Id, Schedule(job) ?? "-", Next(job) ?? "-", $"{job.ActiveRuns.Length}",
                 job.History is [var last, ..] ? last.State : "-",
             }),
-        ],
-        flexible: 2, FittedTable.OutputWidth).Render();
+        ]).Render();
 
     public static string Status(JobAnswer job, string? waitReason = null) => Lines(
     [

@@ -21,7 +21,7 @@ internal static class ServiceCommands
     private static readonly Flag<bool> DestroyVolumes =
         Flag.Bool("destroy_volumes", false, "Allows the removal of services with persistent volumes and their data.").FromCommandLineOnly();
 
-    public static readonly Flag<string?> To =
+    private static readonly Flag<string?> To =
         Flag.Optional("to", FlagKinds.Word, "A version from 'mesos service versions'.").FromCommandLineOnly();
 
     private static readonly Flag[] Waiting = [ServiceSession.Wait, ServiceSession.Timeout];
@@ -39,7 +39,7 @@ internal static class ServiceCommands
         Of("promote NAME", "Accepts the canaries, and replaces the other copies.", Named(Promote), Waiting),
         Of("versions NAME", "Lists the stored versions, newest first.", Named(Versions)),
         Of("rollback NAME", "Undoes the last update of a service or group, for all services of its file.",
-            Named(Rollback, GroupCommands.Rollback), [To, Force, .. Waiting]),
+            Named(Rollback), [To, Force, .. Waiting]),
         Of("stop NAME", "Stops all copies and deletes the service. To pause it, scale it to 0.", Named(Stop, GroupCommands.Stop),
             [Group, DestroyVolumes, Force, .. Waiting]),
     ];
@@ -79,8 +79,12 @@ internal static class ServiceCommands
             versions.Add(await session.Get($"{route}/{ApiJson.FormatTime(version)}"));
         }
 
+        // Released scripts take the command to be the rest of a line.
+        var notes = Console.IsOutputRedirected ? null : VersionNotes.Of(
+            [.. versions.Select(one => JsonNode.Parse(one.Text)!.AsObject())],
+            await session.Read<DeploymentAnswer[]>("deployments?ended=all"));
         session.Print(
-            ServiceText.Versions(versions.Select(one => one.Read<DefinitionAnswer>())),
+            ServiceText.Versions(versions.Select(one => one.Read<DefinitionAnswer>()), notes),
             ListingText.JsonLines(versions.Select(one => one.Text)));
     }
 
@@ -145,30 +149,35 @@ internal static class ServiceCommands
         var before = await session.Find($"services/{session.Name}");
         var target = session.Values.Get(To) is { } version ? $"&version={Uri.EscapeDataString(version)}" : "";
         var id = DeploymentOf(await session.Send(HttpMethod.Post, $"services/{session.Name}/rollback?{Forced(session)}{target}"));
-        if (before is not null && await session.Find($"deployments/{id}") is { } rollback)
+        if (await session.Find($"deployments/{id}") is { } rollback)
         {
-            await ReportRollback(session, before.Read<ServiceAnswer>(), rollback.Read<DeploymentAnswer>());
+            await ReportRollback(session, before?.Read<ServiceAnswer>(), rollback.Read<DeploymentAnswer>());
         }
 
         await DeploymentWatch.Show(session, id, [$"/{session.Name}"]);
     }
 
-    private static async Task ReportRollback(ServiceSession session, ServiceAnswer before, DeploymentAnswer rollback)
+    private static async Task ReportRollback(ServiceSession session, ServiceAnswer? before, DeploymentAnswer rollback)
     {
         if (rollback.AffectedServices() is [])
         {
-            ServiceSession.Report($"{Shown.Service(before.Id)} has gone back already; --to names any other version");
+            ServiceSession.Report($"{session.Name} has gone back already; --to names any other version");
             return;
         }
 
-        List<ServiceAnswer> services = [before];
-        foreach (var other in rollback.AffectedServices().Except([before.Id]))
+        List<ServiceAnswer> services = before is null ? [] : [before];
+        foreach (var other in rollback.AffectedServices().Where(one => one != before?.Id))
         {
-            ServiceSession.Report($"{Shown.Service(other)} goes back too, because it was deployed with {Shown.Service(before.Id)}");
+            ServiceSession.Report($"{Shown.Service(other)} goes back, because the same deployment has changed it");
             if (await session.Find($"services{other}") is { } found) services.Add(found.Read<ServiceAnswer>());
         }
 
-        if (before.LastDeployment is { Reverts: null } last) ServiceSession.Warn(RollbackLimits.Left(last, rollback));
+        if (before?.LastDeployment?.RolledBackFor is not null && !session.Values.IsGiven(To))
+        {
+            ServiceSession.Warn(["the last change was a rollback too, so this one returns to what that undid; --to goes further back"]);
+        }
+
+        if (before?.LastDeployment is { Reverts: null } last) ServiceSession.Warn(RollbackLimits.Left(last, rollback));
         ServiceSession.Warn(RollbackLimits.Secrets(services));
     }
 

@@ -13,15 +13,14 @@ internal static class ServiceText
 {
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static string Table(IEnumerable<ServiceAnswer> services) => FittedTable.Of(
+    public static string Table(IEnumerable<ServiceAnswer> services) => TerminalTable.Of(
         ["SERVICE", "STATE", "HEALTHY", "CPUS", "MEM", "VERSION"],
         [
             .. services.Select(PodText.AsApp).Select(one => new[]
             {
                 Shown.Service(one.Id), State(one), $"{Serving(one).Count()}/{one.Wanted}", Cell(one.Cpus), Cell(one.Mem), Cell(one.Version),
             }),
-        ],
-        flexible: 1, FittedTable.OutputWidth).Render();
+        ]).Render();
 
     public static string Status(ServiceAnswer service, string? waitReason = null, bool isShort = false) => Lines(
     [
@@ -67,14 +66,17 @@ internal static class ServiceText
         return table.RowCount == 0 ? "" : table.Render();
     }
 
-    public static string Versions(IEnumerable<DefinitionAnswer> versions)
+    public static string Versions(IEnumerable<DefinitionAnswer> versions, string[]? notes = null)
     {
-        var table = new TerminalTable("VERSION", "COPIES", "IMAGE", "COMMAND");
-        foreach (var one in versions.Select(PodText.AsApp))
+        string[] header = ["VERSION", "COPIES", "IMAGE", "COMMAND"];
+        var table = new TerminalTable(notes is null ? header : [.. header, "NOTE"]);
+        foreach (var (index, one) in versions.Select(PodText.AsApp).Index())
         {
-            table.Add(
-                Cell(one.Version), Cell(one.Instances), Image(one) ?? PodText.Images(one) ?? "-",
-                Command(one) ?? PodText.Names(one) ?? "-");
+            string[] cells =
+            [
+                Cell(one.Version), Cell(one.Instances), Image(one) ?? PodText.Images(one) ?? "-", Command(one) ?? PodText.Names(one) ?? "-",
+            ];
+            table.Add(notes is null ? cells : [.. cells, notes[index]]);
         }
 
         return table.Render();

@@ -9,7 +9,7 @@ internal sealed record DeploymentAnswer(
     ActionAnswer[] CurrentActions, int CurrentStep, int TotalSteps,
     string? State = null, string? Message = null, bool? AwaitsPromotion = null, DateTimeOffset? Deadline = null,
     DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null,
-    string? Principal = null)
+    string? Principal = null, string? RolledBackFor = null)
 {
     public string[] AffectedServices() => [.. AffectedApps, .. AffectedPods ?? []];
 }

@@ -7,6 +7,9 @@ internal sealed record Problem(
     string Kind, string Subject, string Summary, string Cause, string Next, ProblemTask? Task = null, string[]? Stderr = null,
     string[]? Stdout = null)
 {
+    /// <summary>The end of a log file in the sandbox, if the task has printed nothing.</summary>
+    public string[]? Log { get; init; }
+
     /// <summary>This is no problem. It tells somebody who asks about one service what its checks answer so far.</summary>
     public const string Starting = "starting";
 
@@ -38,7 +41,11 @@ internal sealed record Problem(
 /// <summary>The task that shows a problem best.</summary>
 internal sealed record ProblemTask(string FrameworkId, string Id, string AgentId);
 
-internal sealed record ProblemList([property: JsonRequired] Problem[] Problems, int Agents, int Services, int Jobs);
+internal sealed record ProblemList([property: JsonRequired] Problem[] Problems, int Agents, int Services, int Jobs)
+{
+    /// <summary>The services whose checks have not passed yet, within their grace period.</summary>
+    public Problem[]? Starting { get; init; }
+}
 
 /// <summary>What a drain does to some tasks: "moves", "waits" or "stops". An outage leaves a service without any copy.</summary>
 internal sealed record DrainEffect(string Effect, string Name, int Tasks, string Reason, bool IsOutage = false);

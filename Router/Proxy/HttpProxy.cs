@@ -116,18 +116,23 @@ internal sealed class HttpProxy(RouterContext context, Lazy<Http2Forwarder> http
             upstream.Report(error.Failure, exchange.Target?.Backend, error);
             await Answer(http, error.Failure);
         }
-        else if (http.Response.StatusCode >= StatusCodes.Status500InternalServerError)
-        {
-            upstream.Counters.Streak.Extend(ClientFailure.ServerError, exchange.Target?.Backend);
-        }
-
-        if (!exchange.Route.Published.LogsAccess) return;
 
         var hasLeft = error is null && exchange.AnsweredAt is null && http.RequestAborted.IsCancellationRequested;
         var status = hasLeft ? ClientClosed : http.Response.StatusCode;
+        if (error is null) RecordOutcome(exchange, hasLeft);
+        if (!exchange.Route.Published.LogsAccess) return;
+
         var elapsed = Stopwatch.GetElapsedTime(began);
         context.AccessLog.Add(
             upstream.Service, new(exchange.Origin.Client, exchange.Summary, status, elapsed, exchange.Target?.Backend, error?.Failure));
+    }
+
+    private static void RecordOutcome(Exchange exchange, bool hasLeft)
+    {
+        var streak = exchange.Route.Upstream.Counters.Streak;
+        if (hasLeft) streak.Extend(ClientFailure.NoAnswer, exchange.Target?.Backend);
+        else if (exchange.Http.Response.StatusCode >= 500) streak.Extend(ClientFailure.ServerError, exchange.Target?.Backend);
+        else streak.End();
     }
 
     /// <summary>Returns the failure of the last attempt, or null.</summary>

@@ -90,6 +90,7 @@ internal sealed class TcpRelay(RouterContext context, Upstream upstream, Balance
         {
             using var copy = await Connect(who);
             upstream.Counters.Record(Stopwatch.GetElapsedTime(began), isError: copy is null);
+            if (copy is not null) upstream.Counters.Streak.End();
             if (copy is null) client.Close(0);
             else await Join(client, copy.Socket);
 

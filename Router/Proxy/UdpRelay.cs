@@ -101,6 +101,7 @@ internal sealed class UdpRelay : IDisposable
 
         var session = Open(flow, route);
         route.Upstream.Counters.Record(TimeSpan.Zero, isError: session is null);
+        if (session is not null) route.Upstream.Counters.Streak.End();
         if (session is null)
         {
             route.Upstream.Counters.LeaveUdp();

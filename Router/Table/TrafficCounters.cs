@@ -37,7 +37,6 @@ internal sealed class TrafficCounters
         Interlocked.Increment(ref _buckets[bucket]);
         Interlocked.Add(ref _ticks, latency.Ticks);
         if (isError) Interlocked.Increment(ref _errors);
-        else Streak.End();
     }
 
     public ServiceTraffic Read(string service) =>

@@ -52,7 +52,7 @@ internal sealed record Deployment
     [Id(12)]
     public string? Principal { get; init; }
 
-    /// <summary>The service whose rollback has taken the other services of this deployment along.</summary>
+    /// <summary>Set for a rollback of an ended deployment: the service that the user named, or "/" for the whole deployment.</summary>
     [Id(13)]
     public string? RolledBackFor { get; init; }
 

@@ -16,7 +16,7 @@ internal static class DeploymentUndo
         var current = service.Definition;
         var made = versions.FirstOrDefault(one => one.Version == deployment.Version);
         var former = versions.FirstOrDefault(one => one.Version == action.From);
-        if (former is null || made?.ConfigVersion != current.ConfigVersion) return null;
+        if (former is null || made is null || !ServiceRollback.HasSameSettings(made, current)) return null;
 
         var isLatest = current.Version == deployment.Version;
         if (action.Type == DeploymentActionType.Scale && !isLatest) return null;
@@ -31,10 +31,11 @@ internal static class DeploymentUndo
     }
 
     /// <summary>The deployment that gave a service its configuration, if a user's file changed further services in it.</summary>
-    public static Deployment? SharedOrigin(ServiceDefinition current, IEnumerable<Deployment> history)
+    public static Deployment? SharedOrigin(
+        ServiceDefinition current, IEnumerable<ServiceDefinition> versions, IEnumerable<Deployment> history)
     {
-        var origin = history.FirstOrDefault(one =>
-            one.Actions.Any(action => action.ServiceId == current.Id && action.Type == DeploymentActionType.Restart));
+        var since = ServiceRollback.SettingsSince(current, versions);
+        var origin = history.FirstOrDefault(one => one.Version == since);
         return origin is { Reverts: null, Actions.Length: > 1 } ? origin : null;
     }
 

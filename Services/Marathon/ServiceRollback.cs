@@ -9,6 +9,17 @@ internal static class ServiceRollback
     public static bool Undoes(Deployment deployment) => deployment is { State: DeploymentState.Running, Reverts: null }
         && deployment.Actions.All(action => action.Type != DeploymentActionType.Start);
 
+    /// <summary>The running deployment that a rollback of this service undoes. Another service's rollback goes on.</summary>
+    public static Deployment? RunningOf(string id, IEnumerable<Deployment> history) =>
+        history.FirstOrDefault(one => Undoes(one) && (one.RolledBackFor ?? id) == id);
+
+    public static bool HasSameSettings(ServiceDefinition one, ServiceDefinition other) =>
+        JsonNode.DeepEquals(AppWriter.WriteSettings(one with { Instances = other.Instances }), AppWriter.WriteSettings(other));
+
+    /// <summary>The version that brought the current settings. Later ones have only scaled or restarted the service.</summary>
+    public static DateTimeOffset SettingsSince(ServiceDefinition current, IEnumerable<ServiceDefinition> versions) =>
+        versions.OrderByDescending(one => one.Version).TakeWhile(one => HasSameSettings(one, current)).LastOrDefault(current).Version;
+
     /// <summary>The newest version with other settings, at the current scale. Versions that only scaled or restarted are skipped.</summary>
     public static ServiceDefinition? Previous(ServiceDefinition current, IEnumerable<ServiceDefinition> versions) => versions
         .Where(old => old.Version < current.Version).OrderByDescending(old => old.Version)

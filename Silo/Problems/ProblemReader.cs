@@ -37,7 +37,10 @@ internal sealed class ProblemReader(
         var problems = only is null ? ProblemRules.Of(facts) : [.. new WorkProblems(facts).AllWithStarts()];
         await Task.WhenAll(problems.Index().Where(one => one.Item.Task is not null).Take(MaxWithOutput).ToList()
             .Select(async one => problems[one.Index] = await AddOutput(one.Item, facts, principal)));
-        return new(problems, facts.Agents.Count(agent => agent.Connected), facts.Services.Services.Length, facts.Jobs.Count);
+        return new(problems, facts.Agents.Count(agent => agent.Connected), facts.Services.Services.Length, facts.Jobs.Count)
+        {
+            Starting = only is null && new WorkProblems(facts).Starts().ToArray() is [_, ..] starts ? starts : null,
+        };
     }
 
     public async Task<ProblemFacts> ReadFacts(string? principal, ViewFilter viewer, string? only = null)
@@ -158,20 +161,47 @@ internal sealed class ProblemReader(
         var reading = ReadOutput(problem.Task!, "stdout", facts, principal);
         var stderr = await ReadOutput(problem.Task!, "stderr", facts, principal);
         var stdout = await reading;
+        if (stdout is null && stderr is null) return await AddLogFile(problem, facts, principal);
         if (stdout is not null && !OutputExcerpt.AddsTo(stdout, stderr)) stdout = null;
 
         return NextCommands.ForOutput(problem with { Stderr = stderr, Stdout = stdout }, facts);
     }
 
+    private async Task<Problem> AddLogFile(Problem problem, ProblemFacts facts, string? principal)
+    {
+        var task = problem.Task!;
+        if (AgentOf(task, facts) is not { } agent) return problem;
+        try
+        {
+            using var timeout = new CancellationTokenSource(OutputTimeout, time);
+            var listed = await files.Browse(agent, principal, SandboxOf(task), timeout.Token);
+            var names = listed.Where(file => file is { Mode: ['-', ..], Size: > 0 }).OrderByDescending(file => file.Modified)
+                .Select(file => Path.GetFileName(file.Path));
+            if (names.FirstOrDefault(OutputExcerpt.IsLogFile) is not { } name) return problem;
+
+            var lines = await ReadOutput(task, name, facts, principal);
+            return lines is null ? problem : NextCommands.ForFile(problem with { Log = lines }, name);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            return problem;
+        }
+    }
+
+    private static SlaveInfo? AgentOf(ProblemTask task, ProblemFacts facts) =>
+        facts.Agents.FirstOrDefault(one => one.Connected && $"{one.Info.Id}" == task.AgentId)?.Info;
+
+    private static string SandboxOf(ProblemTask task) => SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.Id);
+
     /// <summary>The agent decides by the principal's own pass, so this shows nothing that <c>mesos logs</c> would refuse.</summary>
     private async Task<string[]?> ReadOutput(ProblemTask task, string file, ProblemFacts facts, string? principal)
     {
         const int TailBytes = 16 << 10;
-        if (facts.Agents.FirstOrDefault(one => one.Connected && $"{one.Info.Id}" == task.AgentId)?.Info is not { } agent) return null;
+        if (AgentOf(task, facts) is not { } agent) return null;
         try
         {
             using var timeout = new CancellationTokenSource(OutputTimeout, time);
-            var path = $"{SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.Id)}/{file}";
+            var path = $"{SandboxOf(task)}/{file}";
             var from = Math.Max(0, await files.Size(agent, principal, path, timeout.Token) - TailBytes);
             var bytes = await files.Read(agent, principal, path, from, timeout.Token);
             return OutputExcerpt.Of(System.Text.Encoding.UTF8.GetString([.. bytes.Take(TailBytes)]));

@@ -51,7 +51,7 @@ internal sealed class ServiceActions(IGrainFactory grains, IDialogService dialog
     {
         try
         {
-            if ((await Scheduler.Deployments(id)).FirstOrDefault(ServiceRollback.Undoes) is { } running)
+            if (ServiceRollback.RunningOf(id, await Scheduler.Deployments(id)) is { } running)
             {
                 await Revert(running);
             }

@@ -71,6 +71,9 @@ public sealed record ClientFailure(string Cause, string? TaskId, string? Address
 {
     /// <summary>The cause if the copy itself answers with a status of 500 or more.</summary>
     public const string ServerError = "server_error";
+
+    /// <summary>The cause if clients leave before the copy answers.</summary>
+    public const string NoAnswer = "no_answer";
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]

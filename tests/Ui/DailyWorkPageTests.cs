@@ -88,6 +88,7 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
         await window.Pictures("versions");
         await window.Reads("Succeeded");
         await teams.Api("shop").Begin("PUT apps/shop/web", "{'disk':1e6}");
+        await Window.Sees(page.Locator(".facts").GetByText("Waiting"));
         foreach (var button in (string[])["Remove", "Remove the service", "Replace the deployment"])
             await window.Button(button).ClickAsync();
         await window.Reads("There is no service");

@@ -6,10 +6,23 @@ namespace MesosOrleans.Services;
 /// <summary>Names the mistakes that new users make most, and what to do about each.</summary>
 internal static class CommonMistakes
 {
-    /// <summary>A program that puts itself in the background exits with 0, and its container ends with it.</summary>
-    public static string OfEnd(ServiceTask copy) => copy.State == TaskState.Finished
-        ? ". A service must keep running: if the program daemonizes, make it stay in the foreground; if its work is done, use a job"
-        : "";
+    /// <summary>How checks word a status of 4xx, a command that cannot start, and a server without TLS.</summary>
+    private static readonly string[] WrongChecks =
+        ["the answer was 4", "HTTP status 4", "exited with status 126", "exited with status 127", "the TLS handshake has failed"];
+
+    private static readonly TimeSpan DaemonStart = TimeSpan.FromSeconds(5);
+
+    /// <summary>Waiting will not make such a check pass.</summary>
+    public static bool IsWrongCheck(string cause) => Array.Exists(WrongChecks, words => cause.Contains(words, StringComparison.Ordinal));
+
+    /// <summary>A program that daemonizes exits with 0 at once. So does a server that is told to stop, but not repeatedly.</summary>
+    public static string OfEnd(ServiceStatus service, TaskFailure failure)
+    {
+        var isOwnEnd = failure.At - failure.Task.StartedAt < DaemonStart || service.Crashes.Length > 1;
+        return failure.Task.State == TaskState.Finished && isOwnEnd
+            ? ". A service must keep running: if the program daemonizes, make it stay in the foreground; if its work is done, use a job"
+            : "";
+    }
 
     public static string OfCheck(ServiceDefinition service, ServiceTask copy, string cause)
     {
@@ -28,6 +41,7 @@ internal static class CommonMistakes
             "unreachable" => $"the router on {failing.Router} cannot connect to {subject} at {failing.Address}; check the firewall",
             "other_network" => $"the router on {failing.Router} cannot reach the copies' network; give their port a hostPort",
             "bad_answer" => $"{subject} does not answer in the protocol of 'publish'; a server with TLS of its own needs protocol tcp",
+            ClientFailure.NoAnswer => $"{subject} takes connections, but its clients give up before it answers",
             "closed" => $"{subject} closes each connection before it answers",
             "overloaded" => $"the router on {failing.Router} has too many open requests for it; add copies",
             ClientFailure.ServerError => $"{subject} answers each request with a status of 500 or more",
@@ -39,6 +53,9 @@ internal static class CommonMistakes
 
     private static string WhereToListen(ServiceDefinition service, ServiceTask copy, int? port)
     {
+        // The ports of another version's copy are not those of this definition.
+        if (copy.ConfigVersion != service.ConfigVersion) return "The server must listen on its assigned port, and on 0.0.0.0";
+
         var ports = Enumerable.Range(0, service.Task.Ports.Length).Select(index => HealthRules.PortAt(service, copy, index)).ToList();
         var index = Math.Max(0, ports.FindIndex(one => one?.Outside == port));
         var declared = service.Task.Ports.ElementAtOrDefault(index);

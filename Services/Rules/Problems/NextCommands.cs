@@ -15,6 +15,15 @@ internal static class NextCommands
         return problem with { Next = $"mesos logs --tail=100{stream} {NameOf(task, problem, facts)}" };
     }
 
+    public static Problem ForFile(Problem problem, string file)
+    {
+        var task = problem.Task!.Id;
+        var name = problem.Kind == Problem.JobFailed ? TaskNames.Of(task, task) : TaskNames.ShortId(task);
+
+        // A task chooses the name, which must not become a flag.
+        return problem with { Next = $"mesos tail {name} {(file[0] == '-' ? "-- " : "")}{ProblemRules.Quote(file)}" };
+    }
+
     /// <summary>The masters forget ended tasks, but a job keeps its runs, and a service its last failure.</summary>
     private static string NameOf(string task, Problem problem, ProblemFacts facts)
     {

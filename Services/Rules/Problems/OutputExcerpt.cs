@@ -23,6 +23,8 @@ internal static partial class OutputExcerpt
     /// <summary>Many programs log everything to standard output, and others only their requests, which explain nothing.</summary>
     public static bool AddsTo(string[] stdout, string[]? stderr) => stderr is null || (NamesError(stdout) && !NamesError(stderr));
 
+    public static bool IsLogFile(string name) => Path.GetExtension(name) is ".log" or ".err" or ".out";
+
     private static bool NamesError(string[] lines) => Array.Exists(lines, ErrorWord().IsMatch);
 
     /// <summary>A long line often ends with its reason, so the middle goes.</summary>

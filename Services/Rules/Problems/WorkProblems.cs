@@ -15,9 +15,6 @@ internal sealed class WorkProblems(ProblemFacts facts)
     private static readonly TimeSpan JobWait = TimeSpan.FromMinutes(1), LoopWindow = TimeSpan.FromMinutes(30), RollbackShown =
         TimeSpan.FromHours(1);
 
-    /// <summary>How an agent's check and the scheduler's own one word a status of 4xx.</summary>
-    private static readonly string[] ClientErrors = ["the answer was 4", "HTTP status 4"];
-
     private readonly Dictionary<string, SlaveView> _absent =
         facts.Agents.Where(one => !one.Connected && !ProblemRules.IsAwaited(one)).ToDictionary(one => one.Info.Id!.Value.Value);
 
@@ -33,12 +30,14 @@ internal sealed class WorkProblems(ProblemFacts facts)
         .Concat(facts.Services.Services.SelectMany(new LatentProblems(facts).Of))
         .Concat(facts.Jobs.Select(Of)).OfType<Problem>();
 
-    public IEnumerable<Problem> AllWithStarts() => All().Concat(
+    public IEnumerable<Problem> AllWithStarts() => All().Concat(Starts());
+
+    public IEnumerable<Problem> Starts() =>
         from service in facts.Services.Services
         let name = service.Definition.Id[1..]
         let check = FailingCheck(service)
         where check is not null && IsStarting(service, check) && Of(service) is null
-        select Describe(Problem.Starting, name, $"{name} is starting", check));
+        select Describe(Problem.Starting, name, $"{name} is starting", check);
 
     /// <summary>The copy whose timeline would explain the service's trouble. A failure in the grace period shows nowhere else.</summary>
     public ServiceTask? Suspect(ServiceStatus service) =>
@@ -54,9 +53,13 @@ internal sealed class WorkProblems(ProblemFacts facts)
     private static bool IsOver(ServiceStatus service, TaskFailure failure) => failure.At < service.Definition.Version
         && service.Tasks.Any(copy => copy.Index == failure.Task.Index && IsReady(service, copy));
 
-    private static Evidence? Ended(TaskFailure? failure, DateTimeOffset since) => failure is { Task: var task } && failure.At >= since
-        ? new($"copy {task.Index} on {task.Host} has ended: {task.Message ?? task.State.WireName()}{CommonMistakes.OfEnd(task)}", task)
-        : null;
+    private static Evidence? Ended(ServiceStatus service, DateTimeOffset since)
+    {
+        if (service.LastFailure is not { Task: var task } failure || failure.At < since) return null;
+
+        var reason = (task.Message ?? task.State.WireName()) + CommonMistakes.OfEnd(service, failure);
+        return new($"copy {task.Index} on {task.Host} has ended: {reason}", task);
+    }
 
     private Deployment? RolledBack(ServiceStatus service) => _deployments[service.Definition.Id].Take(2).ToList()
         is [var last, { State: DeploymentState.Failed } failed] && last.Reverts == failed.Id && facts.Now - failed.EndedAt < RollbackShown
@@ -71,19 +74,20 @@ internal sealed class WorkProblems(ProblemFacts facts)
             && IsCurrent(service, crashed)
             && last - first < LoopWindow && (service.Queue?.DelayedUntil is not null || facts.Now - last < last - first + (2 * StartTime));
         var isShort = ready.Count < wanted || (wanted == 0 && service.Definition.Instances > 0);
-        var evidence = isShort || isLooping || updated < wanted ? EvidenceOf(service) : null;
+        var isOutdated = updated < wanted && service.HoldReason != Recovery.SurveyReason;
+        var evidence = isShort || isLooping || isOutdated ? EvidenceOf(service) : null;
         return service switch
         {
             { Failure: { } failure } => Make(Problem.ServiceShort, $"{name} cannot start new copies", new(failure)),
             _ when evidence is not null && ready.Count > updated =>
                 Make(Problem.UpdateFailing, $"the update of {name} is failing: {updated} of {wanted} new copies are ready", evidence),
-            _ when isLooping => Make(Problem.CrashLoop, $"{name} keeps crashing", Ended(service.LastFailure, default)!),
+            _ when isLooping => Make(Problem.CrashLoop, $"{name} keeps crashing", Ended(service, default)!),
             _ when isShort && (evidence is not null || service.DeploymentId is null) => Make(
                 Problem.ServiceShort, ready is [] ? $"{name} is down" : $"{name} has {ready.Count} of {wanted} copies ready",
                 evidence ?? new("a replacement is starting")),
             _ when RolledBack(service) is { } failed => Make(
                 Problem.UpdateFailing, $"the update of {name} has failed, and was rolled back",
-                Ended(service.LastFailure, failed.Version) ?? FailingCheck(service) ?? new(failed.Message ?? "it made no progress")),
+                Ended(service, failed.Version) ?? FailingCheck(service) ?? new(failed.Message ?? "it made no progress")),
             _ => null,
         };
 
@@ -93,14 +97,12 @@ internal sealed class WorkProblems(ProblemFacts facts)
     private Problem Describe(string kind, string name, string summary, Evidence why) =>
         new(kind, name, summary, why.Text, $"mesos describe service {name}", facts.TaskOf(why.Copy));
 
-    /// <summary>A server that answers 4xx is up, so its check is wrong and waiting will not help.</summary>
     private bool IsStarting(ServiceStatus service, Evidence check)
     {
         if (service.DeploymentId is null || check.Copy is not { Healthy: not false } copy || !IsCurrent(service, copy)) return false;
 
         var grace = service.Definition.HealthChecks.DefaultIfEmpty(new()).Max(one => one.GracePeriodSeconds);
-        var isRejected = Array.Exists(ClientErrors, words => check.Text.Contains(words, StringComparison.Ordinal));
-        return (facts.Now - copy.StartedAt)?.TotalSeconds < grace && !isRejected;
+        return (facts.Now - copy.StartedAt)?.TotalSeconds < grace && !CommonMistakes.IsWrongCheck(check.Text);
     }
 
     private Evidence? EvidenceOf(ServiceStatus service)
@@ -118,7 +120,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
         var recent = new[] { service.Definition.ConfigVersion, facts.Now - LoopWindow }.Max();
         return (FailingCheck(service) is { } check && !IsStarting(service, check) ? check : null)
             ?? (service.LastFailure is { } failure && IsCurrent(service, failure.Task) && !IsOver(service, failure)
-                ? Ended(failure, recent) : null);
+                ? Ended(service, recent) : null);
     }
 
     private Evidence? FailingCheck(ServiceStatus service)

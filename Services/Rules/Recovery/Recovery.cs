@@ -8,6 +8,10 @@ namespace MesosOrleans.Services;
 /// </summary>
 internal sealed class Recovery
 {
+    /// <summary>Why nothing starts in the first seconds after a restore.</summary>
+    public const string SurveyReason =
+        "the cluster was restored, and the scheduler is waiting for the agents to report their tasks and volumes";
+
     private const string Seen = "seen";
 
     /// <summary>Agents that joined after the backup are in no list, and get this long to reconnect.</summary>
@@ -114,7 +118,7 @@ internal sealed class Recovery
     private string Reason(IEnumerable<string> agents) => agents.FirstOrDefault() is { } agent
         ? $"the cluster was restored, and agent {agent} on {_hosts[agent]} has not reported its tasks and volumes yet: "
             + "start it, or call MARK_AGENT_GONE of the operator API"
-        : "the cluster was restored, and the scheduler is waiting for the agents to report their tasks and volumes";
+        : SurveyReason;
 
     private void See(string agent, Turn turn)
     {

@@ -16,18 +16,40 @@ internal sealed class Rollbacks(IServicesGrain scheduler, Func<ServiceDefinition
         var history = await scheduler.Deployments(current.Id);
         if (DeploymentUndo.WasRolledBackWithAnother(current, history)) return new();
 
-        var proven = ServiceRollback.Proven(service, await VersionsOf(current.Id), history);
+        var versions = await VersionsOf(current.Id);
+        var proven = ServiceRollback.Proven(service, versions, history);
         var target = ServiceRollback.Previous(current, proven)
             ?? throw new MarathonException(409, $"Service '{current.Id}' has no earlier configuration to go back to");
         List<ServiceEdit> edits = [AppUpdate.Edit(current, target)];
-        var origin = DeploymentUndo.SharedOrigin(current, history);
+        var origin = DeploymentUndo.SharedOrigin(current, versions, history);
         foreach (var action in origin?.Actions ?? [])
         {
             if (action.ServiceId == current.Id || action.Type != DeploymentActionType.Restart) continue;
             if (await EditOf(origin!, action, keepsScale: true) is { } edit) edits.Add(edit);
         }
 
-        return new() { Edits = [.. edits], RolledBackFor = edits.Count > 1 ? current.Id : null };
+        return new() { Edits = [.. edits], RolledBackFor = current.Id };
+    }
+
+    /// <summary>The service whose rollback undoes the last change of a group's settings.</summary>
+    /// <exception cref="MarathonException">That change was a rollback itself.</exception>
+    public async Task<string> LatestOf(string group, IEnumerable<ServiceStatus> members)
+    {
+        List<(string Id, DateTimeOffset Since)> changes = [];
+        foreach (var current in members.Select(member => member.Definition))
+        {
+            var versions = await VersionsOf(current.Id);
+            var since = ServiceRollback.SettingsSince(current, versions);
+            if (versions.Exists(one => one.Version < since)) changes.Add((current.Id, since));
+        }
+
+        if (changes is []) throw new MarathonException(409, $"No service of the group '{group}' has an earlier configuration");
+
+        var latest = changes.MaxBy(change => change.Since);
+        var origin = (await scheduler.Deployments(latest.Id)).FirstOrDefault(one => one.Version == latest.Since);
+        return origin is null or { Reverts: null, RolledBackFor: null }
+            ? latest.Id
+            : throw new MarathonException(409, $"The group '{group}' has gone back already; name a service and a version to go further");
     }
 
     /// <exception cref="MarathonException">The deployment cannot be undone as a whole.</exception>
@@ -44,7 +66,7 @@ internal sealed class Rollbacks(IServicesGrain scheduler, Func<ServiceDefinition
 
         return edits is []
             ? throw Refuse("it has only created or deleted services; use 'mesos service stop' or 'mesos service run'")
-            : new() { Edits = [.. edits] };
+            : new() { Edits = [.. edits], RolledBackFor = ServiceIds.Root };
 
         MarathonException Refuse(string reason) => new(409, $"Deployment {deployment.Id} cannot be undone: {reason}");
     }

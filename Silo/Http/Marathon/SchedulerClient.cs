@@ -100,7 +100,10 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
     public async Task<IEnumerable<Deployment>> History(ServicesView visible)
     {
         var all = await Ask(grain => grain.Deployments());
-        return _access.Filter(request.Principal, visible with { Deployments = all }).Deployments;
+
+        // A change of groups alone names no service by which to hide it.
+        var named = all.RemoveAll(one => one.Actions.IsEmpty && one.Principal != request.Principal && _access.HidesAny(request.Principal));
+        return _access.Filter(request.Principal, visible with { Deployments = named }).Deployments;
     }
 
     /// <summary>Builds a change from the current state and submits it. The scheduler checks the ACLs of each service in it.</summary>

@@ -77,8 +77,14 @@ internal sealed class ServiceRoutes(MarathonRequest request)
     private async Task<ServiceResult> RollBack(string id)
     {
         var version = request.Value("version");
+        if (version is null && id != ServiceIds.Root && (await _scheduler.Read(id)).Services.IsEmpty)
+        {
+            var members = (await _scheduler.Read()).Services.Where(one => ServiceIds.IsBelow(one.Definition.Id, id)).ToList();
+            if (members is [_, ..]) id = await _scheduler.Rollbacks.LatestOf(id, members);
+        }
+
         var history = await _scheduler.Ask(grain => grain.Deployments(id));
-        if (version is null && history.FirstOrDefault(ServiceRollback.Undoes) is { } running && (running.RolledBackFor ?? id) == id)
+        if (version is null && ServiceRollback.RunningOf(id, history) is { } running)
         {
             await _scheduler.RefuseIfHidden(app => app.DeploymentId == running.Id);
             return await _scheduler.Command(grain => grain.Cancel(running.Id, revert: true, request.Principal));

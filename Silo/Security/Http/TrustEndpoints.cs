@@ -1,5 +1,4 @@
 using MesosOrleans.Api;
-using MesosOrleans.Authorization;
 using MesosOrleans.Http;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Web;

@@ -59,6 +59,16 @@ public abstract class ExecContract(ExecCluster cluster)
         Assert.Equal(1, (await Copy($"{local.Path}/single", "idle:/missing/file")).Code);
         Assert.Equal(bytes, await File.ReadAllBytesAsync($"{local.Path}/single"));
 
+        // A link that is named is written through, and a private file stays private.
+        await Mesos.Run(Shell($"cd {remote}; umask 077; echo old > key; ln -s key named"));
+        File.CreateSymbolicLink($"{local.Path}/named", "single");
+        Assert.Equal(0, (await Copy(local.File("new", "new"), $"idle:{remote}/named")).Code);
+        Assert.Equal(0, (await Copy($"{local.Path}/tree/empty", $"idle:{remote}")).Code);
+        await Copy($"idle:{remote}/key", $"{local.Path}/named");
+        await Copy($"idle:{remote}/key", local.Path);
+        Assert.Equal("new", await File.ReadAllTextAsync($"{local.Path}/single"));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode($"{local.Path}/key"));
+
         Task<Answer> Copy(string source, string target) => Mesos.Run(cluster.Cli("cp", source, target));
     }
 

@@ -81,6 +81,13 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         }
 
         Assert.True(faults is [], string.Join('\n', faults));
+
+        // The restarts since then have changed no setting, and an undoing is no update.
+        await Mesos.Refused("has gone back already", "rollback all", "ada");
+        await _shop.Ada("deploy -", Work.Replace("-v1", "-v3", StringComparison.Ordinal));
+        await _shop.Ada("scale all/app 2");
+        await _shop.Ada("rollback all");
+        Assert.Matches("(?s)app#1 \\| app-v2.*pod-v2", await _shop.Ada("logs all"));
         await Mesos.Refused("add --group", "service stop all", "ada");
         await _shop.Ada("service stop --group all");
     }
@@ -131,6 +138,12 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         await _shop.Ada("secret set password", "good");
         await _shop.Ada("deploy -", File);
         await _shop.Ada("deploy --no-wait --name=odd/daemon --cpus=0.1 --command='sleep 999 &'");
+        await _shop.Ada("deploy --no-wait --name=odd/quiet --cpus=0.1 --command='echo no such table > app.log; exit 1'");
+        await _shop.Ada("deploy --no-wait -", Checked("typo", "exec sleep 999", "protocol: COMMAND, command: {value: pg_isredy}"));
+        await _shop.Ada("deploy --no-wait -", Checked("plain", "exec python3 -m http.server $PORT0", "protocol: MESOS_HTTPS"));
+        await _shop.Says("status", "log: +no such table\n +next: +mesos tail \\w+ app.log");
+        await _shop.Says("status", "odd/typo is down\n.*pg_isredy");
+        await _shop.Says("status", "odd/plain is down\n.*TLS handshake");
         await _shop.Says("status", "odd/daemon.*\n.*make it stay in the foreground");
         await _shop.Says("status", "odd/web cannot reach odd/db\n.*\n +next: +mesos service scale odd/db 1");
         Assert.Contains("add --role='shop'", (await Mesos.Try("secret set password", input: "other")).Errors, StringComparison.Ordinal);
@@ -144,6 +157,9 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         await _shop.Ada("secret set password --restart", "good");
         Assert.DoesNotContain("restart", (await _shop.Ada("describe odd/web")).Split("Problem:", 2)[1], StringComparison.Ordinal);
         await _shop.Ada("service stop --group odd");
+
+        static string Checked(string name, string command, string check) =>
+            $"{{id: odd/{name}, cpus: 0.1, cmd: '{command}', healthChecks: [{{{check}, delaySeconds: 0, intervalSeconds: 1}}]}}";
     }
 
     [Fact]
@@ -166,7 +182,7 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         Assert.True(corrected.Code == 0, corrected.Printed);
         Assert.Equal("db\nweb\n", await System.IO.File.ReadAllTextAsync($"{Mesos.Folder}/order"));
         var table = Regex.Replace((await _shop.OnTerminal("service versions fix/db")).Printed, @"\e(\[[?\d;]*\w|[=>])", "");
-        Assert.All(table.Split('\n'), line => Assert.InRange(line.TrimEnd().Length, 0, 60));
+        Assert.Matches("(?s)NOTE +current; new cmd.*NOTE +cancelled", table);
         await _shop.Ada("service stop --group fix");
     }
 

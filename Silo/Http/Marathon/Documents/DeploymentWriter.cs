@@ -26,6 +26,7 @@ internal static class DeploymentWriter
         RevertedBy = one.RevertedBy,
         Reverts = one.Reverts,
         Principal = one.Principal,
+        RolledBackFor = one.RolledBackFor,
         Progress = [.. one.Actions.Select(action => find(action.ServiceId)).OfType<ServiceStatus>().Select(app => Progress(one, app))],
     };
 

@@ -7,7 +7,7 @@ public sealed class TerminalTableTests
 {
     private const string Id = "web.instance-0e682673-28c5", Reason = "the agent has refused the task because its disk is full 😀";
 
-    [Theory, InlineData(80), InlineData(50), InlineData(30)]
+    [Theory, InlineData(80), InlineData(50)]
     public void A_table_fits_its_width_and_loses_no_text(int width)
     {
         var lines = Table().Render(width).TrimEnd().Split('\n');
@@ -19,7 +19,7 @@ public sealed class TerminalTableTests
     }
 
     [Fact]
-    public void Text_wraps_before_an_ID_does() => Assert.Contains(Id, Table().Render(50), StringComparison.Ordinal);
+    public void A_row_that_cannot_fit_becomes_a_list_of_fields() => Assert.Equal($"ID   {Id}\nWHY  {Reason}\n", Table().Render(30));
 
     private static TerminalTable Table()
     {

@@ -39,6 +39,19 @@ public sealed class ProblemRulesTests
     }
 
     [Fact]
+    public void A_refusing_copy_with_fewer_ports_than_its_service_is_explained()
+    {
+        var app = ServiceWorld.App("v1", 1);
+        _world.Deploy(app with { Task = app.Task with { Ports = [new()] } });
+        var old = _world.Web.Tasks[0];
+        _world.Put(app with { Task = app.Task with { Ports = [new(), new() { Name = "second" }], Mem = 1e9 } });
+
+        var problems = ProblemRules.Of(Facts with { FailingClients = new() { ["/web"] = new("/web", "refused", old.Id, "m:1") } });
+
+        Assert.Contains("0.0.0.0", problems.Single(one => one.Kind == Problem.ClientsFailing).Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_replaced_copy_is_not_blamed_while_the_service_scales_up()
     {
         _world.Deploy(ServiceWorld.App("v1", 1));
