@@ -39,7 +39,11 @@ internal sealed record Problem(
 }
 
 /// <summary>The task that shows a problem best.</summary>
-internal sealed record ProblemTask(string FrameworkId, string Id, string AgentId);
+internal sealed record ProblemTask(string FrameworkId, string Id, string AgentId)
+{
+    /// <summary>Set for a pod's container.</summary>
+    public string? ExecutorId { get; init; }
+}
 
 internal sealed record ProblemList([property: JsonRequired] Problem[] Problems, int Agents, int Services, int Jobs)
 {

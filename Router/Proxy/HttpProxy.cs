@@ -130,9 +130,25 @@ internal sealed class HttpProxy(RouterContext context, Lazy<Http2Forwarder> http
     private static void RecordOutcome(Exchange exchange, bool hasLeft)
     {
         var streak = exchange.Route.Upstream.Counters.Streak;
-        if (hasLeft) streak.Extend(ClientFailure.NoAnswer, exchange.Target?.Backend);
-        else if (exchange.Http.Response.StatusCode >= 500) streak.Extend(ClientFailure.ServerError, exchange.Target?.Backend);
-        else streak.End();
+        var backend = exchange.Target?.Backend;
+        var status = exchange.Http.Response.StatusCode;
+        if (hasLeft) streak.Extend(ClientFailure.NoAnswer, backend);
+        else if (status >= StatusCodes.Status500InternalServerError) streak.Extend(ClientFailure.ServerError, backend);
+        else if (status is 400 or 403 or 404) RecordRejection(exchange.Route, backend, status);
+        else RecordSuccess(exchange.Route);
+    }
+
+    /// <summary>A route that has served once is right, whatever else its clients ask for.</summary>
+    private static void RecordRejection(Route route, Backend? backend, int status)
+    {
+        if (route.HasServed) route.Upstream.Counters.Streak.End();
+        else route.Upstream.Counters.Streak.Extend(status == 404 ? ClientFailure.NotFound : ClientFailure.Rejected, backend);
+    }
+
+    private static void RecordSuccess(Route route)
+    {
+        if (!route.HasServed) route.HasServed = true;
+        route.Upstream.Counters.Streak.End();
     }
 
     /// <summary>Returns the failure of the last attempt, or null.</summary>

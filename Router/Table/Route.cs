@@ -7,6 +7,9 @@ namespace MesosOrleans.Router.Table;
 
 internal sealed class Route(PublishedRoute published, Upstream upstream)
 {
+    /// <summary>Some request of this route has got an answer other than 400, 403, 404 or a server's error.</summary>
+    public bool HasServed { get; set; }
+
     public PublishedRoute Published => published;
 
     public Upstream Upstream => upstream;

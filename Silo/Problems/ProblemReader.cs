@@ -191,7 +191,11 @@ internal sealed class ProblemReader(
     private static SlaveInfo? AgentOf(ProblemTask task, ProblemFacts facts) =>
         facts.Agents.FirstOrDefault(one => one.Connected && $"{one.Info.Id}" == task.AgentId)?.Info;
 
-    private static string SandboxOf(ProblemTask task) => SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.Id);
+    private static string SandboxOf(ProblemTask task)
+    {
+        var sandbox = SandboxName.LatestRun(new(task.AgentId), new(task.FrameworkId), task.ExecutorId ?? task.Id);
+        return task.ExecutorId is null ? sandbox : $"{sandbox}/{AgentHost.Tasks.GroupPlace.Of(new TaskId(task.Id))}";
+    }
 
     /// <summary>The agent decides by the principal's own pass, so this shows nothing that <c>mesos logs</c> would refuse.</summary>
     private async Task<string[]?> ReadOutput(ProblemTask task, string file, ProblemFacts facts, string? principal)

@@ -74,6 +74,9 @@ public sealed record ClientFailure(string Cause, string? TaskId, string? Address
 
     /// <summary>The cause if clients leave before the copy answers.</summary>
     public const string NoAnswer = "no_answer";
+
+    /// <summary>The causes if a route has never had another answer than 404, or than 400 and 403.</summary>
+    public const string NotFound = "not_found", Rejected = "rejected";
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]

@@ -28,6 +28,9 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
         var canaryBase = service.Find(service.Record.CanaryBase);
         if (service.Lock is var (deployment, action) && action.Step > deployment.Record.CurrentStep)
         {
+            // A new service whose first deployment was replaced still waits for its dependencies.
+            if (all is [] && service is { Served: null, Record.StableVersion: null }) return default;
+
             return (canaryBase ?? service.Find(action.From)) is { } former ? Plan(former, former.Instances, all) : default;
         }
 

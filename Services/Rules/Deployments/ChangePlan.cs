@@ -90,12 +90,21 @@ internal sealed class ChangePlan
                 [
                     .. steps.SelectMany((step, index) => step.Select(edit => new DeploymentAction
                     {
-                        ServiceId = edit.Id, Type = edit.Action!.Value, Step = index + 1, From = edit.Before?.Version,
+                        ServiceId = edit.Id, Type = edit.Action!.Value, Step = index + 1, From = VersionInForce(edit),
                         IsPod = (edit.After ?? edit.Before)?.IsPod ?? false,
                     })),
                 ],
             },
         };
+    }
+
+    /// <summary>A service that waits for its step of a deployment still runs the version from before that deployment.</summary>
+    private DateTimeOffset? VersionInForce(PlannedEdit edit)
+    {
+        if (edit.Before is not { } before) return null;
+        if (_table.Services[edit.Id].Lock is not var (deployment, action)) return before.Version;
+
+        return action.Step > deployment.Record.CurrentStep ? action.From ?? before.Version : before.Version;
     }
 
     private ServiceResult? Refusal(string? orderError) =>

@@ -21,6 +21,19 @@ internal static class CommonMistakes
         var isOwnEnd = failure.At - failure.Task.StartedAt < DaemonStart || service.Crashes.Length > 1;
         return failure.Task.State == TaskState.Finished && isOwnEnd
             ? ". A service must keep running: if the program daemonizes, make it stay in the foreground; if its work is done, use a job"
+            : OfExit(failure.Task.Message);
+    }
+
+    public static string OfExit(string? message)
+    {
+        if (message is null) return "";
+        if (message.Contains("exited with status 127", StringComparison.Ordinal))
+        {
+            return ". A program was not found; if it is a script that exists, its #! line is wrong or has a Windows line end";
+        }
+
+        return message.Contains("in a row: Connection refused", StringComparison.Ordinal)
+            ? ". If the server only starts slowly, raise the check's gracePeriodSeconds; it must listen on its own port, and on 0.0.0.0"
             : "";
     }
 
@@ -40,7 +53,11 @@ internal static class CommonMistakes
                 $"{subject} refuses connections at {failing.Address}. {WhereToListen(service.Definition, copy, PortOf(failing.Address))}",
             "unreachable" => $"the router on {failing.Router} cannot connect to {subject} at {failing.Address}; check the firewall",
             "other_network" => $"the router on {failing.Router} cannot reach the copies' network; give their port a hostPort",
-            "bad_answer" => $"{subject} does not answer in the protocol of 'publish'; a server with TLS of its own needs protocol tcp",
+            "bad_answer" => $"{subject} does not speak the protocol in 'publish'; use http for HTTP/1, http2 for gRPC, and tcp for TLS",
+            ClientFailure.NotFound when service.Definition.Publish.Any(one => one is { StripsPath: false, Path.Length: > 1 }) =>
+                $"{subject} has answered every request with 404. It gets the whole path unless 'publish' has stripPath",
+            ClientFailure.NotFound => $"{subject} has answered every request with 404",
+            ClientFailure.Rejected => $"{subject} has answered every request with 400 or 403. It must accept the published host name",
             ClientFailure.NoAnswer => $"{subject} takes connections, but its clients give up before it answers",
             "closed" => $"{subject} closes each connection before it answers",
             "overloaded" => $"the router on {failing.Router} has too many open requests for it; add copies",

@@ -54,5 +54,15 @@ internal sealed record ProblemFacts(DateTimeOffset Now)
     /// <summary>The secrets that have changed since a copy started.</summary>
     public Func<ServiceTask, IEnumerable<(string Name, DateTimeOffset SetAt)>> NewerSecrets { get; init; } = _ => [];
 
-    public ProblemTask? TaskOf(ServiceTask? copy) => copy is null ? null : new(Services.FrameworkId ?? "", copy.CauseId, copy.AgentId);
+    /// <param name="copy">The copy.</param>
+    /// <param name="container">The task of the pod's container that is meant, unless that is the one that has failed.</param>
+    public ProblemTask? TaskOf(ServiceTask? copy, string? container = null)
+    {
+        if (copy is null) return null;
+
+        return new(Services.FrameworkId ?? "", container ?? copy.CauseId, copy.AgentId)
+        {
+            ExecutorId = copy.Containers.IsEmpty ? null : TaskNames.ExecutorOfPod(copy.Id),
+        };
+    }
 }

@@ -12,6 +12,9 @@ internal sealed class WorkProblems(ProblemFacts facts)
     /// <summary>A new copy may wait for an offer for this long, and its checks are not looked at before.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(5);
 
+    /// <summary>This is the default grace period of a check.</summary>
+    private static readonly TimeSpan UnstartedAfter = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan JobWait = TimeSpan.FromMinutes(1), LoopWindow = TimeSpan.FromMinutes(30), RollbackShown =
         TimeSpan.FromHours(1);
 
@@ -35,8 +38,8 @@ internal sealed class WorkProblems(ProblemFacts facts)
     public IEnumerable<Problem> Starts() =>
         from service in facts.Services.Services
         let name = service.Definition.Id[1..]
-        let check = FailingCheck(service)
-        where check is not null && IsStarting(service, check) && Of(service) is null
+        let check = FailingCheck(service) is { } failing && IsStarting(service, failing) ? failing : Unstarted(service, StartTime)
+        where check is not null && Of(service) is null
         select Describe(Problem.Starting, name, $"{name} is starting", check);
 
     /// <summary>The copy whose timeline would explain the service's trouble. A failure in the grace period shows nowhere else.</summary>
@@ -95,7 +98,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
     }
 
     private Problem Describe(string kind, string name, string summary, Evidence why) =>
-        new(kind, name, summary, why.Text, $"mesos describe service {name}", facts.TaskOf(why.Copy));
+        new(kind, name, summary, why.Text, $"mesos describe service {name}", facts.TaskOf(why.Copy, why.Container));
 
     private bool IsStarting(ServiceStatus service, Evidence check)
     {
@@ -120,7 +123,22 @@ internal sealed class WorkProblems(ProblemFacts facts)
         var recent = new[] { service.Definition.ConfigVersion, facts.Now - LoopWindow }.Max();
         return (FailingCheck(service) is { } check && !IsStarting(service, check) ? check : null)
             ?? (service.LastFailure is { } failure && IsCurrent(service, failure.Task) && !IsOver(service, failure)
-                ? Ended(service, recent) : null);
+                ? Ended(service, recent) : null)
+            ?? Unstarted(service, UnstartedAfter);
+    }
+
+    /// <summary>A copy that is on its agent, and whose program has not begun.</summary>
+    private Evidence? Unstarted(ServiceStatus service, TimeSpan after)
+    {
+        var copy = service.Tasks.FirstOrDefault(one =>
+            one.State is TaskState.Staging or TaskState.Starting && facts.Now - one.StagedAt > after);
+        if (copy is null) return null;
+
+        var subject = $"copy {copy.Index} on {copy.Host} has not started since {copy.StagedAt:u}";
+        var inits = (service.Definition.Task.Pod?.Containers ?? []).Where(one => one.Role == PodRole.Init).Select(one => one.Name);
+        return copy.Containers.FirstOrDefault(one => one.State == TaskState.Running && inits.Contains(one.Name)) is { } init
+            ? new($"{subject}: its init container '{init.Name}' has not ended. One that keeps running must be a sidecar", copy, init.TaskId)
+            : new($"{subject}: it waits for its image, its files or a sidecar's check", copy);
     }
 
     private Evidence? FailingCheck(ServiceStatus service)
@@ -151,7 +169,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
             job.Active.FirstOrDefault(run => run.State == JobRunState.Waiting && facts.Now - (run.RetryAt ?? run.PlannedAt) > JobWait);
         var last = job.History.Where(run => run.State is JobRunState.Succeeded or JobRunState.Failed).MaxBy(run => run.EndedAt);
         var suspended = job.Definition.Task.Uses.FirstOrDefault(facts.Suspended.Contains);
-        var advice = suspended is null ? "" : $". It uses {suspended[1..]}, which is scaled to 0 copies";
+        var advice = suspended is null ? CommonMistakes.OfExit(last?.Message) : $". It uses {suspended[1..]}, which is scaled to 0";
         return job.Deleting ? null
             : job.Failure is { } failure ? Make($"job {name} cannot run", failure)
             : waiting is not null && facts.WhyWaiting(name) is { } why ? Make($"run {waiting.Id} of job {name} cannot start", why)
@@ -179,5 +197,5 @@ internal sealed class WorkProblems(ProblemFacts facts)
             $"mesos job start {name}");
     }
 
-    private sealed record Evidence(string Text, ServiceTask? Copy = null);
+    private sealed record Evidence(string Text, ServiceTask? Copy = null, string? Container = null);
 }

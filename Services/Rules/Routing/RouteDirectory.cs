@@ -316,9 +316,13 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     private string? ClaimProblem(string service, RouteClaim claim, List<RouteSubscriber> chosen, DateTimeOffset now)
     {
         if (Subscribers.Count == 0) return "no agent has asked the masters for routes; 'mesos agents' shows whether any is connected";
-        if (chosen is []) return "no connected agent matches 'agents'";
 
         var route = claim.Publication;
+        if (chosen is [])
+        {
+            return $"no connected agent matches 'agents': {string.Join(", ", route.Agents.Select(one => $"{one.Key}={one.Value}"))}";
+        }
+
         var ofOthers = _rows.Where(one => one.Key != service).SelectMany(one => one.Value.Row.Claims);
         if (ofOthers.Any(its => its.Since > claim.Since && its.Publication.ConflictsWith(route)))
             return "a service from after the restored backup has this address";

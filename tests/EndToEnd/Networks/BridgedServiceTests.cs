@@ -29,6 +29,9 @@ public sealed class BridgedServiceTests
             var exec = await Mesos.Run(
                 "exec", $"--master={scene.Master}", app, "--", "sh", "-c", "busybox hostname -i; busybox ip -o -4 a");
             Assert.Matches($@"^{address}\n.*127\.0\.0\.1/8.*\n.*{address}/20.*$", exec.Printed);
+            await using var forward = TestProgram.Start("Cli", "port-forward", $"--master={scene.Master}", app, "0");
+            using var http = new HttpClient();
+            Assert.Equal("rows\n", await http.GetStringAsync(new Uri($"http://{(await forward.Says("leads to")).Split(' ')[0]}/")));
         }
 
         // The agent's own rules serve all containers, so there is one of each.

@@ -33,7 +33,7 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         ("service versions NAME", "app-v1", "pod of main", "!is a job", "!is a group; name one"),
         ("service scale NAME 1", "running", "running", "!is a job", "!is a group; name one"),
         ("service promote NAME", "!no deployment under way", "!no deployment under way", "!is a job", "!is a group; name one"),
-        ("service restart NAME", "running", "running", "!is a job", "(?s)all/app#0.*all/pod#0"),
+        ("service restart NAME", "running", "running", "!is a job", "(?s)all_app.*all_pod"),
         ("job status NAME", "!is a service", "!is a service", "running", "!is a group; name one"),
         ("job history NAME", "!is a service", "!is a service", "running", "!is a group; name one"),
     ];
@@ -117,7 +117,14 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
 
         await _shop.Ada("deploy -", web.Replace("127.0.0.1", "0.0.0.0", StringComparison.Ordinal).Replace("inside", "next"));
         Assert.Equal("next\n", await http.GetStringAsync(local));
-        await _shop.Says("describe loop", "^(?![^$]*Problem:)");
+        await _shop.Says("describe loop", "(?s)^(?!.*Problem:)");
+
+        await _shop.Ada("deploy -", web.Replace("127.0.0.1", "0.0.0.0", StringComparison.Ordinal).Replace("http}", "http, path: /api}"));
+        await Eventually.Holds("status names the prefix", async () =>
+        {
+            using var answer = await http.GetAsync(new Uri($"http://{TeamShop.AgentIp}:{_shop.Port}/api/"));
+            return (await Mesos.Try("status", "ada")).Printed.Contains("stripPath", StringComparison.Ordinal);
+        });
         await _shop.Ada("service stop loop");
     }
 
@@ -141,6 +148,10 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         await _shop.Ada("deploy --no-wait --name=odd/quiet --cpus=0.1 --command='echo no such table > app.log; exit 1'");
         await _shop.Ada("deploy --no-wait -", Checked("typo", "exec sleep 999", "protocol: COMMAND, command: {value: pg_isredy}"));
         await _shop.Ada("deploy --no-wait -", Checked("plain", "exec python3 -m http.server $PORT0", "protocol: MESOS_HTTPS"));
+        await _shop.Ada("deploy --no-wait -", Pod("init", "exec sleep 999"));
+        await _shop.Ada("deploy --no-wait -", Pod("sidecar", "echo no mount >&2; exit 2"));
+        await _shop.Says("status", "odd/init is starting\n.*init container 'first' has not ended");
+        await _shop.Says("status", "odd/sidecar .*\n.*\n +stderr: no mount");
         await _shop.Says("status", "log: +no such table\n +next: +mesos tail \\w+ app.log");
         await _shop.Says("status", "odd/typo is down\n.*pg_isredy");
         await _shop.Says("status", "odd/plain is down\n.*TLS handshake");
@@ -157,6 +168,13 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
         await _shop.Ada("secret set password --restart", "good");
         Assert.DoesNotContain("restart", (await _shop.Ada("describe odd/web")).Split("Problem:", 2)[1], StringComparison.Ordinal);
         await _shop.Ada("service stop --group odd");
+
+        static string Pod(string role, string command) => $$"""
+            id: odd/{{role}}
+            containers:
+              - {name: first, lifecycle: {role: {{role}} }, resources: {cpus: 0.1, mem: 32}, exec: {command: {shell: '{{command}}'} } }
+              - {name: main, resources: {cpus: 0.1, mem: 32}, exec: {command: {shell: exec sleep 999} } }
+            """;
 
         static string Checked(string name, string command, string check) =>
             $"{{id: odd/{name}, cpus: 0.1, cmd: '{command}', healthChecks: [{{{check}, delaySeconds: 0, intervalSeconds: 1}}]}}";

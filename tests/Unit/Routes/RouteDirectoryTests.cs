@@ -56,7 +56,7 @@ public sealed class RouteDirectoryTests
 
         Assert.StartsWith("no agent has asked", _directory.Addresses("/web", Now)[0].Problem, StringComparison.Ordinal);
         Pull("inner");
-        Assert.Equal("no connected agent matches 'agents'", _directory.Addresses("/web", Now)[0].Problem);
+        Assert.StartsWith("no connected agent matches 'agents': ", _directory.Addresses("/web", Now)[0].Problem, StringComparison.Ordinal);
     }
 
     [Fact]
