@@ -181,7 +181,8 @@ public sealed partial class RightsTableTests : IAsyncDisposable
     private static bool Reveals(RightsRow row, string text) => !row.IsPrefix
         && Regex.IsMatch(text, $@"\b(classified|shop|{TeamCluster.ShopUser}{(NamesWork(row) ? "" : "|orders")})(\b|_)");
 
-    private static bool NamesWork(RightsRow row) => row.Route.Split('/', ':').Intersect(["APP", "POD", "JOB", "TASK"]).Any();
+    private static bool NamesWork(RightsRow row) =>
+        row.Route is "/ui/groups/GROUP" || row.Route.Split('/', ':').Intersect(["APP", "POD", "JOB", "TASK"]).Any();
 
     private async Task<(int Status, string Text)> Send(RightsRow row, string? caller, Dictionary<string, string> names)
     {

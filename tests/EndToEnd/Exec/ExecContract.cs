@@ -176,10 +176,14 @@ public abstract class ImageExecContract(ExecCluster cluster) : ExecContract(clus
         await AwaitHealth("by-http", server, new() { Http = new HttpCheck { Port = port, Path = "/passwd" } });
         await AwaitHealth("by-tcp", server, new() { Tcp = new TcpCheck { Port = port } });
 
-        await using var forward = TestProgram.Start("Cli", Cluster.Cli("port-forward", "by-http", $"0:{port}"));
-        using var http = new HttpClient();
-        var local = (await forward.Says("leads to")).Split(' ')[0];
-        Assert.Contains("root:", await http.GetStringAsync(new Uri($"http://{local}/passwd")), StringComparison.Ordinal);
+        await Cluster.Launch(Cluster.TaskOf("forwarded", server));
+        await using var forward = TestProgram.Start("Cli", Cluster.Cli("port-forward", "forwarded", $"0:{port}"));
+        var page = $"http://{(await forward.Says("leads to")).Split(' ')[0]}/passwd";
+        await Eventually.Holds("the server answers through the tunnel", async () =>
+        {
+            await using var client = TestShell.Start("busybox wget -qO- $1", page);
+            return await client.Exit() == 0 && client.Printed.Contains("root:", StringComparison.Ordinal);
+        });
     }
 
     [Fact]
