@@ -105,7 +105,7 @@ internal sealed partial class RouteFollower(
         .. from traffic in router.Traffic
            let failure = traffic.Failing
            where failure is not null
-           select new FailingClients(traffic.Service, failure.Cause, failure.TaskId, failure.Address),
+           select new FailingClients(traffic.Service, failure.Cause, failure.TaskId, failure.Address, failure.IsPartial),
     ];
 
     [LoggerMessage(7411, LogLevel.Debug, "The router keeps its last table: {Reason}")]

@@ -4,7 +4,7 @@ using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Cli.Cluster;
 
-/// <summary>The masters keep few ended tasks, and sandboxes stay for days. A job's history and a service's last failure name more.</summary>
+/// <summary>The masters keep few ended tasks. A job's history and a service's last failure lead to further sandboxes.</summary>
 internal static class ForgottenTasks
 {
     /// <summary>Adds to the state the ended tasks of the service or job that the text names.</summary>

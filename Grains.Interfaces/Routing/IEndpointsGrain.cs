@@ -73,14 +73,15 @@ internal sealed record RoutePull(
     public FailingClients[]? Failing { get; init; }
 }
 
-/// <summary>The router on one host could serve none of a service's latest requests. It tried that copy at that address last.</summary>
+/// <summary>All of a service's latest requests at one router have failed, or a part of them. It tried that copy and address last.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.FailingClients")]
 internal sealed record FailingClients(
     [property: Id(0)] string Service,
     [property: Id(1)] string Cause,
     [property: Id(2)] string? TaskId,
     [property: Id(3)] string? Address,
-    [property: Id(4)] string Router = "");
+    [property: Id(4)] bool IsPartial = false,
+    [property: Id(5)] string Router = "");
 
 /// <summary>Rows as JSON by key, with null for a removed row. A stream begins by listing the keys that the reader may keep.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RouteUpdate")]

@@ -143,6 +143,7 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IHostLifetime, 
 
         var message = $"no service on port {port} has a certificate for the name '{Uri.EscapeDataString(name)}'";
         FailureLog.Write($"certificate {port}", message);
+        _context.Table.Misses.RecordOtherProtocol(port);
         throw new AuthenticationException(message);
     }
 
@@ -156,6 +157,7 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IHostLifetime, 
             var count = await client.ReceiveAsync(first, SocketFlags.Peek, timeout.Token);
             if (count == 0) return null;
             if (first[0] == TlsHandshake) return _tls;
+            if (!char.IsAsciiLetter((char)first[0])) _context.Table.Misses.RecordOtherProtocol(((IPEndPoint)client.LocalEndPoint!).Port);
             if (!"PRI"u8.StartsWith(first.AsSpan(0, count))) return _http1;
             if (count == first.Length) return _http2;
 

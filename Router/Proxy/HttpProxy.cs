@@ -31,7 +31,11 @@ internal sealed class HttpProxy(RouterContext context, Lazy<Http2Forwarder> http
         var host = new HostString(request.Headers.Host.ToString()).Host;
         if (AnswerToChallenge(port, host, path) is { } proof) return Answer(http, StatusCodes.Status200OK, proof);
         if (context.Table.FindHttp(port, host, path) is not { } route)
+        {
+            context.Table.Misses.RecordUnknownAddress(port, host);
             return Answer(http, StatusCodes.Status404NotFound, "No service is published at this host and path.\n");
+        }
+
         if (!RequestTarget.IsValid(target) || !request.Headers.All(header => HopByHop.IsToken(header.Key)))
             return Answer(http, StatusCodes.Status400BadRequest, "The target or a header's name has a character that it must not have.\n");
         if (HttpMethods.IsConnect(request.Method) && http.Features.Get<IHttpExtendedConnectFeature>()?.Protocol != "websocket")

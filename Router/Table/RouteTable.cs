@@ -14,8 +14,16 @@ internal sealed class RouteTable
 
     public IEnumerable<(int Port, bool IsUdp)> Ports => _sites.Select(site => (site.Key.Port, site.Key.IsUdp)).Distinct();
 
+    public MissedRoutes Misses => field ??= new(this);
+
+    public IEnumerable<Route> RoutesOn(int port) =>
+        _sites.Where(site => site.Key.Port == port && !site.Key.IsUdp).SelectMany(site => site.Value);
+
     public IEnumerable<ServiceTraffic> Traffic() =>
-        _services.Where(one => one.Value.Upstream.Counters.IsUsed).Select(one => one.Value.Upstream.Counters.Read(one.Key));
+        from service in _services
+        let counters = service.Value.Upstream.Counters
+        where counters.IsUsed || counters.Streak.HasFailures
+        select counters.Read(service.Key);
 
     /// <summary>Replaces or removes a service's row. Returns whether its published routes have changed.</summary>
     public bool Set(string key, RouteEntry? entry, LocalView view)

@@ -27,7 +27,7 @@ internal sealed class Upstream(string service)
         _links = portNames.ToDictionary(name => name, name => BalancerOf(new(0, RouteProtocol.Tcp, "", "/", name)));
         _routes = routes.Distinct().ToDictionary(route => route, BalancerOf);
         foreach (var (address, backend) in former) backend.IsWithdrawn = !_backends.ContainsKey(address);
-        if (former.Values.Any(backend => backend.IsWithdrawn) || former.Count != _backends.Count) Counters.Streak.End();
+        if (former.Values.Any(backend => backend.IsWithdrawn) || former.Count != _backends.Count) Counters.Streak.Forget();
 
         Balancer BalancerOf(PublishedRoute route) =>
             new([.. CopyPorts.Serving(route, tasks).Select(one => new Target(BackendAt(one.Address), one.Route))], _whenEmpty);

@@ -75,7 +75,10 @@ internal sealed class Prober(TimeProvider time)
                 probe.Response = new(status, type, Encoding.UTF8.GetString(body, 0, length));
             }
 
-            return (probe.Statuses.IsEmpty ? status is >= 200 and < 400 : probe.Statuses.Contains(status)) ? null : $"HTTP status {status}";
+            if (probe.Statuses.IsEmpty) return status is >= 200 and < 400 ? null : $"HTTP status {status}";
+
+            return probe.Statuses.Contains(status) ? null
+                : $"HTTP status {status}, but httpStatusCodesForReady has {string.Join(", ", probe.Statuses)}";
         }
         catch (Exception e)
         {

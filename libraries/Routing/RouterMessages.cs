@@ -77,6 +77,12 @@ public sealed record ClientFailure(string Cause, string? TaskId, string? Address
 
     /// <summary>The causes if a route has never had another answer than 404, or than 400 and 403.</summary>
     public const string NotFound = "not_found", Rejected = "rejected";
+
+    /// <summary>The causes if a route has never served, and clients come with a similar address, or with another protocol.</summary>
+    public const string OtherAddress = "other_address", NotHttp = "not_http";
+
+    /// <summary>Other requests have succeeded in between.</summary>
+    public bool IsPartial { get; init; }
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]

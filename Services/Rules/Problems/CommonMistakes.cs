@@ -6,9 +6,12 @@ namespace MesosOrleans.Services;
 /// <summary>Names the mistakes that new users make most, and what to do about each.</summary>
 internal static class CommonMistakes
 {
-    /// <summary>How checks word a status of 4xx, a command that cannot start, and a server without TLS.</summary>
+    /// <summary>How checks word a status of 4xx or an unwanted success, a command that cannot start, and a server without TLS.</summary>
     private static readonly string[] WrongChecks =
-        ["the answer was 4", "HTTP status 4", "exited with status 126", "exited with status 127", "the TLS handshake has failed"];
+    [
+        "the answer was 4", "HTTP status 4", "HTTP status 2", "exited with status 126", "exited with status 127",
+        "the TLS handshake has failed",
+    ];
 
     private static readonly TimeSpan DaemonStart = TimeSpan.FromSeconds(5);
 
@@ -59,12 +62,18 @@ internal static class CommonMistakes
             ClientFailure.NotFound => $"{subject} has answered every request with 404",
             ClientFailure.Rejected => $"{subject} has answered every request with 400 or 403. It must accept the published host name",
             ClientFailure.NoAnswer => $"{subject} takes connections, but its clients give up before it answers",
-            "closed" => $"{subject} closes each connection before it answers",
+            "closed" => $"{subject} closes connections before it answers",
+            ClientFailure.OtherAddress =>
+                $"it has served nothing at {Addresses(service)}, and clients ask for a similar host or another path; check 'publish'",
+            ClientFailure.NotHttp => $"it is published at {Addresses(service)}, but its clients speak something else. "
+                + "A database needs protocol tcp, and HTTPS a certificate for the name that clients use",
             "overloaded" => $"the router on {failing.Router} has too many open requests for it; add copies",
-            ClientFailure.ServerError => $"{subject} answers each request with a status of 500 or more",
-            var cause => $"each request through the router on {failing.Router} fails ({cause})",
+            ClientFailure.ServerError => $"{subject} answers with a status of 500 or more",
+            var cause => $"requests through the router on {failing.Router} fail ({cause})",
         };
     }
+
+    private static string Addresses(ServiceStatus service) => string.Join(", ", service.Definition.Publish.Where(one => one.IsHttp));
 
     private static int? PortOf(string? address) => int.TryParse(address?.Split(':')[^1], out var port) ? port : null;
 

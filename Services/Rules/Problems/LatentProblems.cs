@@ -23,8 +23,8 @@ internal sealed class LatentProblems(ProblemFacts facts)
         var name = NameOf(service);
         var copy = service.Tasks.FirstOrDefault(one => one.Id == failing.TaskId);
         return new(
-            Problem.ClientsFailing, name, $"the clients of {name} fail", CommonMistakes.OfClients(service, failing),
-            $"mesos describe service {name}", facts.TaskOf(copy));
+            Problem.ClientsFailing, name, $"{(failing.IsPartial ? "some" : "the")} clients of {name} fail",
+            CommonMistakes.OfClients(service, failing), $"mesos describe service {name}", facts.TaskOf(copy));
     }
 
     private Problem? OfUses(ServiceStatus service)
