@@ -138,8 +138,24 @@ internal sealed class HttpProxy(RouterContext context, Lazy<Http2Forwarder> http
         var status = exchange.Http.Response.StatusCode;
         if (hasLeft) streak.Extend(ClientFailure.NoAnswer, backend);
         else if (status >= StatusCodes.Status500InternalServerError) streak.Extend(ClientFailure.ServerError, backend);
-        else if (status is 400 or 403 or 404) RecordRejection(exchange.Route, backend, status);
+        else if (IsSelfRedirect(exchange)) streak.Extend(ClientFailure.RedirectLoop, backend);
+        else if (IsRejection(exchange.Route.Published, status)) RecordRejection(exchange.Route, backend, status);
         else RecordSuccess(exchange.Route);
+    }
+
+    /// <summary>Under the root, a 404 is only what any API answers to a browser.</summary>
+    private static bool IsRejection(PublishedRoute route, int status) =>
+        status is 400 or 403 || (status == 404 && route is { StripsPath: false, Path.Length: > 1 });
+
+    /// <summary>A form may send its client back to its own page, and so may a page that sets a cookie.</summary>
+    private static bool IsSelfRedirect(Exchange exchange)
+    {
+        var request = exchange.Http.Request;
+        var response = exchange.Http.Response;
+        if (response.StatusCode is not (301 or 302 or 307 or 308) || !HttpMethods.IsGet(request.Method)) return false;
+
+        var own = $"{(exchange.Origin.IsHttps ? "https" : "http")}://{request.Headers.Host}{request.Path}{request.QueryString}";
+        return response.Headers.SetCookie.Count == 0 && response.Headers.Location == own;
     }
 
     /// <summary>A route that has served once is right, whatever else its clients ask for.</summary>

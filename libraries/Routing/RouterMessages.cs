@@ -81,6 +81,9 @@ public sealed record ClientFailure(string Cause, string? TaskId, string? Address
     /// <summary>The causes if a route has never served, and clients come with a similar address, or with another protocol.</summary>
     public const string OtherAddress = "other_address", NotHttp = "not_http";
 
+    /// <summary>The cause if the copy redirects a request to its own URL.</summary>
+    public const string RedirectLoop = "redirect_loop";
+
     /// <summary>Other requests have succeeded in between.</summary>
     public bool IsPartial { get; init; }
 }

@@ -13,6 +13,8 @@ internal static class CommonMistakes
         "the TLS handshake has failed",
     ];
 
+    private static readonly string[] BashWords = ["source", "[[", "pushd", "declare", "shopt", "let", "function"];
+
     private static readonly TimeSpan DaemonStart = TimeSpan.FromSeconds(5);
 
     /// <summary>Waiting will not make such a check pass.</summary>
@@ -32,7 +34,9 @@ internal static class CommonMistakes
         if (message is null) return "";
         if (message.Contains("exited with status 127", StringComparison.Ordinal))
         {
-            return ". A program was not found; if it is a script that exists, its #! line is wrong or has a Windows line end";
+            return BashWords.Any(word => message.Contains($": {word}: ", StringComparison.Ordinal))
+                ? ". The command runs in /bin/sh, and that word needs bash; write bash -c '...'"
+                : ". A program was not found; if it is a script that exists, its #! line is wrong or has a Windows line end";
         }
 
         return message.Contains("in a row: Connection refused", StringComparison.Ordinal)
@@ -57,9 +61,10 @@ internal static class CommonMistakes
             "unreachable" => $"the router on {failing.Router} cannot connect to {subject} at {failing.Address}; check the firewall",
             "other_network" => $"the router on {failing.Router} cannot reach the copies' network; give their port a hostPort",
             "bad_answer" => $"{subject} does not speak the protocol in 'publish'; use http for HTTP/1, http2 for gRPC, and tcp for TLS",
-            ClientFailure.NotFound when service.Definition.Publish.Any(one => one is { StripsPath: false, Path.Length: > 1 }) =>
+            ClientFailure.NotFound =>
                 $"{subject} has answered every request with 404. It gets the whole path unless 'publish' has stripPath",
-            ClientFailure.NotFound => $"{subject} has answered every request with 404",
+            ClientFailure.RedirectLoop =>
+                $"{subject} redirects requests to their own URL. The router ends TLS, so the server must trust X-Forwarded-Proto",
             ClientFailure.Rejected => $"{subject} has answered every request with 400 or 403. It must accept the published host name",
             ClientFailure.NoAnswer => $"{subject} takes connections, but its clients give up before it answers",
             "closed" => $"{subject} closes connections before it answers",

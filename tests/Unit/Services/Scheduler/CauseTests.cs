@@ -19,6 +19,10 @@ public sealed class CauseTests
         Assert.Contains("ConfigError: no queue", OutputExcerpt.Of(output)!);
     }
 
+    [Theory, InlineData("source: not found", "needs bash"), InlineData("./backup.sh: not found", "#! line")]
+    public void A_command_that_the_shell_does_not_find_gets_the_likely_reason(string error, string reason) =>
+        Assert.Contains(reason, CommonMistakes.OfExit($"Command exited with status 127: /bin/sh: 1: {error}"), StringComparison.Ordinal);
+
     [Fact]
     public void A_long_line_keeps_its_end_and_its_characters_whole()
     {
