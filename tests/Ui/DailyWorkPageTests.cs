@@ -116,7 +116,7 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "tasks of other users need root");
         await using var teams = new TeamCluster();
-        await teams.Start();
+        await teams.Start("--max_completed_tasks_per_framework=1");
         var shop = teams.Api("shop");
         await shop.Expect(200, "PUT secrets/orders-key?role=shop", "{'value':'AQID'}");
         await teams.Api("ops").Deploy("PUT apps/orders/db", TeamCluster.Work("shop",
@@ -147,6 +147,21 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
             await other.Go($"/ui/{path}");
             await other.Reads(foreign);
         }
+
+        // The second run makes the masters forget the first.
+        await shop.Expect(201, "PUT jobs/orders/once", TeamCluster.Work("shop", "'cmd':'echo run $MESOS_JOB_RUN_ID'"));
+        foreach (var count in (int[])[1, 2])
+        {
+            await shop.Expect(201, "POST jobs/orders/once/runs");
+            await shop.Until("jobs/orders/once", job => (int?)job["successCount"] == count);
+        }
+
+        await owner.Go("/ui/jobs/orders/once");
+        await owner.Link("#1").ClickAsync();
+        await owner.Link("stdout").ClickAsync();
+        await owner.ReadsInFile("run 1");
+        await other.Go(owner.Page.Url);
+        await other.Reads("was not found");
 
         await owner.Go("/ui/edit/service/orders/pod");
         Assert.DoesNotContain("scheduling", await owner.Page.GetByLabel("Definition").InputValueAsync(), StringComparison.Ordinal);

@@ -51,6 +51,9 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await _mesos.Refused("manage_access", "sso show", "ada");
         await _mesos.Refused("register_frameworks", "secret set key --role=ads", "ada", "x");
         await ada.Go("/ui/services/web");
+        await ada.Go("/ui/users");
+        await ada.Reads("manage_access");
+        await AnOperatorSeesTheUsers();
         Assert.Matches("sso/ada .* single sign-on", await _mesos.Run("audit"));
 
         await RefusalsSayWhy();
@@ -68,6 +71,18 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await ada.Page.GotoAsync("/ui/jobs");
         await Window.Sees(ada.Page.GetByLabel("Principal"));
         Assert.DoesNotContain("s3cret", _mesos.Transcript + await _mesos.Run("sso show --json"), StringComparison.Ordinal);
+    }
+
+    private async Task AnOperatorSeesTheUsers()
+    {
+        var login = System.Text.Json.Nodes.JsonNode.Parse(await File.ReadAllTextAsync($"{_mesos.Folder}/admin/mesos/login/credential"))!;
+        await using var admin = await watched.OpenSecure(_origin);
+        await admin.Page.GotoAsync("/ui/users");
+        await admin.Page.GetByLabel("Principal").FillAsync((string)login["principal"]!);
+        await admin.Page.GetByLabel("Secret").FillAsync((string)login["secret"]!);
+        await admin.Button("Log in").ClickAsync();
+        await admin.Reads("sso/ada");
+        await admin.Pictures("users");
     }
 
     private static async Task Enter(Window window, string account)
