@@ -26,12 +26,19 @@ internal static class CommonMistakes
         var isOwnEnd = failure.At - failure.Task.StartedAt < DaemonStart || service.Crashes.Length > 1;
         return failure.Task.State == TaskState.Finished && isOwnEnd
             ? ". A service must keep running: if the program daemonizes, make it stay in the foreground; if its work is done, use a job"
-            : OfExit(failure.Task.Message);
+            : OfExit(failure.Task.Message, service.Definition.Task);
     }
 
-    public static string OfExit(string? message)
+    public static string OfExit(string? message, TaskTemplate task)
     {
         if (message is null) return "";
+
+        var hasUnexpandedPath = task.Env.Any(one => one.Name == "PATH" && one.Value?.Contains('$', StringComparison.Ordinal) == true);
+        if (hasUnexpandedPath && message.Contains("exited with status 127", StringComparison.Ordinal))
+        {
+            return ". A program was not found. Nothing expands the $ in the PATH of 'env', so write all its directories";
+        }
+
         if (message.Contains("exited with status 127", StringComparison.Ordinal))
         {
             return BashWords.Any(word => message.Contains($": {word}: ", StringComparison.Ordinal))
@@ -72,6 +79,10 @@ internal static class CommonMistakes
                 $"it has served nothing at {Addresses(service)}, and clients ask for a similar host or another path; check 'publish'",
             ClientFailure.NotHttp => $"it is published at {Addresses(service)}, but its clients speak something else. "
                 + "A database needs protocol tcp, and HTTPS a certificate for the name that clients use",
+            "cut_off" => $"{subject} breaks off its answers; it crashes meanwhile, or sends less than its Content-Length says",
+            "large_headers" => $"{subject} answers with headers that are too large for the router",
+            "machine_silent" => $"the machine of {subject} has stopped answering the router on {failing.Router}",
+            "timeout" => $"{subject} has sent nothing for an hour",
             "overloaded" => $"the router on {failing.Router} has too many open requests for it; add copies",
             ClientFailure.ServerError => $"{subject} answers with a status of 500 or more",
             var cause => $"requests through the router on {failing.Router} fail ({cause})",

@@ -169,7 +169,9 @@ internal sealed class WorkProblems(ProblemFacts facts)
             job.Active.FirstOrDefault(run => run.State == JobRunState.Waiting && facts.Now - (run.RetryAt ?? run.PlannedAt) > JobWait);
         var last = job.History.Where(run => run.State is JobRunState.Succeeded or JobRunState.Failed).MaxBy(run => run.EndedAt);
         var suspended = job.Definition.Task.Uses.FirstOrDefault(facts.Suspended.Contains);
-        var advice = suspended is null ? CommonMistakes.OfExit(last?.Message) : $". It uses {suspended[1..]}, which is scaled to 0";
+        var advice = suspended is null
+            ? CommonMistakes.OfExit(last?.Message, job.Definition.Task)
+            : $". It uses {suspended[1..]}, which is scaled to 0";
         return job.Deleting ? null
             : job.Failure is { } failure ? Make($"job {name} cannot run", failure)
             : waiting is not null && facts.WhyWaiting(name) is { } why ? Make($"run {waiting.Id} of job {name} cannot start", why)

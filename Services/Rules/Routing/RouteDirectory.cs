@@ -48,8 +48,9 @@ internal sealed record CertificateLookup(RouteCertificate Certificate, string? P
         if (Certificate.Pem is null) return Problem;
         using var leaf = X509Certificate2.CreateFromPem(Certificate.Pem);
         var name = host.Replace("*", "any", StringComparison.Ordinal);
+        var end = leaf.NotAfter < now ? "has expired, and was valid only" : "is valid only";
         return Uri.CheckHostName(name) != UriHostNameType.Unknown && !IsFor(leaf, name) ? $"the certificate is not for {host}"
-            : leaf.NotAfter - now < warning ? $"the certificate is valid only until {leaf.NotAfter.ToUniversalTime():u}"
+            : leaf.NotAfter - now < warning ? $"the certificate {end} until {leaf.NotAfter.ToUniversalTime():u}"
             : null;
     }
 

@@ -20,8 +20,13 @@ public sealed class CauseTests
     }
 
     [Theory, InlineData("source: not found", "needs bash"), InlineData("./backup.sh: not found", "#! line")]
-    public void A_command_that_the_shell_does_not_find_gets_the_likely_reason(string error, string reason) =>
-        Assert.Contains(reason, CommonMistakes.OfExit($"Command exited with status 127: /bin/sh: 1: {error}"), StringComparison.Ordinal);
+    [InlineData("python3: not found", "Nothing expands", "/opt/bin:$PATH")]
+    public void A_command_that_the_shell_does_not_find_gets_the_likely_reason(string error, string reason, string path = "/bin")
+    {
+        var hint = CommonMistakes.OfExit($"Command exited with status 127: /bin/sh: 1: {error}", new() { Env = [new("PATH", path)] });
+
+        Assert.Contains(reason, hint, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_long_line_keeps_its_end_and_its_characters_whole()
