@@ -42,9 +42,10 @@ public sealed class CompletionTests(LocalCluster cluster) : IDisposable
         await framework.Reaches("completed-4b", TaskState.Running);
         await Run($"mesos config master {cluster.Master}");
 
-        Assert.Equal("completed-4b", await InBash("mesos kill compl"));
-        Assert.Equal("completed-4b", await InZsh("mesos kill compl"));
-        Assert.Equal("completed-4b", await InFish("mesos kill compl"));
+        // A completion gives up on masters that are slow to answer.
+        await Eventually.Holds("bash completes the task", async () => await InBash("mesos kill compl") == "completed-4b");
+        await Eventually.Holds("zsh completes the task", async () => await InZsh("mesos kill compl") == "completed-4b");
+        await Eventually.Holds("fish completes the task", async () => await InFish("mesos kill compl") == "completed-4b");
     }
 
     [Fact]

@@ -108,6 +108,6 @@ internal static class CommonMistakes
             && service.HealthChecks.Any(check => check is { OnAgent: true, Command: null, Port: null });
         return passesOnLoopback
             ? "Its check passes on 127.0.0.1, so the server listens only on loopback; make it listen on 0.0.0.0"
-            : $"The server must listen on {wanted}, and on 0.0.0.0 instead of loopback";
+            : $"The server must listen for {declared?.Protocol ?? "tcp"} on {wanted}, and on 0.0.0.0 instead of loopback";
     }
 }

@@ -6,10 +6,11 @@ namespace MesosOrleans.Services;
 /// <summary>Chooses the command that adds most to a problem.</summary>
 internal static class NextCommands
 {
-    /// <summary>If the task has printed something, the lines around the excerpt say more than its timeline.</summary>
+    /// <summary>If the task has printed more than the excerpt, those lines say more than its timeline and its command.</summary>
     public static Problem ForOutput(Problem problem, ProblemFacts facts)
     {
-        if (problem is not { Task.Id: var task } || problem is { Stdout: null, Stderr: null }) return problem;
+        var isAllShown = problem is { Stderr: null, Stdout: null or { Length: < OutputExcerpt.MaxLines } };
+        if (problem is not { Task.Id: var task } || isAllShown) return problem;
 
         var stream = problem.Stdout is null ? " --stderr" : "";
         return problem with { Next = $"mesos logs --tail=100{stream} {NameOf(task, problem, facts)}" };

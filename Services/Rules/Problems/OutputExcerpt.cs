@@ -5,7 +5,9 @@ namespace MesosOrleans.Services;
 /// <summary>Chooses the lines of a failed task's output that say why it has failed.</summary>
 internal static partial class OutputExcerpt
 {
-    private const int MaxLines = 5, MaxLineLength = 500;
+    public const int MaxLines = 5;
+
+    private const int MaxLineLength = 500;
 
     /// <summary>The last lines without stack frames. If none names an error, the last earlier line that does comes first.</summary>
     public static string[]? Of(string text)
