@@ -33,12 +33,12 @@ internal sealed class ProblemChecks(SimulatedCluster cluster, SimulatedServices 
             : $"rule 10: the last run of job {job.Definition.Id} is {last.State}, and status says '{listed.FirstOrDefault()?.Cause}'";
     }
 
-    /// <summary>The truth comes from the machines: which tasks serve there, and with which command.</summary>
+    /// <summary>The truth comes from the machines: which tasks serve there, and with which configuration.</summary>
     private string? Compare(ServiceStatus service, Problem[] listed)
     {
         var definition = service.Definition;
         var serving = services.Tasks.Running.Where(task => task.Service == definition.Id && task.HasServed).ToList();
-        var current = serving.Count(task => task.Command == definition.Task.Cmd);
+        var current = serving.Count(task => task.ConfigVersion == $"{definition.ConfigVersion.ToUnixTimeMilliseconds()}");
         var awaitsPerson = services.Store.Find(ServiceRecords.Service, definition.Id)?.CanaryBase is not null;
         var isShort = serving.Count < service.Wanted;
         var isBroken = KindOf(definition.Task.Cmd) != Serves && service.Wanted > 0;

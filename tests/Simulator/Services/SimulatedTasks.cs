@@ -21,6 +21,10 @@ internal sealed class SimulatedTask(LaunchModel launch, TaskInfo info)
 
     public double Cpus => info.Resources.Cpus;
 
+    /// <summary>In milliseconds. Two configurations can have the same command.</summary>
+    public string? ConfigVersion =>
+        info.Labels.FirstOrDefault(label => label.Key == Services.ServiceTaskBuilder.VersionLabel)?.Value?.Split('/')[^1];
+
     public bool HasCheck => info.HealthCheck is not null;
 
     /// <summary>Null until it has started.</summary>
