@@ -81,20 +81,18 @@ internal sealed class TerminalTable(params string[] header)
     {
         var columns = Enumerable.Range(0, header.Length).ToList();
         var widths = columns.Select(column => Longest(column, cell => cell.Length)).ToArray();
-        var words = columns.Select(column => Longest(column, cell => cell.Split(' ').Max(word => word.Length))).ToArray();
-        Shrink(column => Math.Max(words[column], MinTextWidth));
+        var least = columns.Select(column => Math.Max(Longest(column, LongestWord), MinTextWidth)).ToArray();
+        for (var excess = WidthOf(widths) - width; excess > 0; excess--)
+        {
+            var widest = columns.MaxBy(column => widths[column] - least[column]);
+            if (widths[widest] <= least[widest]) break;
+
+            widths[widest]--;
+        }
+
         return widths;
 
-        void Shrink(Func<int, int> leastOf)
-        {
-            for (var excess = WidthOf(widths) - width; excess > 0; excess--)
-            {
-                var widest = columns.MaxBy(column => widths[column] - leastOf(column));
-                if (widths[widest] <= leastOf(widest)) return;
-
-                widths[widest]--;
-            }
-        }
+        static int LongestWord(string cell) => cell.Split(' ').Max(word => word.Length);
     }
 
     private int Longest(int column, Func<string, int> measure) =>

@@ -36,7 +36,8 @@ internal static class SessionCalls
 
     public static async Task<T[]> List<T>(this ServiceSession session, string route, string[] columns, Func<T, string?[]> cells)
     {
-        var (answer, table) = (await session.Get(route), new TerminalTable(columns));
+        var answer = await session.Get(route);
+        var table = new TerminalTable(columns);
         var rows = answer.Read<T[]>();
         foreach (var row in rows) table.Add([.. cells(row).Select(cell => string.IsNullOrEmpty(cell) ? "-" : cell)]);
         session.Print(table.Render(), answer.Text);

@@ -25,8 +25,9 @@ internal static class GroupCommands
             }
 
             if (await WorkGroup.Find(name, session.Get) is not { } group) throw;
+            if (forGroup is null) throw new CliException(group.Advice());
 
-            await (forGroup ?? throw new CliException(group.Advice()))(session, group);
+            await forGroup(session, group);
         }
     };
 
