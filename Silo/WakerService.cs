@@ -74,6 +74,6 @@ internal sealed partial class WakerService(
         await started.Task.WaitAsync(stoppingToken);
     }
 
-    [LoggerMessage(101, LogLevel.Error, "The {Grain} does not answer; trying again in a second")]
+    [LoggerMessage(144, LogLevel.Error, "The {Grain} does not answer; trying again in a second")]
     private static partial void LogFailed(ILogger log, string grain, Exception reason);
 }

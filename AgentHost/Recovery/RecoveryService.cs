@@ -239,15 +239,15 @@ internal sealed partial class RecoveryService(
     private SandboxPath SandboxOf(SlaveId slave, FrameworkId framework, RecoveredExecutor executor) =>
         SandboxPath.Of(settings.WorkDirectory, slave, framework, executor.Info.ExecutorId, executor.Container);
 
-    [LoggerMessage(300, LogLevel.Information, "Recovered slave {SlaveId}: {Frameworks} frameworks, {Tasks} tasks, in {Milliseconds} ms")]
+    [LoggerMessage(320, LogLevel.Information, "Recovered slave {SlaveId}: {Frameworks} frameworks, {Tasks} tasks, in {Milliseconds} ms")]
     private static partial void LogRecovered(ILogger log, string slaveId, int frameworks, int tasks, long milliseconds);
 
-    [LoggerMessage(301, LogLevel.Information, "The agent recovers no tasks, and ends {Runs} executor runs: {Reason}")]
+    [LoggerMessage(321, LogLevel.Information, "The agent recovers no tasks, and ends {Runs} executor runs: {Reason}")]
     private static partial void LogAnew(ILogger log, string reason, int runs);
 
-    [LoggerMessage(302, LogLevel.Warning, "Checkpoint: {Note}")]
+    [LoggerMessage(322, LogLevel.Warning, "Checkpoint: {Note}")]
     private static partial void LogNote(ILogger log, string note);
 
-    [LoggerMessage(303, LogLevel.Error, "Checkpoint: {Error}")]
+    [LoggerMessage(323, LogLevel.Error, "Checkpoint: {Error}")]
     private static partial void LogError(ILogger log, string error);
 }

@@ -34,6 +34,6 @@ internal static partial class UmaskRepair
         directory.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
     }
 
-    [LoggerMessage(111, LogLevel.Warning, "Tasks of other users cannot pass {Directory} to reach their files; run 'chmod go+x' on it")]
+    [LoggerMessage(340, LogLevel.Warning, "Tasks of other users cannot pass {Directory} to reach their files; run 'chmod go+x' on it")]
     private static partial void LogClosed(ILogger log, string directory);
 }

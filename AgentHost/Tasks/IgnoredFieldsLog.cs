@@ -14,6 +14,6 @@ internal sealed partial class IgnoredFieldsLog(ContainerizerPlan plan, ILogger<I
         }
     }
 
-    [LoggerMessage(110, LogLevel.Warning, "Task {Task} of framework {Framework} has fields that built-in containerizers ignore: {Fields}")]
+    [LoggerMessage(130, LogLevel.Warning, "Task {Task} of framework {Framework} has fields that built-in containerizers ignore: {Fields}")]
     private static partial void LogIgnored(ILogger log, TaskId task, FrameworkId framework, IEnumerable<string> fields);
 }

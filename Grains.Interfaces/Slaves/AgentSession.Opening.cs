@@ -190,7 +190,7 @@ public sealed partial class AgentSession
         _keeper.Doubt();
     }
 
-    [LoggerMessage(1, LogLevel.Information, "Registered as slave {SlaveId}, epoch {Epoch}, with {Tasks} tasks")]
+    [LoggerMessage(32, LogLevel.Information, "Registered as slave {SlaveId}, epoch {Epoch}, with {Tasks} tasks")]
     private static partial void LogRegistered(ILogger log, string slaveId, string epoch, int tasks);
 
     [LoggerMessage(30, LogLevel.Information, "Registering as a new slave after the reboot: {Reason}")]
@@ -199,7 +199,7 @@ public sealed partial class AgentSession
     [LoggerMessage(EventId = 2, Message = "The masters did not answer, trying again: {Reason}")]
     private static partial void LogUnreachable(ILogger log, LogLevel level, string reason);
 
-    [LoggerMessage(EventId = 3, Message = "The masters have not answered yet, waiting for them")]
+    [LoggerMessage(EventId = 33, Message = "The masters have not answered yet, waiting for them")]
     private static partial void LogOverdue(ILogger log, LogLevel level);
 
     [LoggerMessage(31, LogLevel.Information, "The masters answer again")]

@@ -144,10 +144,10 @@ internal sealed partial class DeathWatchService(
         }
     }
 
-    [LoggerMessage(103, LogLevel.Warning, "Silo {Silo} refuses connections: this one votes that it is dead")]
+    [LoggerMessage(141, LogLevel.Warning, "Silo {Silo} refuses connections: this one votes that it is dead")]
     private static partial void LogVoted(ILogger log, SiloAddress silo);
 
-    [LoggerMessage(104, LogLevel.Warning, "Silo {Silo} refuses connections, and there are enough votes: this one declares it dead")]
+    [LoggerMessage(142, LogLevel.Warning, "Silo {Silo} refuses connections, and there are enough votes: this one declares it dead")]
     private static partial void LogDeclared(ILogger log, SiloAddress silo);
 
     [LoggerMessage(105, LogLevel.Warning, "No vote on silo {Silo}, which is left to the probes: {Reason}")]

@@ -27,7 +27,7 @@ internal sealed partial class FatalEnd(ILogger<FatalEnd> log) : IFatalErrorHandl
         _exit(ExitCode);
     }
 
-    [LoggerMessage(301, LogLevel.Critical, "This silo stops after a fatal error: {Reason}")]
+    [LoggerMessage(106, LogLevel.Critical, "This silo stops after a fatal error: {Reason}")]
     private static partial void LogEnd(ILogger log, Exception? exception, string reason);
 
     [DllImport("libc")]

@@ -88,6 +88,6 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
         }
     }
 
-    [LoggerMessage(102, LogLevel.Information, "The collector's threads were not found, and are looked for again after the next full collection: {Reason}")]
+    [LoggerMessage(140, LogLevel.Information, "The collector's threads were not found, and are looked for again after the next full collection: {Reason}")]
     private static partial void LogNotFound(ILogger log, string reason);
 }

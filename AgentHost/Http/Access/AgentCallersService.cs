@@ -110,9 +110,9 @@ internal sealed partial class AgentCallersService(
             statusCode: StatusCodes.Status401Unauthorized).ExecuteAsync(http);
     }
 
-    [LoggerMessage(631, LogLevel.Warning, "Principal {Principal} could not be authenticated over HTTP")]
+    [LoggerMessage(640, LogLevel.Warning, "Principal {Principal} could not be authenticated over HTTP")]
     private static partial void LogFailed(ILogger log, string principal);
 
-    [LoggerMessage(632, LogLevel.Warning, "Refused: principal {Principal}, action change, object {Object}: a pass is for reading")]
+    [LoggerMessage(641, LogLevel.Warning, "Refused: principal {Principal}, action change, object {Object}: a pass is for reading")]
     private static partial void LogRefused(ILogger log, string principal, string @object);
 }

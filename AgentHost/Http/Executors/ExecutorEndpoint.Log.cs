@@ -4,13 +4,13 @@ namespace MesosOrleans.AgentHost.Http.Executors;
 
 internal sealed partial class ExecutorEndpoint
 {
-    [LoggerMessage(1, LogLevel.Information, "Executor {Executor} of framework {Framework} has subscribed")]
+    [LoggerMessage(720, LogLevel.Information, "Executor {Executor} of framework {Framework} has subscribed")]
     private partial void LogSubscribed(ExecutorId executor, FrameworkId framework);
 
-    [LoggerMessage(2, LogLevel.Information, "Executor {Executor} of framework {Framework} has ended its subscription")]
+    [LoggerMessage(721, LogLevel.Information, "Executor {Executor} of framework {Framework} has ended its subscription")]
     private partial void LogGone(ExecutorId executor, FrameworkId framework);
 
-    [LoggerMessage(3, LogLevel.Warning, "Executor {Executor} of framework {Framework} does not read its events. Its subscription was cut off; it may subscribe again")]
+    [LoggerMessage(722, LogLevel.Warning, "Executor {Executor} of framework {Framework} does not read its events. Its subscription was cut off; it may subscribe again")]
     private partial void LogOverrun(ExecutorId executor, FrameworkId framework);
 
     [LoggerMessage(4, LogLevel.Error, "Update {Uuid} of task {Task} of framework {Framework} from executor {Executor} cannot be kept")]

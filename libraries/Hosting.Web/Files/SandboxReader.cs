@@ -46,6 +46,6 @@ internal sealed partial class SandboxReader(AgentReader reader, Func<SandboxAddr
             statusCode: StatusCodes.Status403Forbidden);
     }
 
-    [LoggerMessage(622, LogLevel.Warning, "Refused by --acls of the masters: principal {Principal}, action {Action}, object {Subject}")]
+    [LoggerMessage(623, LogLevel.Warning, "Refused by --acls of the masters: principal {Principal}, action {Action}, object {Subject}")]
     private static partial void LogRefused(ILogger log, string principal, string action, string subject);
 }

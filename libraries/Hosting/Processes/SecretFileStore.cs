@@ -19,6 +19,6 @@ public static partial class SecretFileStore
     /// <summary>Whether anybody but its owner can read the file.</summary>
     public static bool IsOpen(string path) => !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Others) != 0;
 
-    [LoggerMessage(3, LogLevel.Warning, "{Path}, which holds a secret, can be read by others: its mode should be 0600")]
+    [LoggerMessage(55, LogLevel.Warning, "{Path}, which holds a secret, can be read by others: its mode should be 0600")]
     private static partial void LogOpen(ILogger log, string path);
 }

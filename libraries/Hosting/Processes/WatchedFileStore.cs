@@ -98,15 +98,15 @@ public sealed partial class WatchedFileStore<T>
         return (file.LastWriteTimeUtc, file.Length);
     }
 
-    [LoggerMessage(1, LogLevel.Information, "Loaded {Path}, which is new or has changed")]
+    [LoggerMessage(50, LogLevel.Information, "Loaded {Path}, which is new or has changed")]
     private static partial void LogRead(ILogger log, string path);
 
-    [LoggerMessage(2, LogLevel.Warning, "The previous content of {Path} stays in force, because it cannot be reloaded: {Reason}")]
+    [LoggerMessage(51, LogLevel.Warning, "The previous content of {Path} stays in force, because it cannot be reloaded: {Reason}")]
     private static partial void LogKept(ILogger log, string path, string reason);
 
-    [LoggerMessage(3, LogLevel.Warning, "{Warning}")]
+    [LoggerMessage(52, LogLevel.Warning, "{Warning}")]
     private static partial void LogUndecodable(ILogger log, string warning);
 
-    [LoggerMessage(4, LogLevel.Warning, "{Path} cannot be read yet: {Reason}")]
+    [LoggerMessage(53, LogLevel.Warning, "{Path} cannot be read yet: {Reason}")]
     private static partial void LogNotYetRead(ILogger log, string path, string reason);
 }

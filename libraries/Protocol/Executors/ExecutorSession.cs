@@ -272,10 +272,10 @@ internal sealed partial class ExecutorSession : IAsyncDisposable
         Final,
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "No agent came back at {Endpoint} within {Patience}; the executor ends")]
+    [LoggerMessage(40, LogLevel.Warning, "No agent came back at {Endpoint} within {Patience}; the executor ends")]
     private partial void LogGivesUp(string endpoint, TimeSpan patience);
 
-    [LoggerMessage(2, LogLevel.Warning, "Refused: {Reason}")]
+    [LoggerMessage(41, LogLevel.Warning, "Refused: {Reason}")]
     private partial void LogRefused(string reason);
 
     [LoggerMessage(3, LogLevel.Information, "Not reached: {Reason}")]
