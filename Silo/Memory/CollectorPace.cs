@@ -3,7 +3,7 @@ namespace MesosOrleans.Silo.Memory;
 /// <summary>
 /// When young garbage is collected before .NET would. A collection stops the process while it looks at each old object that refers to a young one; among 50,000 busy slaves those grow with the time since
 /// the young ones were last made old, and .NET goes by bytes alone. In a small heap there are few of them, and the cost is in copying what is under way: so there a burst of work is
-/// left to .NET, up to a limit (docs/reference/performance.md, "Which collector").
+/// left to .NET, up to a limit (docs/internals/runtime.md, "Which collector").
 /// </summary>
 internal sealed class CollectorPace
 {

@@ -9,7 +9,7 @@ namespace MesosOrleans.Silo.Memory;
 /// </summary>
 /// <remarks>
 /// They also work while the silo stands still, and give way to other processes of its scheduling group then: so a silo should have one of
-/// its own (docs/reference/performance.md).
+/// its own (docs/internals/runtime.md).
 /// </remarks>
 internal sealed partial class CollectorService(TimeProvider time, ILogger<CollectorService> log) : BackgroundService
 {
@@ -21,7 +21,7 @@ internal sealed partial class CollectorService(TimeProvider time, ILogger<Collec
 
     /// <summary>
     /// Once a collection leaves so many bytes the heap is large, and they give way, for good. With a small heap on a busy machine that
-    /// made the silo stand still for longer (docs/reference/performance.md).
+    /// made the silo stand still for longer (docs/internals/runtime.md).
     /// </summary>
     public long LargeHeap { get; init; } = 256 << 20;
 

@@ -44,7 +44,7 @@ public sealed class RightsTable(JsonObject acls)
     public static IEnumerable<(string Name, JsonObject Acls)> Examples =>
         Directory.GetFiles(Path.Combine(Repository.Root, "tests/Cluster/Teams/released-acls")).Order()
             .Select(file => (Path.GetFileName(file), JsonNode.Parse(File.ReadAllText(file))!.AsObject()))
-            .Prepend(("security.md", TeamCluster.DocumentedAcls));
+            .Prepend(("teams.md", TeamCluster.DocumentedAcls));
 
     public bool Allows(string? caller, RightsRow row) => row.Needs.All(need => need switch
     {

@@ -1,7 +1,7 @@
 namespace MesosOrleans.Hosting;
 
 /// <summary>
-/// The .NET settings with which <c>mesos local</c> starts its silo and agents (docs/reference/performance.md, "Runtime settings"). They
+/// The .NET settings with which <c>mesos local</c> starts its silo and agents (docs/internals/runtime.md, "Runtime settings"). They
 /// use .NET's
 /// older prefix, so a user's <c>DOTNET_*</c> variable overrides them, and an agent can keep them from its tasks.
 /// </summary>

@@ -122,7 +122,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             var fault = isAllowed == (status is 401 or 403 || isHidden) ? isAllowed ? "is refused" : "is allowed"
                 : status == 500 && !row.Request.StartsWith("REMOVE_", StringComparison.Ordinal) ? "fails"
                 : status == 403 && !RuleName().IsMatch(text) ? "names no rule"
-                : (example.Name, caller, status) is ("security.md", "ads", 200) && Reveals(row, text) ? "reveals the other team's work"
+                : (example.Name, caller, status) is ("teams.md", "ads", 200) && Reveals(row, text) ? "reveals the other team's work"
                 : null;
             if (fault is not null)
             {

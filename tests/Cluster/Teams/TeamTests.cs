@@ -16,7 +16,7 @@ public sealed class TeamFixture : IAsyncLifetime
     public ValueTask DisposeAsync() => Teams.DisposeAsync();
 }
 
-/// <summary>Two teams work side by side under the ACLs of <c>docs/operating/security.md</c> (invariant 12).</summary>
+/// <summary>Two teams work side by side under the ACLs of <c>docs/sharing/teams.md</c> (invariant 12).</summary>
 public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>, IAsyncLifetime
 {
     private const string Volume = "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}";

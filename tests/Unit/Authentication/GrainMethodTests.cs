@@ -18,7 +18,7 @@ public sealed class GrainMethodTests
 
     internal static IEnumerable<MethodInfo> Methods => Interfaces.SelectMany(type => type.GetMethods());
 
-    /// <summary>The list in docs/operating/security.md: a new method stands in it before it is merged, with who may call it.</summary>
+    /// <summary>The list in docs/internals/grain-access.md: a new method stands in it before it is merged, with who may call it.</summary>
     [Fact]
     public void The_page_lists_every_method_that_clients_may_call()
     {
@@ -65,5 +65,5 @@ public sealed class GrainMethodTests
     }
 
     private static string PathOfPage([CallerFilePath] string test = "") =>
-        Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/operating/security.md");
+        Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/internals/grain-access.md");
 }

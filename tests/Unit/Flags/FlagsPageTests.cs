@@ -8,8 +8,8 @@ using Xunit;
 namespace MesosOrleans.Tests.Unit.Flags;
 
 /// <summary>
-/// <c>docs/reference/flags.md</c> says what the programs know: its last section is made of their flags, and what it calls the same is
-/// there with the same default.
+/// <c>docs/reference/flags.md</c> and <c>docs/from-mesos/flags.md</c> say what the programs know: their last sections are made of the
+/// flags, and what the second calls the same is there with the same default.
 /// </summary>
 public sealed partial class FlagsPageTests
 {
@@ -18,20 +18,19 @@ public sealed partial class FlagsPageTests
     // The flags of Mesos 0.19.0, as its three logging flags and those of master and slave are counted: 4, 28 (without the logging ones) and 33.
     private const int LoggingFlags = 4, MasterFlags = 28, SlaveFlags = 33;
 
-    private static readonly string Page = PathOfPage();
+    private static readonly string OurPage = PathOfPage("reference"), MesosPage = PathOfPage("from-mesos");
 
     [Fact]
     public void The_list_of_all_flags_is_that_of_the_programs()
     {
-        var text = File.ReadAllText(Page);
-        var at = text.IndexOf(Generated, StringComparison.Ordinal) + Generated.Length;
         var list = Section("mesos silo", SiloFlags.Set) + "\n" + Section("mesos agent", AgentFlags.Set) + "\n"
             + Section("Further flags of mesos local", Own());
-        list += "\n" + MesosFlagsPage.Render();
-        if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
-            File.WriteAllText(Page, text = text[..at] + list);
-        Assert.Equal(list, text[at..]);
+        AssertRestOfPage(OurPage, Generated, list);
     }
+
+    [Fact]
+    public void The_flags_of_later_mesos_are_classed_as_the_programs_treat_them() =>
+        AssertRestOfPage(MesosPage, "## Flags of Mesos 1.11\n\n", MesosFlagsPage.Render());
 
     [Theory]
     [InlineData("Logging (all programs)", LoggingFlags), InlineData("mesos-master: `mesos silo`", MasterFlags), InlineData("mesos-slave: `mesos agent`", SlaveFlags)]
@@ -50,9 +49,22 @@ public sealed partial class FlagsPageTests
         }
     }
 
+    private static void AssertRestOfPage(string page, string marker, string expected)
+    {
+        var text = File.ReadAllText(page);
+        var at = text.IndexOf(marker, StringComparison.Ordinal) + marker.Length;
+        if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
+        {
+            text = text[..at] + expected;
+            File.WriteAllText(page, text);
+        }
+
+        Assert.Equal(expected, text[at..]);
+    }
+
     private static List<(string Name, string Default, string Here)> Rows(string section)
     {
-        var text = File.ReadAllText(Page);
+        var text = File.ReadAllText(MesosPage);
         var begin = text.IndexOf($"\n## {section}\n", StringComparison.Ordinal);
         var end = text.IndexOf("\n## ", begin + 1, StringComparison.Ordinal);
         return [.. Row().Matches(text[begin..end]).Select(row => (row.Groups[1].Value, row.Groups[2].Value, row.Groups[3].Value))];
@@ -73,8 +85,8 @@ public sealed partial class FlagsPageTests
     private static FlagSet Own() => LocalFlags.Set.Without(
         [.. SiloFlags.Set.Flags.Concat(AgentFlags.Set.Flags).Select(flag => flag.Name).Except(["port", "work_dir", "help", "version"])]);
 
-    private static string PathOfPage([CallerFilePath] string test = "") =>
-        Path.Combine(Path.GetDirectoryName(test)!, "../../../docs/reference/flags.md");
+    private static string PathOfPage(string folder, [CallerFilePath] string test = "") =>
+        Path.Combine(Path.GetDirectoryName(test)!, "../../../docs", folder, "flags.md");
 
     [GeneratedRegex(@"^\| `--(\w+)` \| (.*?) \| (.*) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();

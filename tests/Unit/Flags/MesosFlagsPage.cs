@@ -2,15 +2,13 @@ using MesosOrleans.Flags;
 
 namespace MesosOrleans.Tests.Unit.Flags;
 
-/// <summary>Renders the tables of Mesos's flags and isolators for <c>docs/reference/flags.md</c>.</summary>
+/// <summary>Renders the tables of Mesos's flags and isolators for <c>docs/from-mesos/flags.md</c>.</summary>
 internal static class MesosFlagsPage
 {
     public static string Render() => $"""
-        ## Flags of Mesos 1.11
-
         Each flag is in one class, whether it comes from the command line, a `MESOS_*` variable or a file.
 
-        - **Honoured** flags work under either name, as [All flags](#all-flags) describes.
+        - **Honoured** flags work under either name, as [All flags](../reference/flags.md#all-flags) describes.
         - **Accepted** flags have no effect. The program logs one line for each, and starts.
         - **Refused** flags stop the start with exit code 2, because ignoring them would change behaviour.
 

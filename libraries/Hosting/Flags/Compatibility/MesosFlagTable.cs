@@ -3,7 +3,7 @@ using static MesosOrleans.Flags.MesosPrograms;
 namespace MesosOrleans.Flags;
 
 /// <summary>
-/// Every flag of Mesos 1.11's master and agent, and what happens when it is given. The parser and <c>docs/reference/flags.md</c> follow
+/// Every flag of Mesos 1.11's master and agent, and what happens when it is given. The parser and <c>docs/from-mesos/flags.md</c> follow
 /// this table.
 /// A flag that the program defines is honoured, whatever its row says.
 /// </summary>
