@@ -1,14 +1,21 @@
+using MesosOrleans.Flags;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Values;
 
-// Says hello from so many tasks: HelloFramework HOST:PORT COUNT. Ends when all have ended.
-var wanted = int.Parse(args[1]);
+// A secure cluster needs these flags, or their variables: --credential, --tls_ca, --tls_cert and --tls_key.
+var flags = new FlagSet("HelloFramework", "Says hello from COUNT tasks.", [SecurityFlags.Credential, .. TlsFlags.All], "HOST:PORT COUNT");
+if (!ProgramFlags.Read(flags, args, out var given, out var exitCode))
+    return exitCode;
+if (given.Positional is not [var master, var count] || !int.TryParse(count, out var wanted))
+    return ProgramFlags.Refuse(flags.Name, "give HOST:PORT and a number of tasks");
+
+var options = new SchedulerOptions { Credential = SecurityFlags.CredentialOf(given), Tls = TlsFlags.IdentityOf(given) };
 var each = Resources.Parse("cpus:0.1;mem:32");
 var (launched, finished, failed) = (0, 0, 0);
 
-await using var scheduler = await MesosScheduler.Subscribe(args[0], new FrameworkInfo { Name = "hello" });
+await using var scheduler = await MesosScheduler.Subscribe(master, new FrameworkInfo { Name = "hello" }, options);
 await foreach (var happening in scheduler.Events())
 {
     if (happening is SchedulerEvent.OffersMade made)

@@ -73,6 +73,18 @@ public sealed partial class DocsTests
     }
 
     [Fact, Trait("Category", "Long")]
+    public async Task The_tutorial_works_on_a_secure_cluster()
+    {
+        Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");
+        const string Page = "docs/getting-started/tutorial.md";
+        var blocks = DocsPages.Blocks(Repository.Root).Where(block => block.Page == Page).Select(block => block.Text).ToList();
+        blocks.Remove(Assert.Single(blocks, block => block.Contains("mesos local", StringComparison.Ordinal)));
+        Assert.StartsWith("./mesos init", blocks[0], StringComparison.Ordinal);
+
+        await Run(Page, string.Join('\n', blocks), isInstalled: false);
+    }
+
+    [Fact, Trait("Category", "Long")]
     public async Task The_units_start_a_cluster_that_root_has_set_up()
     {
         Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");

@@ -24,6 +24,9 @@ export MESOS_CGROUPS_ROOT
 # An installed release.
 ln -s "$1/opt" /opt/mesos-orleans
 export PATH="$1/bin:$PATH" TMPDIR="$1/tmp"
+# The reader has a home of its own, for saved logins.
+export HOME="$1/tmp"
+unset XDG_CONFIG_HOME
 # Nobody is waited for who is not there.
 export MESOS_REGISTRATION_BACKOFF_FACTOR=50ms MESOS_ALLOCATION_INTERVAL=200ms
 

@@ -100,8 +100,9 @@ public sealed class CommandsOfDocsTests
             return $"there is no mesos {string.Join(' ', arguments.Take(2))}";
         try
         {
-            // TOKEN is a placeholder.
-            flags.Parse([.. rest.Except(["--join=TOKEN"])], variables, ImmutableDictionary<string, string>.Empty, Written);
+            // Only a running cluster has a valid token. Like a token, --insecure allows an address beyond loopback.
+            var checkable = rest.Select(argument => argument.StartsWith("--join=", StringComparison.Ordinal) ? "--insecure" : argument);
+            flags.Parse([.. checkable], variables, ImmutableDictionary<string, string>.Empty, Written);
             return null;
         }
         catch (FlagException problem)
