@@ -5,7 +5,7 @@ namespace MesosOrleans.Tasks;
 /// <summary>The names that people read and type: shop/web#2 is copy 2 of a service, and shop/report#7 is run 7 of a job.</summary>
 internal static partial class TaskNames
 {
-    /// <summary>Returns null for a task that is no copy or run. A copy that commit bb894e16 started has no number in its ID.</summary>
+    /// <summary>Returns null for a task that is no copy or run. A copy that release 0.1.1 started has no number in its ID.</summary>
     public static (string Work, long? Number, bool IsRun)? Parse(string taskId) =>
         Form().Match(taskId) is { Success: true, Groups: var parts }
         ? (parts["work"].Value.Replace('_', '/'),

@@ -64,7 +64,7 @@ internal sealed record Publication
 
     internal bool IsHttp => !IsTcp && !IsUdp;
 
-    /// <summary>Whether silos and agents of commit 78d60893 would serve it wrongly.</summary>
+    /// <summary>Whether silos and agents of release 0.2.0 would serve it wrongly.</summary>
     internal bool NeedsEdgeFeatures =>
         IsUdp || StripsPath || IsSticky || LogsAccess || SendsProxyHeader || UsesAcme || RedirectPort != 0 || RedirectsTo != 0;
 
