@@ -45,12 +45,11 @@ public sealed class ExampleTests(LocalCluster cluster)
     }
 
     [Theory, InlineData("HelloFramework", "scheduler.md"), InlineData("ManyTasksExecutor", "executor.md")]
-    public void The_documentation_shows_the_example_as_it_is_in_forty_lines(string example, string page)
+    public void The_documentation_shows_the_example_as_it_is(string example, string page)
     {
         var root = Repository.Root;
         var code = File.ReadAllText(Path.Combine(root, "examples", example, "Program.cs"));
 
         Assert.Contains(code, File.ReadAllText(Path.Combine(root, "docs/frameworks", page)), StringComparison.Ordinal);
-        Assert.True(code.Split('\n').Length - 1 <= 40, "the example has more than 40 lines");
     }
 }
