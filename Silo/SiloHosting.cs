@@ -8,7 +8,6 @@ using MesosOrleans.Machines;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
 using MesosOrleans.Registrar;
-using MesosOrleans.Sessions;
 using MesosOrleans.Silo.Announcement;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;

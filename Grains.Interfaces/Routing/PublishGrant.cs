@@ -1,4 +1,4 @@
-using System.Globalization;
+using MesosOrleans.Flags;
 
 namespace MesosOrleans.Routing;
 
@@ -19,12 +19,7 @@ internal sealed record PublishGrant(
         label => label is { Length: <= 63 } and [not '-', ..] and [.., not '-']
             && label.All(c => c is '-' or (>= 'a' and <= 'z') or (>= '0' and <= '9')));
 
-    /// <summary>Returns null for anything but a port or a range of ports.</summary>
-    public static (int First, int Last)? ParseRange(string? text) => text?.Split('-') is { Length: <= 2 } ends
-        && ushort.TryParse(ends[0], CultureInfo.InvariantCulture, out var first)
-        && ushort.TryParse(ends[^1], CultureInfo.InvariantCulture, out var last) && first > 0 && first <= last ? (first, last) : null;
-
-    public string? Validate() => Ports.Concat(SharedPorts).Where(port => ParseRange(port) is null)
+    public string? Validate() => Ports.Concat(SharedPorts).Where(port => PortRangeText.Parse(port) is null)
         .Select(port => $"'{port}' is not a port or a range, such as 5432 or 8000-8099")
         .Concat(Hosts.Where(host => !IsHost(host)).Select(host => $"'{host}' is not a host name in lower case, such as *.example.com"))
         .FirstOrDefault() ?? (Ports.Length + Hosts.Length is 0 or > 1024 ? "A grant needs 1 to 1024 ports or host names" : null);
@@ -50,5 +45,5 @@ internal sealed record PublishGrant(
         allowed == host || (allowed[0] == '*' && host.EndsWith(allowed[1..], StringComparison.Ordinal));
 
     private static bool Has(string[] ranges, int port) =>
-        ranges.Select(ParseRange).Any(range => range?.First <= port && port <= range?.Last);
+        ranges.Select(PortRangeText.Parse).Any(range => range?.First <= port && port <= range?.Last);
 }

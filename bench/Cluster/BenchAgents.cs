@@ -1,5 +1,5 @@
 using MesosOrleans.Connection;
-using MesosOrleans.Sessions;
+using MesosOrleans.Silo;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench;

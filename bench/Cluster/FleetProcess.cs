@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MesosOrleans.Connection;
-using MesosOrleans.Sessions;
+using MesosOrleans.Silo;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench;

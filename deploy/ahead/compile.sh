@@ -27,7 +27,7 @@ done
 # is_behind NAME: it was compiled by another version of this script, or with a list (generics.sh) before that or the code of ours in it changed. .NET would do without what has changed.
 is_behind() {
     local list="$ahead/lists/${1%.dll}.mibc" sources=(deploy/ahead/compile.sh) source
-    [ ! -e "$list" ] || sources+=("$list" "$ahead"/il/MesosOrleans.{Grains*,Rules,Services*,ReplicatedLog,Hosting*}.dll)
+    [ ! -e "$list" ] || sources+=("$list" "$ahead"/il/MesosOrleans.{Grains*,Shared,Rules,Services*,ReplicatedLog,Hosting*}.dll)
     for source in "${sources[@]}"; do
         ! [ "$source" -nt "$ahead/$1" ] || return 0
     done

@@ -1,5 +1,4 @@
 using System.Net;
-using MesosOrleans.Routing;
 
 namespace MesosOrleans.Flags;
 
@@ -24,7 +23,7 @@ internal static class RouterFlags
     public static readonly Flag<(int First, int Last)> Ports = Flag.Of(
         "router_ports",
         new FlagKind<(int, int)>("FIRST-LAST", "a range of ports, for example 61000-64999", text =>
-            PublishGrant.ParseRange(text) ?? throw new FormatException()),
+            PortRangeText.Parse(text) ?? throw new FormatException()),
         "61000-64999", "Local ports through which tasks reach the services that they use.");
 
     public static readonly Flag<string> Bridges = Flag.Of(

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace MesosOrleans.Sessions;
+namespace MesosOrleans.Silo;
 
 /// <summary>
 /// A time whose timers share one timer of .NET where they are due at nearly the same moment. .NET walks through all its timers three times a second, under a lock, and a silo has one

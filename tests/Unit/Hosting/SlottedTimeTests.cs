@@ -1,9 +1,9 @@
 using CsCheck;
-using MesosOrleans.Sessions;
+using MesosOrleans.Silo;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace MesosOrleans.Tests.Unit.Sessions;
+namespace MesosOrleans.Tests.Unit.Hosting;
 
 public sealed class SlottedTimeTests
 {
