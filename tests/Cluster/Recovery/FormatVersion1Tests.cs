@@ -8,7 +8,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster.Recovery;
 
 /// <summary>
-/// Commit 49c517d wrote the fixtures: a silo's work directory and a dump of a cluster database. Each has two agents, one deactivated and
+/// Release 0.1.0 wrote the fixtures: a silo's work directory and a dump of a cluster database. Each has two agents, one deactivated and
 /// one drained, the framework "keeper", and the weight 2.5 for the role "gold".
 /// </summary>
 public sealed class FormatVersion1Tests

@@ -8,7 +8,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster.Recovery;
 
 /// <summary>
-/// Commit bb894e16 wrote the fixtures. One archive has a silo's work directory and its backup, and the other has a dump of a cluster
+/// Release 0.1.1 wrote the fixtures. One archive has a silo's work directory and its backup, and the other has a dump of a cluster
 /// database. Each cluster has the service "shop/web" with three versions, the service "db" with two copies and their volumes, two jobs
 /// with history, a weight, a quota, a maintenance window and the drained machine m1. Each archive also holds the checkpoints and volumes
 /// of the agent m0, and <c>answers.json</c>, which has the silo's answers by path. The agent's boot ID was replaced, so the agent always

@@ -4,7 +4,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster.Recovery;
 
 /// <summary>
-/// Commit 78d60893 wrote the fixture: a silo's work directory, the checkpoints and volumes of the agent m0, and <c>answers.json</c>. The
+/// Release 0.2.0 wrote the fixture: a silo's work directory, the checkpoints and volumes of the agent m0, and <c>answers.json</c>. The
 /// role "shop" has a grant, the pod "shop/db" with a volume, the job "shop/report", and the service "shop/web", which asks for Docker
 /// parameters that its role does not have. The agent's boot ID was replaced, so the agent always sees a reboot.
 /// </summary>
