@@ -9,6 +9,7 @@ using MesosOrleans.Registrar;
 using MesosOrleans.Silo;
 using MesosOrleans.Silo.Audit;
 using MesosOrleans.Silo.Backup;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Libprocess;
@@ -99,12 +100,13 @@ try
     builder.Services.AddAudit(flags);
     builder.Services.AddSystemd();
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
+    builder.Services.AddClusterReaders(tls);
     builder.Services.AddMesosEndpoints();
     builder.Services.AddLibprocess(flags, tls);
     builder.Services.AddMesosTelemetry();
     builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.AdvertisedHttp}");
     builder.AddOrleansOfMesos(flags, addresses, cluster, work, database, tls);
-    builder.AddWebUi(new WebOptions(flags.Get(SiloFlags.OrleansDashboard), !flags.Get(SecurityFlags.Authenticate), tls));
+    builder.AddWebUi(new WebOptions(flags.Get(SiloFlags.OrleansDashboard), !flags.Get(SecurityFlags.Authenticate)));
     // The last hosted service starts after Orleans and just before Kestrel.
     builder.Services.AddSingleton<IHostedService>(startup);
 

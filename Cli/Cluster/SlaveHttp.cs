@@ -1,6 +1,6 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MesosOrleans.Following;
 using MesosOrleans.Http;
 
 namespace MesosOrleans.Cli.Cluster;
@@ -27,35 +27,11 @@ internal sealed class SlaveHttp : IDisposable
     public Task<ContainerEntry[]> Statistics(string slave, string address, CancellationToken cancel) =>
         Read(slave, address, "monitor/statistics.json", UsageJson.Default.ContainerEntryArray, cancel);
 
-    /// <summary>A page of a file of a sandbox.</summary>
+    /// <summary>A file of a sandbox, to read in parts or to follow.</summary>
     /// <param name="slave">Its ID.</param>
     /// <param name="address"><c>HOST:PORT</c> of the agent.</param>
     /// <param name="path">See <see cref="Sandboxes.PathOf"/>.</param>
-    /// <param name="offset">Of its first byte; -1 asks for the size of the file.</param>
-    /// <param name="cancel">Ends the waiting.</param>
-    /// <param name="file">Which of a rotating log's files: an identity from an earlier page, <c>first</c> or <c>last</c>.</param>
-    /// <exception cref="IOException">It cannot be had; the message says why.</exception>
-    public Task<FilePageEntry> Read(
-        string slave, string address, string path, long offset, CancellationToken cancel, string? file = null) => Read(
-        slave, address, $"files/read.json?offset={offset}&path={Uri.EscapeDataString(path)}{(file is null ? "" : $"&file={file}")}",
-        UsageJson.Default.FilePageEntry, cancel);
-
-    /// <summary>A large page of a log, without JSON's escaping. An agent of version 0.1.0 answers with an ordinary page.</summary>
-    public async Task<FilePageEntry> ReadLog(string slave, string address, string path, long offset, string? file, CancellationToken cancel)
-    {
-        var question = $"files/read.json?offset={offset}&path={Uri.EscapeDataString(path)}&file={file ?? "last"}&raw";
-        var pass = await PassOf(slave, cancel);
-        using var answer = await _agents.Ask(address, question, pass, HttpCompletionOption.ResponseContentRead, cancel);
-        var body = await answer.Content.ReadAsByteArrayAsync(cancel);
-        return answer.Headers.TryGetValues("Mesos-Page", out var page)
-            ? JsonSerializer.Deserialize(page.First(), UsageJson.Default.FilePageEntry)! with { Data = Encoding.Latin1.GetString(body) }
-            : JsonSerializer.Deserialize(body, UsageJson.Default.FilePageEntry)!;
-    }
-
-    /// <summary>The position in a log from which on it is at most so old. An agent of an earlier release answers its start.</summary>
-    public Task<FilePageEntry> FindTime(string slave, string address, string path, TimeSpan age, CancellationToken cancel) => Read(
-        slave, address, $"files/read.json?offset=0&length=0&path={Uri.EscapeDataString(path)}&file=first&age={(long)age.TotalSeconds + 1}",
-        UsageJson.Default.FilePageEntry, cancel);
+    public AgentLog Log(string slave, string address, string path) => new(_agents, address, path, cancel => PassOf(slave, cancel));
 
     public Task<JsonElement> State(string slave, string address, CancellationToken cancel) =>
         Read(slave, address, "state.json", UsageJson.Default.JsonElement, cancel);

@@ -35,25 +35,6 @@ internal sealed record StatisticsEntry
     public double? MemoryLimitBytes { get; set; }
 }
 
-/// <summary>One answer of <c>/files/read.json</c>: a character a byte.</summary>
-internal sealed record FilePageEntry
-{
-    [JsonPropertyName("file")]
-    public string? File { get; set; }
-
-    [JsonPropertyName("gap")]
-    public bool HasGap { get; set; }
-
-    [JsonPropertyName("timed")]
-    public bool IsTimed { get; set; }
-
-    [JsonPropertyName("offset")]
-    public long Offset { get; set; }
-
-    [JsonPropertyName("data")]
-    public string Data { get; set; } = "";
-}
-
 /// <summary>One row of <c>mesos ps --json</c>.</summary>
 internal sealed record UsageRow(
     [property: JsonPropertyName("user")] string User,
@@ -69,7 +50,6 @@ internal sealed record UsageRow(
     [property: JsonPropertyName("timestamp")] double? Timestamp);
 
 [JsonSerializable(typeof(ContainerEntry[]))]
-[JsonSerializable(typeof(FilePageEntry))]
 [JsonSerializable(typeof(UsageRow))]
 [JsonSerializable(typeof(JsonElement))]
 internal sealed partial class UsageJson : JsonSerializerContext;

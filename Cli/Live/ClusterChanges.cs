@@ -1,59 +1,75 @@
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Following;
 
 namespace MesosOrleans.Cli.Live;
 
-/// <summary>What has changed from one state of a cluster to the next. Pure.</summary>
+/// <summary>Puts the differences between two states of a cluster into the words of <c>mesos events</c>. Pure.</summary>
 internal static class ClusterChanges
 {
-    /// <summary>The changes: of the leader, of slaves, of frameworks, of tasks. What came and went between the two states is not seen, but of tasks their last state.</summary>
+    /// <summary>What came and went between the two states is not seen, except the last state of each task.</summary>
     public static IEnumerable<ClusterEvent> Between(StateDocument before, StateDocument after, DateTimeOffset now)
     {
+        List<ClusterEvent> events = [];
         if (after.Leader is { } leader && leader != before.Leader)
         {
-            yield return new ClusterEvent(now, "master", leader, "leading", StateTables.AddressOf(leader));
+            events.Add(new(now, "master", leader, "leading", StateTables.AddressOf(leader)));
         }
 
-        foreach (var one in Sets(before.Slaves, after.Slaves, slave => slave.Id, slave => slave.Hostname, "slave", now))
-        {
-            yield return one;
-        }
-
-        foreach (var one in Sets(before.Frameworks, after.Frameworks, framework => framework.Id, framework => framework.Name, "framework", now))
-        {
-            yield return one;
-        }
-
-        var active = before.Frameworks.ToDictionary(framework => framework.Id, framework => framework.Active);
-        foreach (var framework in after.Frameworks.Where(framework => active.GetValueOrDefault(framework.Id, framework.Active) != framework.Active))
-        {
-            yield return new ClusterEvent(now, "framework", framework.Id, framework.Active ? "active" : "inactive", framework.Name);
-        }
-
-        var states = new Dictionary<string, string>();
-        foreach (var task in TaskFinder.All(before, null))
-        {
-            states[Key(task)] = task.Task.State;
-        }
-
-        foreach (var task in TaskFinder.All(after, null))
-        {
-            if (states.GetValueOrDefault(Key(task)) != task.Task.State)
-            {
-                yield return new ClusterEvent(
-                    now, "task", Key(task), task.Task.State,
-                    $"{Listings.Shown.Task(task.Task.Id, task.Task.Name)} on "
-                    + $"{Listings.Shown.AgentHeader.ToLowerInvariant()} {task.Task.SlaveId}");
-            }
-        }
+        events.AddRange(OfSlaves(before, after, now));
+        events.AddRange(OfFrameworks(before, after, now));
+        events.AddRange(OfTasks(before, after, now));
+        return events;
     }
 
-    private static IEnumerable<ClusterEvent> Sets<T>(
-        T[] before, T[] after, Func<T, string> idOf, Func<T, string> nameOf, string kind, DateTimeOffset now)
+    private static IEnumerable<ClusterEvent> OfSlaves(StateDocument before, StateDocument after, DateTimeOffset now)
     {
-        var (old, recent) = (before.Select(idOf).ToHashSet(), after.Select(idOf).ToHashSet());
-        return after.Where(one => !old.Contains(idOf(one))).Select(one => new ClusterEvent(now, kind, idOf(one), "added", nameOf(one)))
-            .Concat(before.Where(one => !recent.Contains(idOf(one))).Select(one => new ClusterEvent(now, kind, idOf(one), "removed", nameOf(one))));
+        var known = new ItemsById<string, SlaveEntry>(before.Slaves, slave => slave.Id);
+        var current = new ItemsById<string, SlaveEntry>(after.Slaves, slave => slave.Id);
+        foreach (var (slave, _) in current.ChangesSince(known))
+        {
+            yield return new(now, "slave", slave.Id, "added", slave.Hostname);
+        }
+
+        foreach (var slave in current.RemovedSince(known))
+        {
+            yield return new(now, "slave", slave.Id, "removed", slave.Hostname);
+        }
     }
 
-    private static string Key(FoundTask task) => $"{task.Framework.Id}/{task.Task.Id}";
+    private static IEnumerable<ClusterEvent> OfFrameworks(StateDocument before, StateDocument after, DateTimeOffset now)
+    {
+        var known = new ItemsById<string, FrameworkEntry>(before.Frameworks, framework => framework.Id);
+        var current = new ItemsById<string, FrameworkEntry>(after.Frameworks, framework => framework.Id);
+        var changes = current.ChangesSince(known, (former, framework) => former.Active != framework.Active).ToList();
+        foreach (var (framework, _) in changes.Where(change => change.IsNew))
+        {
+            yield return new(now, "framework", framework.Id, "added", framework.Name);
+        }
+
+        foreach (var framework in current.RemovedSince(known))
+        {
+            yield return new(now, "framework", framework.Id, "removed", framework.Name);
+        }
+
+        foreach (var (framework, _) in changes.Where(change => !change.IsNew))
+        {
+            yield return new(now, "framework", framework.Id, framework.Active ? "active" : "inactive", framework.Name);
+        }
+    }
+
+    private static IEnumerable<ClusterEvent> OfTasks(StateDocument before, StateDocument after, DateTimeOffset now)
+    {
+        var changes = TasksOf(after).ChangesSince(TasksOf(before), (former, found) => former.Task.State != found.Task.State);
+        foreach (var (found, _) in changes)
+        {
+            var name = Listings.Shown.Task(found.Task.Id, found.Task.Name);
+            var place = $"{Listings.Shown.AgentHeader.ToLowerInvariant()} {found.Task.SlaveId}";
+            yield return new(now, "task", IdOf(found), found.Task.State, $"{name} on {place}");
+        }
+    }
+
+    private static ItemsById<string, FoundTask> TasksOf(StateDocument state) =>
+        new(TaskFinder.All(state, null), IdOf, hasEnded: task => !task.IsLive);
+
+    private static string IdOf(FoundTask task) => $"{task.Framework.Id}/{task.Task.Id}";
 }

@@ -1,10 +1,9 @@
-using System.Text;
-using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Following;
 
 namespace MesosOrleans.Cli.SandboxFiles;
 
 /// <summary>A file of a sandbox that is read from somewhere on.</summary>
-internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Stream output)
+internal sealed class FollowedFile(AgentLog log, Stream output)
 {
     private const int PageSize = 64 << 10;
 
@@ -14,20 +13,20 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
     // Whether the task lives the silo is asked seldom, since it answers with all that it knows.
     private const int QuietPagesMax = 6;
 
-    private readonly LogReader _reader = new(slaves, target.Slave, target.Address, target.Path);
+    private readonly LogReader _reader = new(log);
 
     /// <summary>Prints the last lines, all if there are fewer.</summary>
     public async Task Last(int lines, CancellationToken cancel)
     {
-        var last = await slaves.Read(target.Slave, target.Address, target.Path, -1, cancel, "last");
+        var last = await log.FindEnd(cancel);
         var kept = new List<byte[]>();
         var newlines = 0;
         for (var at = last.Offset; at > 0 && newlines <= lines;)
         {
             var from = Math.Max(0, at - PageSize);
-            var read = await slaves.Read(target.Slave, target.Address, target.Path, from, cancel, last.File);
+            var read = await log.Read(last with { Offset = from }, (int)(at - from), cancel);
             if (read.File != last.File || read.Data.Length < at - from) break;
-            var page = Encoding.Latin1.GetBytes(read.Data, 0, (int)(at - from));
+            var page = read.ToBytes();
             kept.Insert(0, page);
             newlines += page.Count(one => one == '\n');
             at = from;
@@ -36,14 +35,14 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
         byte[] end = [.. kept.SelectMany(page => page)];
         await output.WriteAsync(end.AsMemory(StartOfLast(end, lines)), cancel);
         await output.FlushAsync(cancel);
-        _reader.Position = (last.File, last.Offset);
+        _reader.Position = last;
     }
 
     public async Task SkipTo(LogRange range, CancellationToken cancel)
     {
         try
         {
-            _reader.Position = await range.FindStart(slaves, target, cancel);
+            _reader.Position = await range.FindStart(log, cancel);
         }
         catch (FileNotFoundException)
         {
@@ -58,10 +57,9 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
         var isLast = false;
         while (true)
         {
-            var page = await Next(isLast, cancel);
-            if (page.Length > 0)
+            if (await Next(isLast, cancel) is { } chunk)
             {
-                await output.WriteAsync(page, cancel);
+                await output.WriteAsync(chunk.Bytes, cancel);
                 await output.FlushAsync(cancel);
                 quiet = 0;
                 continue;
@@ -103,16 +101,16 @@ internal sealed class FollowedFile(SlaveHttp slaves, SandboxTarget target, Strea
         return at + 1;
     }
 
-    private async Task<byte[]> Next(bool isLast, CancellationToken cancel)
+    private async Task<LogChunk?> Next(bool isLast, CancellationToken cancel)
     {
         try
         {
-            return await _reader.Next(cancel);
+            return await _reader.NextWithWarning(cancel);
         }
         catch (FileNotFoundException) when (!isLast)
         {
             // The task is still starting, or its log is being replaced.
-            return [];
+            return null;
         }
     }
 }

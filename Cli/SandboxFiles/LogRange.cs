@@ -1,7 +1,6 @@
 using System.Globalization;
-using System.Text;
-using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Flags;
+using MesosOrleans.Following;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.SandboxFiles;
@@ -24,22 +23,22 @@ internal sealed record LogRange(int? Lines, DateTimeOffset? Since)
         new(values.Get(TailFlag), values.Get(SinceFlag) is { } text ? ParseTime(text, TimeProvider.System.GetUtcNow()) : null);
 
     /// <summary>Where a <see cref="LogReader"/> must begin.</summary>
-    public async Task<(string? File, long Offset)> FindStart(SlaveHttp slaves, SandboxTarget log, CancellationToken cancel)
+    public async Task<LogPosition> FindStart(AgentLog log, CancellationToken cancel)
     {
-        (string? File, long Offset) start = ("first", 0);
+        var start = LogPosition.First;
         if (Since is { } since)
         {
             // An age does not depend on the agent's clock.
-            var page = await slaves.FindTime(log.Slave, log.Address, log.Path, TimeProvider.System.GetUtcNow() - since, cancel);
-            start = (page.File, page.Offset);
+            var page = await log.FindAge(TimeProvider.System.GetUtcNow() - since, cancel);
+            start = page.Start;
             if (!page.IsTimed)
             {
-                var name = TerminalText.Escape(Path.GetFileName(log.Path));
+                var name = TerminalText.Escape(log.Name);
                 await Console.Error.WriteLineAsync($"mesos logs: the agent does not know the times of {name}, so it shows older lines too");
             }
         }
 
-        return Lines is { } lines ? await FindLines(slaves, log, lines, start, cancel) : start;
+        return Lines is { } lines ? await FindLines(log, lines, start, cancel) : start;
     }
 
     private static DateTimeOffset ParseTime(string text, DateTimeOffset now)
@@ -60,36 +59,34 @@ internal sealed record LogRange(int? Lines, DateTimeOffset? Since)
     }
 
     /// <summary>Walks back from the newest file through the rotated ones, and not beyond <paramref name="floor"/>.</summary>
-    private static async Task<(string? File, long Offset)> FindLines(
-        SlaveHttp slaves, SandboxTarget log, int lines, (string? File, long Offset) floor, CancellationToken cancel)
+    private static async Task<LogPosition> FindLines(AgentLog log, int lines, LogPosition floor, CancellationToken cancel)
     {
         var counter = new LineCounter(lines);
         for (var age = 0; ; age++)
         {
-            if (await FindEnd(slaves, log, age, cancel) is not { } end) return floor;
-            if (lines == 0) return (end.File, end.Offset);
+            if (await FindEnd(log, age, cancel) is not { } end) return floor;
+            if (lines == 0) return end;
 
             var isFloor = end.File == floor.File;
             var least = isFloor ? floor.Offset : 0;
             for (var at = end.Offset; at > least; at -= PageSize)
             {
                 var from = Math.Max(least, at - PageSize);
-                var page = await slaves.Read(log.Slave, log.Address, log.Path, from, cancel, end.File);
+                var page = await log.Read(end with { Offset = from }, (int)(at - from), cancel);
                 if (page.File != end.File || page.Data.Length < at - from) return floor;
 
-                var bytes = Encoding.Latin1.GetBytes(page.Data, 0, (int)(at - from));
-                if (counter.FindStart(bytes) is { } found) return (end.File, from + found);
+                if (counter.FindStart(page.ToBytes()) is { } found) return end with { Offset = from + found };
             }
 
             if (isFloor) return floor;
         }
     }
 
-    private static async Task<FilePageEntry?> FindEnd(SlaveHttp slaves, SandboxTarget log, int age, CancellationToken cancel)
+    private static async Task<LogPosition?> FindEnd(AgentLog log, int age, CancellationToken cancel)
     {
         try
         {
-            return await slaves.Read(log.Slave, log.Address, age == 0 ? log.Path : $"{log.Path}.{age}", -1, cancel, "last");
+            return await log.Rotated(age).FindEnd(cancel);
         }
         catch (FileNotFoundException) when (age > 0)
         {

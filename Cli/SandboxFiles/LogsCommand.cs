@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Flags;
+using MesosOrleans.Following;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tasks;
 using MesosOrleans.Terminal;
@@ -138,12 +139,12 @@ internal static class LogsCommand
         {
             if (!values.Get(Follow))
             {
-                var start = await view.Range.FindStart(slaves, log, cancel);
-                await new LogReader(slaves, log.Slave, log.Address, log.Path) { Position = start }.CopyTo(view.Output, cancel);
+                var start = await view.Range.FindStart(log.LogAt(slaves), cancel);
+                await new LogReader(log.LogAt(slaves)) { Position = start }.CopyTo(view.Output, cancel);
                 return;
             }
 
-            var file = new FollowedFile(slaves, log, view.Output);
+            var file = new FollowedFile(log.LogAt(slaves), view.Output);
             await file.SkipTo(view.Range, cancel);
             await file.Follow(new TaskEndWatch(master, log.Found, cancel).HasEnded, cancel);
         }
@@ -162,7 +163,7 @@ internal static class LogsCommand
         var own = $"{sandbox.Path}/{GroupPlace.Of(new TaskId(sandbox.Found.Task.Id))}";
         try
         {
-            await slaves.Read(sandbox.Slave, sandbox.Address, own + "/stdout", -1, cancel, "last");
+            await slaves.Log(sandbox.Slave, sandbox.Address, own + "/stdout").FindEnd(cancel);
             return own;
         }
         catch (FileNotFoundException)

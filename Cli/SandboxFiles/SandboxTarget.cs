@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Flags;
+using MesosOrleans.Following;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Cli.SandboxFiles;
@@ -22,6 +23,8 @@ internal sealed record SandboxTarget(FoundTask Found, string Slave, string Addre
     private static readonly Flag<string?> File = Flag.Text("file", "The same as FILE.").FromCommandLineOnly();
 
     public static readonly Flag[] Flags = [ClusterFlags.Master, .. ClusterFlags.Access, Framework, Task, File];
+
+    public AgentLog LogAt(SlaveHttp slaves) => slaves.Log(Slave, Address, Path);
 
     /// <summary>Finds it.</summary>
     /// <param name="values">Of a set with <see cref="Flags"/>.</param>

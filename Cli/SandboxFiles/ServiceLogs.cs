@@ -3,6 +3,7 @@ using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Transport;
 using MesosOrleans.Connection;
+using MesosOrleans.Following;
 using MesosOrleans.Tasks;
 using MesosOrleans.Terminal;
 
@@ -91,16 +92,22 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView v
 
     private async Task<bool> Copy(StateDocument state, FoundTask copy, LogRange range, CancellationToken cancel)
     {
-        var (name, rest, reader, hasFailed) =
-            (TerminalText.Escape(PodTasks.NameOf(copy)), Array.Empty<byte>(), (LogReader?)null, false);
+        var name = TerminalText.Escape(PodTasks.NameOf(copy));
+        var splitter = new LineSplitter(MaxLine);
+        LogReader? reader = null;
+        var hasFailed = false;
         for (var isLast = false; !isLast; await Task.Delay(isLast ? TimeSpan.Zero : Pause, cancel))
         {
             isLast = !_live.Contains(TaskNames.CopyOf(copy.Task.Id));
             try
             {
-                var log = SandboxTarget.Of(state, copy, view.File);
-                reader ??= new(slaves, log.Slave, log.Address, log.Path) { Position = await range.FindStart(slaves, log, cancel) };
-                while (await reader.Next(cancel) is [_, ..] page) rest = Write(name, [.. rest, .. page]);
+                var log = SandboxTarget.Of(state, copy, view.File).LogAt(slaves);
+                reader ??= new(log) { Position = await range.FindStart(log, cancel) };
+                while (await reader.NextWithWarning(cancel) is { } chunk)
+                {
+                    Write(isPrefixed ? Prefix(name, splitter.Append(chunk)) : chunk.Bytes);
+                }
+
                 hasFailed = false;
             }
             catch (FileNotFoundException)
@@ -115,22 +122,26 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView v
             }
         }
 
-        if (rest is [_, ..]) Write(name, [.. rest, (byte)'\n']);
+        Write(Prefix(name, splitter.Flush()));
         return !hasFailed;
     }
 
-    /// <summary>Writes the whole lines, and returns the rest.</summary>
-    private byte[] Write(string name, ReadOnlySpan<byte> data)
+    private static byte[] Prefix(string name, List<byte[]> lines)
     {
-        using var lines = new MemoryStream();
-        while (isPrefixed
-            && (data.IndexOf((byte)'\n') is >= 0 and var at ? at + 1 : data.Length > MaxLine ? MaxLine : 0) is > 0 and var length)
+        var prefix = Encoding.UTF8.GetBytes($"{name} | ");
+        using var text = new MemoryStream();
+        foreach (var line in lines)
         {
-            lines.Write([.. Encoding.UTF8.GetBytes($"{name} | "), .. data[..length].TrimEnd((byte)'\n'), (byte)'\n']);
-            data = data[length..];
+            text.Write(prefix);
+            text.Write(line);
+            text.WriteByte((byte)'\n');
         }
 
-        lock (Gate) view.Output.Write(isPrefixed ? lines.ToArray() : data);
-        return isPrefixed ? data.ToArray() : [];
+        return text.ToArray();
+    }
+
+    private void Write(byte[] text)
+    {
+        lock (Gate) view.Output.Write(text);
     }
 }

@@ -28,7 +28,7 @@ internal static class TailCommand
         using var slaves = new SlaveHttp(master, TimeSpan.FromSeconds(10));
         var target = await SandboxTarget.Find(values, "stdout", master, interrupt.Token);
         await using var output = Console.OpenStandardOutput();
-        var tail = new FollowedFile(slaves, target, output);
+        var tail = new FollowedFile(target.LogAt(slaves), output);
         await tail.Last(values.Get(Lines), interrupt.Token);
         if (values.Get(Follow))
         {

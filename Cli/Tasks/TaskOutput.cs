@@ -1,6 +1,7 @@
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.SandboxFiles;
 using MesosOrleans.Connection;
+using MesosOrleans.Following;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Cli.Tasks;
@@ -22,7 +23,7 @@ internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId 
             try
             {
                 var position = reader?.Position;
-                reader = new LogReader(slaves, slave.Value, await sandboxes.AddressOf(slave, cancel), path);
+                reader = new LogReader(slaves.Log(slave.Value, await sandboxes.AddressOf(slave, cancel), path));
                 reader.Position = position ?? reader.Position;
                 await reader.CopyTo(target, cancel);
                 if (isLast) return;

@@ -1,36 +1,34 @@
-using System.Collections.Immutable;
+using MesosOrleans.Http;
 using MesosOrleans.Http.Operators;
-using MesosOrleans.Pages;
+using MesosOrleans.Quota;
+using MesosOrleans.Services;
 using MesosOrleans.Silo.Http;
 
-namespace MesosOrleans.Silo.Web.Feeds;
+namespace MesosOrleans.Silo.Cluster;
 
-/// <summary>The cluster for all who look at it from this silo, and what has changed in it while they did.</summary>
-internal sealed class ClusterFeed(
-    ClusterReader cluster, ServiceHealthReader health, MasterSettings settings, TimeProvider time, ILogger<ClusterFeed> log)
-    : Feed<ClusterModel>(time, log)
+/// <summary>One reading of the cluster.</summary>
+/// <param name="View">The agents, frameworks and tasks, with every task that has ended since the reading before.</param>
+/// <param name="Weights">The weights by role.</param>
+/// <param name="At">When the view was read.</param>
+/// <param name="Usage">The roles' quota and use, if the allocator answered.</param>
+/// <param name="Services">The services, if the cluster has any and their scheduler has answered once.</param>
+internal sealed record ClusterReading(
+    ClusterView View, IReadOnlyDictionary<string, double> Weights, DateTimeOffset At, UsageReport? Usage, ServicesView? Services);
+
+/// <summary>Reads the cluster once for all who follow it on this silo: the subscribers of the operator API, and the web UI.</summary>
+internal sealed class ClusterFeed(ClusterReader cluster, ServiceHealthReader health, TimeProvider time, ILogger<ClusterFeed> log)
+    : Feed<ClusterReading>(time, log)
 {
-    private const int EventsMax = 200;
-
     private readonly TimeProvider _time = time;
     private readonly EndMarks _ends = new(Guid.NewGuid());
 
-    /// <summary>The newest first.</summary>
-    public ImmutableArray<ClusterEvent> Events { get; private set; } = [];
-
-    protected override async Task<ClusterModel> Read(CancellationToken cancelled)
+    protected override async Task<ClusterReading> Read(CancellationToken cancelled)
     {
         var view = await cluster.Read(cancelled, _ends);
-        return ClusterModel.Of(
-            view, await cluster.ReadWeights(cancelled), _time.GetUtcNow(),
-            usage: await cluster.ReadUsage(cancelled), settings.History, await health.Read(view, cancelled));
-    }
-
-    protected override void Took(ClusterModel? before, ClusterModel now)
-    {
-        if (before is not null)
-        {
-            Events = ClusterEvents.Append(Events, ClusterEvents.Between(before, now), EventsMax);
-        }
+        var weights = await cluster.ReadWeights(cancelled);
+        var at = _time.GetUtcNow();
+        var usage = await cluster.ReadUsage(cancelled);
+        var services = await health.Read(view, cancelled);
+        return new(view, weights, at, usage, services);
     }
 }

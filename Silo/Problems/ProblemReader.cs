@@ -8,11 +8,11 @@ using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Routes;
 using MesosOrleans.Silo.Security;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Silo.Waiting;
-using MesosOrleans.Silo.Web;
 using MesosOrleans.Tasks;
 using MesosOrleans.Waiting;
 
@@ -21,7 +21,7 @@ namespace MesosOrleans.Silo.Problems;
 /// <summary>Gathers the facts for <see cref="ProblemRules"/>. It answers within seconds, also when parts of the masters do not.</summary>
 internal sealed class ProblemReader(
     IGrainFactory grains, SupplyReader supplies, ServicesWaker scheduler, RegistrarLogHomeStore log, ServiceAccess access,
-    AuthorizationService acls, AgentFiles files, WebOptions web, FlagValues flags, TimeProvider time, SiloSyncService sync,
+    AuthorizationService acls, AgentFiles files, SiloTls tls, FlagValues flags, TimeProvider time, SiloSyncService sync,
     LatentFactsReader latent, AccessStore? nodes = null)
 {
     /// <summary>These bound the calls to agents, and the walks over all agents, that one reading makes.</summary>
@@ -145,14 +145,14 @@ internal sealed class ProblemReader(
 
     private IEnumerable<(string, DateTimeOffset, TimeSpan)> OwnCertificates()
     {
-        if (web.Tls?.Own is { } own)
+        if (tls.Identity?.Own is { } own)
         {
             // The cluster's own CA dates a certificate back, so its dates overstate its lifetime.
             var lifetime = nodes is null ? own.NotAfter - own.NotBefore : flags.Get(JoinFlags.CertificateLifetime);
             yield return ("this silo", own.NotAfter, lifetime);
         }
 
-        if (web.Tls?.Files.Current.Authorities.MaxBy(one => one.NotAfter) is { } ca)
+        if (tls.Identity?.Files.Current.Authorities.MaxBy(one => one.NotAfter) is { } ca)
             yield return ("the CA", ca.NotAfter, TimeSpan.MaxValue);
     }
 
@@ -205,10 +205,10 @@ internal sealed class ProblemReader(
         try
         {
             using var timeout = new CancellationTokenSource(OutputTimeout, time);
-            var path = $"{SandboxOf(task)}/{file}";
-            var from = Math.Max(0, await files.Size(agent, principal, path, timeout.Token) - TailBytes);
-            var bytes = await files.Read(agent, principal, path, from, timeout.Token);
-            return OutputExcerpt.Of(System.Text.Encoding.UTF8.GetString([.. bytes.Take(TailBytes)]));
+            var output = files.Log(agent, principal, $"{SandboxOf(task)}/{file}");
+            var end = await output.FindEnd(timeout.Token);
+            var page = await output.Read(end with { Offset = Math.Max(0, end.Offset - TailBytes) }, TailBytes, timeout.Token);
+            return OutputExcerpt.Of(System.Text.Encoding.UTF8.GetString(page.ToBytes()));
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {

@@ -3,6 +3,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Http;
 using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Web.Feeds;
 using MesosOrleans.Web;
@@ -23,11 +24,11 @@ internal static class DownloadEndpoint
         $"/ui/download?framework={Uri.EscapeDataString(task.FrameworkId.Value)}&task={Uri.EscapeDataString(task.TaskId.Value)}&path={Uri.EscapeDataString(within)}";
 
     private static async Task<IResult> Answer(
-        HttpContext http, ClusterFeed cluster, AgentFiles files, string framework, string task, string path)
+        HttpContext http, ClusterFeed cluster, ClusterModels models, AgentFiles files, string framework, string task, string path)
     {
         using var watch = cluster.Watch(static () => { });
         await cluster.Fresh(Patience);
-        var model = cluster.Current.Value;
+        var model = models.Latest;
         var row = model?.Task(framework, task);
         var found = row?.Task ?? await FindRun(http, framework, task);
         if (model is null || found is null || SandboxPath.Clean(path) is not { } within)

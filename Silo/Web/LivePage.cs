@@ -1,5 +1,5 @@
 using MesosOrleans.Pages;
-using MesosOrleans.Silo.Web.Feeds;
+using MesosOrleans.Silo.Cluster;
 using Microsoft.AspNetCore.Components;
 
 namespace MesosOrleans.Silo.Web;

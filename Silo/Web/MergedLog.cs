@@ -1,21 +1,22 @@
-using System.Text;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
+using MesosOrleans.Silo.Cluster;
+using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Silo.Web;
 
-/// <summary>The newest lines of a service's copies, in the order in which they were read.</summary>
+/// <summary>The newest lines of a service's copies, in the order in which they were read. Use it on the renderer's context.</summary>
 internal sealed class MergedLog(IGrainFactory grains, AgentFiles files, string? principal)
 {
     public const int MaxCopies = 20;
 
-    private const int MaxLines = 1000, MaxLineChars = 2000, WindowBytes = 16 << 10;
+    private const int MaxLines = 1000;
 
     private static readonly string[] Streams = ["stdout", "stderr"];
 
-    private readonly Dictionary<(string Task, string File), long> _offsets = [];
-    private readonly Dictionary<string, SlaveInfo?> _agents = [];
+    private readonly Dictionary<string, List<Source>> _sourcesByCopy = [];
     private List<ServiceTask> _copies = [];
 
     public Queue<(string Copy, bool IsError, string Text)> Lines { get; } = [];
@@ -24,43 +25,70 @@ internal sealed class MergedLog(IGrainFactory grains, AgentFiles files, string? 
     public async Task Read(string framework, ServiceStatus service, CancellationToken cancel)
     {
         var former = _copies;
-        _copies = [.. service.Tasks.Concat(service.Stopping).Take(MaxCopies).Prepend(service.LastFailure?.Task).OfType<ServiceTask>()];
+        var live = service.Tasks.Concat(service.Stopping).ToList();
+        _copies = [.. live.Take(MaxCopies).Prepend(service.LastFailure?.Task).OfType<ServiceTask>()];
         var all = former.Concat(_copies).DistinctBy(copy => copy.Id).ToList();
-        foreach (var key in _offsets.Keys.Where(key => !all.Exists(copy => copy.Id == Tasks.TaskNames.CopyOf(key.Task))))
-            _offsets.Remove(key);
-        await Task.WhenAll(
-            from copy in all
-            from container in copy.Containers.DefaultIfEmpty()
-            from file in Streams
-            select Read(framework, copy, container, file, cancel));
+        foreach (var gone in _sourcesByCopy.Keys.Except(all.Select(copy => copy.Id)).ToList())
+        {
+            _sourcesByCopy.Remove(gone);
+        }
+
+        var liveIds = live.Select(copy => copy.Id).ToHashSet();
+        await Task.WhenAll(all.Select(copy => ReadCopy(framework, copy, hasEnded: !liveIds.Contains(copy.Id), cancel)));
     }
 
-    private async Task Read(string framework, ServiceTask copy, ContainerTask? container, string file, CancellationToken cancel)
+    private async Task ReadCopy(string framework, ServiceTask copy, bool hasEnded, CancellationToken cancel)
     {
-        if ((_agents[copy.AgentId] = _agents.GetValueOrDefault(copy.AgentId) ?? await grains.Registrar().Find(new(copy.AgentId)))
-            is not { } agent) return;
-        var (task, name) = (container?.TaskId ?? copy.Id, container is null ? $"#{copy.Index}" : $"#{copy.Index}:{container.Name}");
-        var (executor, inside) =
-            container is null ? (copy.Id, file) : (Tasks.TaskNames.ExecutorOfPod(copy.Id), $"{GroupPlace.Of(new(task))}/{file}");
-        var (path, offset) =
-            ($"{SandboxName.LatestRun(new(copy.AgentId), new(framework), executor)}/{inside}", _offsets.GetValueOrDefault((task, file)));
+        if (!_sourcesByCopy.TryGetValue(copy.Id, out var sources))
+        {
+            if (await grains.Registrar().Find(new(copy.AgentId)) is not { } agent)
+            {
+                return;
+            }
+
+            sources = [.. SourcesOf(framework, copy, agent)];
+            _sourcesByCopy[copy.Id] = sources;
+        }
+
+        await Task.WhenAll(sources.Select(source => ReadSource(source, hasEnded, cancel)));
+    }
+
+    private IEnumerable<Source> SourcesOf(string framework, ServiceTask copy, SlaveInfo agent)
+    {
+        var executor = copy.Containers.IsEmpty ? copy.Id : TaskNames.ExecutorOfPod(copy.Id);
+        var sandbox = SandboxName.LatestRun(new(copy.AgentId), new(framework), executor);
+        foreach (var container in copy.Containers.DefaultIfEmpty())
+        {
+            var name = container is null ? $"#{copy.Index}" : $"#{copy.Index}:{container.Name}";
+            var folder = container is null ? sandbox : $"{sandbox}/{GroupPlace.Of(new(container.TaskId))}";
+            foreach (var stream in Streams)
+            {
+                var log = files.Log(agent, principal, $"{folder}/{stream}");
+                yield return new(name, IsError: stream == "stderr", new CopyLog(log));
+            }
+        }
+    }
+
+    private async Task ReadSource(Source source, bool hasEnded, CancellationToken cancel)
+    {
         try
         {
-            // A smaller file has been rotated.
-            var size = await files.Size(agent, principal, path, cancel);
-            var from = Math.Max(size < offset ? 0 : offset, size - WindowBytes);
-            if (from == size) return;
-            var data = await files.Read(agent, principal, path, from, cancel);
-            var length = Array.LastIndexOf(data, (byte)'\n') + 1;
-            _offsets[(task, file)] = from + length;
-            foreach (var (index, line) in Encoding.UTF8.GetString(data, 0, length).Split('\n').SkipLast(1).Index())
-                Lines.Enqueue(
-                    (name, file == "stderr", index == 0 && from > offset ? "…" : line[..Math.Min(line.Length, MaxLineChars)]));
-            while (Lines.Count > MaxLines) Lines.Dequeue();
+            await source.Log.ReadNew(hasEnded, line => Keep(source, line), cancel);
         }
         catch (FileNotFoundException)
         {
             // The copy is still starting, or its sandbox has been collected.
         }
     }
+
+    private void Keep(Source source, string line)
+    {
+        Lines.Enqueue((source.Name, source.IsError, line));
+        if (Lines.Count > MaxLines)
+        {
+            Lines.Dequeue();
+        }
+    }
+
+    private sealed record Source(string Name, bool IsError, CopyLog Log);
 }

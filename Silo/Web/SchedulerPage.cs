@@ -1,4 +1,4 @@
-using MesosOrleans.Silo.Web.Feeds;
+using MesosOrleans.Silo.Cluster;
 using Microsoft.AspNetCore.Components;
 
 namespace MesosOrleans.Silo.Web;

@@ -8,6 +8,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Exec;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Wire;
 using Microsoft.JSInterop;
@@ -18,7 +19,7 @@ namespace MesosOrleans.Silo.Web;
 /// A shell in a task for a browser. The silo calls the agent with the viewer's own pass and ticket, as <c>mesos exec</c> does, so the
 /// agent decides and logs it in the same way.
 /// </summary>
-internal sealed class ShellSession(IGrainFactory grains, AgentPasses passes, WebOptions web, Viewer viewer)
+internal sealed class ShellSession(IGrainFactory grains, AgentPasses passes, SiloTls tls, Viewer viewer)
 {
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30), StateTimeout = TimeSpan.FromSeconds(10);
 
@@ -36,7 +37,7 @@ internal sealed class ShellSession(IGrainFactory grains, AgentPasses passes, Web
     public async Task<int> Run(SlaveInfo agent, TaskSummary task, Func<byte[], ValueTask> show, CancellationToken cancel)
     {
         if (viewer.Refusal is { } refusal) throw new CliException(refusal);
-        using var http = HttpClients.Create(HttpClients.Direct(web.Tls?.ToAnyServer()), Timeout.InfiniteTimeSpan);
+        using var http = HttpClients.Create(HttpClients.Direct(tls.Identity?.ToAnyServer()), Timeout.InfiniteTimeSpan);
         var client = await Connect(http, agent, task, cancel).WaitAsync(StateTimeout, cancel);
         var command = new CommandInfo
         {
@@ -63,7 +64,7 @@ internal sealed class ShellSession(IGrainFactory grains, AgentPasses passes, Web
 
     private async Task<ExecClient> Connect(HttpClient http, SlaveInfo agent, TaskSummary task, CancellationToken cancel)
     {
-        var origin = $"{(web.Tls is null ? "http" : "https")}://{agent.Hostname}:{agent.Port}";
+        var origin = $"{(tls.Identity is null ? "http" : "https")}://{agent.Hostname}:{agent.Port}";
         if (passes.Of(agent, viewer.Principal) is { } pass) http.DefaultRequestHeaders.Add("Authorization", BearerHeader.Write(pass));
         var state = JsonElement.Parse(await http.GetStringAsync($"{origin}/state.json", cancel));
         var parent = ExecClient.FindContainer(state, task.FrameworkId.Value, task.ExecutorId?.Value ?? task.TaskId.Value)

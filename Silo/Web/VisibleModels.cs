@@ -7,11 +7,11 @@ namespace MesosOrleans.Silo.Web;
 
 /// <summary>The feeds' newest readings as one viewer may see them. Pages read work only through this.</summary>
 internal sealed class VisibleModels(
-    Viewer viewer, ServiceAccess access, ClusterFeed cluster, ServicesFeed services, JobsFeed jobs, MachinesFeed machines)
+    Viewer viewer, ServiceAccess access, ClusterModels cluster, ServicesFeed services, JobsFeed jobs, MachinesFeed machines)
 {
     private readonly Dictionary<Type, (object Reading, object Rules, object Shown)> _filtered = [];
 
-    public ClusterModel? Cluster => Filter(cluster, model => model.Filtered(viewer.Filter));
+    public ClusterModel? Cluster => Filter(cluster.Latest, model => model.Filtered(viewer.Filter));
 
     public IEnumerable<ClusterEvent> Events => !viewer.Filter.HidesAny ? cluster.Events : cluster.Events.Where(one => one.Kind switch
     {
@@ -20,20 +20,21 @@ internal sealed class VisibleModels(
         _ => true,
     });
 
-    public ServicesModel? Services => Filter(services, model =>
+    public ServicesModel? Services => Filter(services.Current.Value, model =>
     {
         var view = access.Filter(viewer.Principal, model.View with { Deployments = model.Deployments });
         return new(view, view.Deployments);
     });
 
-    public JobsModel? Jobs => Filter(jobs, model => model with { Jobs = model.Jobs.RemoveAll(job => !viewer.Sees(job.Definition.Task)) });
+    public JobsModel? Jobs =>
+        Filter(jobs.Current.Value, model => model with { Jobs = model.Jobs.RemoveAll(job => !viewer.Sees(job.Definition.Task)) });
 
-    public MachinesModel? Machines => Filter(machines, model => model with { View = TaskMentions.Hide(model.View) });
+    public MachinesModel? Machines => Filter(machines.Current.Value, model => model with { View = TaskMentions.Hide(model.View) });
 
-    private T? Filter<T>(Feed<T> feed, Func<T, T> filter)
+    private T? Filter<T>(T? reading, Func<T, T> filter)
         where T : class
     {
-        var (reading, rules) = (feed.Current.Value, viewer.Filter);
+        var rules = viewer.Filter;
         if (reading is null || !rules.HidesAny)
         {
             return reading;

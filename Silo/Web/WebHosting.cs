@@ -1,6 +1,6 @@
 using MesosOrleans.Authorization;
-using MesosOrleans.Connection;
 using MesosOrleans.Http;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Web.Feeds;
 using MesosOrleans.Web;
@@ -21,8 +21,6 @@ internal static class WebHosting
     /// <summary>Who may ask what, the silo's own door says. Without this ASP.NET adds its middleware for Blazor, which finds no policy to check and makes all endpoints a second time at the start.</summary>
     private const string HasAuthorization = "__AuthorizationMiddlewareSet";
 
-    private static readonly TimeSpan AgentPatience = TimeSpan.FromSeconds(10);
-
     public static void AddWebUi(this WebApplicationBuilder builder, WebOptions web)
     {
         if (web.HasDashboard)
@@ -42,7 +40,7 @@ internal static class WebHosting
         services.AddScoped<Viewer>();
         services.AddScoped<VisibleModels>();
         services.AddScoped<ClusterActions>();
-        services.AddSingleton<ClusterFeed>();
+        services.AddSingleton<ClusterModels>();
         services.AddScoped<MachineButtons>();
         services.AddSingleton<MachinesFeed>();
         services.AddSingleton<OutagesFeed>();
@@ -53,17 +51,11 @@ internal static class WebHosting
         services.AddScoped<ViewerApi>();
         services.AddSingleton<ServicesFeed>();
         services.AddSingleton<JobsFeed>();
-        services.AddSingleton<ServiceHealthReader>();
         services.AddSingleton<LogFeed>();
         services.AddSingleton<SilosFeed>();
         services.AddSingleton<HistoryService>();
         services.AddHostedService(provider => provider.GetRequiredService<HistoryService>());
-        services.AddSingleton(AgentClient<AgentFiles>);
-        services.AddSingleton(AgentClient<AgentTasks>);
-
-        T AgentClient<T>(IServiceProvider provider) => ActivatorUtilities.CreateInstance<T>(
-            provider, HttpClients.Create(HttpClients.Direct(web.Tls?.ToAnyServer()), AgentPatience),
-            provider.GetRequiredService<SiloFacts>().Scheme);
+        services.AddAgentClient<AgentTasks>();
     }
 
     /// <summary>

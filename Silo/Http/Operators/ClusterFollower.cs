@@ -1,3 +1,4 @@
+using MesosOrleans.Following;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;
@@ -16,8 +17,8 @@ namespace MesosOrleans.Http.Operators;
 /// </summary>
 internal sealed class ClusterFollower
 {
-    private readonly Dictionary<SlaveId, SlaveView> _slaves = [];
     private readonly Dictionary<FrameworkId, Followed> _frameworks = [];
+    private ItemsById<SlaveId, SlaveView> _slaves = new([], IdOf);
     private HashSet<FrameworkId> _ended;
     private ClusterView _last;
     private bool _misses;
@@ -34,7 +35,7 @@ internal sealed class ClusterFollower
     /// <summary>What all that was told so far comes to.</summary>
     public ClusterView Known => _last with
     {
-        Slaves = [.. _last.Slaves.Select(slave => _slaves.GetValueOrDefault(slave.Info.Id!.Value, slave))],
+        Slaves = [.. _last.Slaves.Select(slave => _slaves.TryFind(IdOf(slave), out var told) ? told : slave)],
         Frameworks = [.. _frameworks.Values.Select(framework => framework.View with
         {
             Tasks = [.. framework.Tasks.Values.Where(task => !task.State.IsTerminal() && task.State != TaskState.Unreachable)],
@@ -48,13 +49,11 @@ internal sealed class ClusterFollower
     {
         _last = view;
         var events = new List<MasterEvent>();
-        foreach (var slave in view.Slaves)
+        var formerSlaves = _slaves;
+        _slaves = new([.. Admitted(view)], IdOf);
+        foreach (var (slave, _) in _slaves.ChangesSince(formerSlaves))
         {
-            // One that has not registered is awaited, or does not answer.
-            if (slave.RegisteredAt is not null && !Replace(_slaves, slave.Info.Id!.Value, slave))
-            {
-                events.Add(new() { Type = MasterEventType.AgentAdded, AgentAdded = new AgentAddedPart(MasterAnswers.Agent(slave)) });
-            }
+            events.Add(new() { Type = MasterEventType.AgentAdded, AgentAdded = new AgentAddedPart(MasterAnswers.Agent(slave)) });
         }
 
         foreach (var framework in view.Frameworks)
@@ -63,14 +62,30 @@ internal sealed class ClusterFollower
         }
 
         End(view, events);
-        HashSet<SlaveId> admitted = [.. view.Slaves.Where(slave => slave.UnreachableSince is null).Select(slave => slave.Info.Id!.Value)];
-        foreach (var gone in _slaves.Keys.Where(slave => !admitted.Contains(slave)).ToArray())
+        foreach (var gone in _slaves.RemovedSince(formerSlaves))
         {
-            _slaves.Remove(gone);
-            events.Add(new() { Type = MasterEventType.AgentRemoved, AgentRemoved = new AgentRemovedPart(gone) });
+            events.Add(new() { Type = MasterEventType.AgentRemoved, AgentRemoved = new AgentRemovedPart(IdOf(gone)) });
         }
 
         return _misses ? null : events;
+    }
+
+    private static SlaveId IdOf(SlaveView slave) => slave.Info.Id!.Value;
+
+    /// <summary>A slave that has not registered is awaited or does not answer, so what it said last stands.</summary>
+    private IEnumerable<SlaveView> Admitted(ClusterView view)
+    {
+        foreach (var slave in view.Slaves.Where(slave => slave.UnreachableSince is null))
+        {
+            if (slave.RegisteredAt is not null)
+            {
+                yield return slave;
+            }
+            else if (_slaves.TryFind(IdOf(slave), out var told))
+            {
+                yield return told;
+            }
+        }
     }
 
     private void Follow(FrameworkView framework, List<MasterEvent> events)
@@ -119,15 +134,6 @@ internal sealed class ClusterFollower
         }
 
         _ended = [.. view.Registry.Completed.Select(framework => framework.Info.Id!.Value)];
-    }
-
-    /// <summary>False: there was none.</summary>
-    private static bool Replace<TKey, TValue>(Dictionary<TKey, TValue> all, TKey key, TValue value)
-        where TKey : notnull
-    {
-        var isKnown = all.ContainsKey(key);
-        all[key] = value;
-        return isKnown;
     }
 
     private sealed record Followed(FrameworkView View, Dictionary<TaskId, TaskSummary> Tasks);

@@ -3,14 +3,15 @@ using MesosOrleans.Http;
 using MesosOrleans.Http.Operators;
 using MesosOrleans.Metrics;
 using MesosOrleans.Operators;
-using MesosOrleans.Silo.Web.Feeds;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Silo.Http.Operators;
 
 /// <summary>
-/// Tells everybody who has subscribed how the cluster is, and then what changes, by the readings that the web UI lives of: one for all who look, about once a second. Who does not read is cut off, and held nobody up.
+/// Tells everybody who has subscribed how the cluster is, and then what changes, by the readings of the cluster's feed: one for all
+/// who look, about once a second. Who does not read is cut off, and held nobody up.
 /// </summary>
 internal sealed partial class OperatorStreams(
     ClusterFeed cluster, MasterSettings settings, StreamMemory together, MasterInstruments instruments, TimeProvider time,
@@ -37,7 +38,7 @@ internal sealed partial class OperatorStreams(
     {
         using var watch = cluster.Watch(Follow);
         await cluster.Fresh(Patience);
-        if (cluster.Current is not { Value: { } model, Problem: null })
+        if (cluster.Current is not { Value: { } reading, Problem: null })
         {
             http.Response.Headers.RetryAfter = "1";
             await ApiCall.Refuse(http, StatusCodes.Status503ServiceUnavailable, "Master has not finished recovery");
@@ -46,7 +47,7 @@ internal sealed partial class OperatorStreams(
 
         var reader = ClusterReader.For(http);
         // There are no events about executors, so theirs may be another moment than that of the rest.
-        var executors = MasterAnswers.Executors(await reader.ReadSlaves(model.View.Registry, http.RequestAborted));
+        var executors = MasterAnswers.Executors(await reader.ReadSlaves(reading.View.Registry, http.RequestAborted));
         var stream = new EventStream<MasterEvent>(MasterEventCodec.Instance, format, together, EventsMax);
         using var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(stream.Close);
         instruments.OperatorStreams.Add(1);

@@ -1,10 +1,12 @@
 using MesosOrleans.Pages;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Telemetry;
 
 namespace MesosOrleans.Silo.Web.Feeds;
 
 /// <summary>Keeps how full the cluster was in the last ten minutes: by what is read for those who look, else by the metrics, which cost nothing more and do not say what is offered.</summary>
-internal sealed class HistoryService(ClusterFeed cluster, ClusterMetrics metrics, TimeProvider time) : BackgroundService
+internal sealed class HistoryService(ClusterFeed cluster, ClusterModels models, ClusterMetrics metrics, TimeProvider time)
+    : BackgroundService
 {
     private const int SamplesMax = 300;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
@@ -17,7 +19,7 @@ internal sealed class HistoryService(ClusterFeed cluster, ClusterMetrics metrics
         using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            var looked = cluster.IsWatched ? cluster.Current.Value : null;
+            var looked = cluster.IsWatched ? models.Latest : null;
             History = History.With(new ResourceSample(looked?.At ?? time.GetUtcNow(), looked?.Bars ?? MetricBars.Of(metrics.Known)));
         }
     }

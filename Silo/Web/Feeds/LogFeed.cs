@@ -1,5 +1,6 @@
 using MesosOrleans.Log;
 using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Cluster;
 
 namespace MesosOrleans.Silo.Web.Feeds;
 

@@ -1,6 +1,7 @@
 using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Pages;
+using MesosOrleans.Silo.Cluster;
 
 namespace MesosOrleans.Silo.Web.Feeds;
 

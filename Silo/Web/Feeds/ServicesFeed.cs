@@ -1,6 +1,7 @@
 using MesosOrleans.Pages;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Web.Feeds;

@@ -1,4 +1,5 @@
 using MesosOrleans.Http;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Membership;
 

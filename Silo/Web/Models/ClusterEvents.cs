@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Following;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Pages;
@@ -38,52 +39,44 @@ public static class ClusterEvents
 
     private static void Slaves(ClusterModel before, ClusterModel after, List<ClusterEvent> events)
     {
-        var known = before.Slaves.ToDictionary(row => row.Id);
-        foreach (var row in after.Slaves)
+        var known = new ItemsById<string, SlaveRow>(before.Slaves, row => row.Id);
+        var current = new ItemsById<string, SlaveRow>(after.Slaves, row => row.Id);
+        foreach (var (row, isNew) in current.ChangesSince(known, (former, row) => former.State != row.State))
         {
-            known.Remove(row.Id, out var former);
-            if (former?.State != row.State)
-            {
-                var change = former is null && row.State == SlaveStanding.Connected ? "added" : row.State.ToString().ToLowerInvariant();
-                events.Add(new ClusterEvent(after.At, ClusterEventKind.Slave, row.Id, row.View.Info.Hostname, change, row.State != SlaveStanding.Connected));
-            }
+            var isConnected = row.State == SlaveStanding.Connected;
+            var change = isNew && isConnected ? "added" : row.State.ToString().ToLowerInvariant();
+            events.Add(new ClusterEvent(after.At, ClusterEventKind.Slave, row.Id, row.View.Info.Hostname, change, !isConnected));
         }
 
-        events.AddRange(known.Values.Select(row => new ClusterEvent(after.At, ClusterEventKind.Slave, row.Id, row.View.Info.Hostname, "removed", true)));
+        foreach (var row in current.RemovedSince(known))
+        {
+            events.Add(new ClusterEvent(after.At, ClusterEventKind.Slave, row.Id, row.View.Info.Hostname, "removed", true));
+        }
     }
 
     private static void Frameworks(ClusterModel before, ClusterModel after, List<ClusterEvent> events)
     {
-        var known = before.Frameworks.ToDictionary(row => row.Id, row => row.State);
-        foreach (var row in after.Frameworks)
+        var known = new ItemsById<string, FrameworkRow>(before.Frameworks, row => row.Id);
+        var current = new ItemsById<string, FrameworkRow>(after.Frameworks, row => row.Id);
+        foreach (var (row, _) in current.ChangesSince(known, (former, row) => former.State != row.State))
         {
-            if (!known.TryGetValue(row.Id, out var former) || former != row.State)
-            {
-                events.Add(new ClusterEvent(
-                    after.At, ClusterEventKind.Framework, row.Id, row.Info.Name, row.State.ToString().ToLowerInvariant(), row.State == FrameworkStanding.Disconnected));
-            }
+            var change = row.State.ToString().ToLowerInvariant();
+            var isTrouble = row.State == FrameworkStanding.Disconnected;
+            events.Add(new ClusterEvent(after.At, ClusterEventKind.Framework, row.Id, row.Info.Name, change, isTrouble));
         }
     }
+
+    private static bool HasChanged(TaskRow former, TaskRow row) =>
+        former.IsUnhealthy != row.IsUnhealthy
+        || former.Task.State != row.Task.State
+        || former.Task.Statuses.Length != row.Task.Statuses.Length;
 
     private static void Tasks(ClusterModel before, ClusterModel after, List<ClusterEvent> events)
     {
         var told = new List<ClusterEvent>();
         var more = 0;
-        foreach (var row in after.Tasks)
+        foreach (var (row, _) in after.TasksById.ChangesSince(before.TasksById, HasChanged))
         {
-            // A task that has not changed is the same object, where silo and framework share a process; else its states say it.
-            if (before.Task(row.Task.FrameworkId.Value, row.Task.TaskId.Value) is { } former && former.IsUnhealthy == row.IsUnhealthy
-                && (ReferenceEquals(former.Task, row.Task) || (former.Task.State == row.Task.State && former.Task.Statuses.Length == row.Task.Statuses.Length)))
-            {
-                continue;
-            }
-
-            // A finished task whose ID is in use again says nothing new.
-            if (row.Task.State.IsTerminal() && after.Task(row.Task.FrameworkId.Value, row.Task.TaskId.Value) is { } shown && !ReferenceEquals(shown.Task, row.Task))
-            {
-                continue;
-            }
-
             if (told.Count == StepMax)
             {
                 more++;

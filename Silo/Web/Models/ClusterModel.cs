@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Authorization;
+using MesosOrleans.Following;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
@@ -15,7 +16,7 @@ namespace MesosOrleans.Pages;
 /// </summary>
 public sealed class ClusterModel
 {
-    private Dictionary<(string Framework, string Task), int>? _places;
+    private ItemsById<(string Framework, string Task), TaskRow>? _tasksById;
 
     private ClusterModel()
     {
@@ -59,6 +60,11 @@ public sealed class ClusterModel
 
     /// <summary>Builds the model of the same reading for a restricted viewer.</summary>
     internal Func<ViewFilter, ClusterModel> Filtered { get; private init; } = null!;
+
+    /// <summary>Built when first asked for.</summary>
+    internal ItemsById<(string Framework, string Task), TaskRow> TasksById => LazyInitializer.EnsureInitialized(
+        ref _tasksById,
+        () => new(Tasks, row => (row.Task.FrameworkId.Value, row.Task.TaskId.Value), hasEnded: row => row.Task.State.IsTerminal()));
 
     /// <summary>The model of a reading.</summary>
     /// <param name="view">What was read.</param>
@@ -120,26 +126,7 @@ public sealed class ClusterModel
     }
 
     /// <summary>The task of that ID, the unfinished one if there are several; null if it is not remembered.</summary>
-    public TaskRow? Task(string framework, string task)
-    {
-        var places = Volatile.Read(ref _places);
-        if (places is null)
-        {
-            places = new(Tasks.Length);
-            for (var i = 0; i < Tasks.Length; i++)
-            {
-                var key = (Tasks[i].Task.FrameworkId.Value, Tasks[i].Task.TaskId.Value);
-                if (!places.TryGetValue(key, out var known) || Tasks[known].Task.State.IsTerminal())
-                {
-                    places[key] = i;
-                }
-            }
-
-            Volatile.Write(ref _places, places);
-        }
-
-        return places.TryGetValue((framework, task), out var place) ? Tasks[place] : null;
-    }
+    public TaskRow? Task(string framework, string task) => TasksById.TryFind((framework, task), out var row) ? row : null;
 
     /// <summary>The framework of that ID; null if it is not remembered.</summary>
     public FrameworkRow? Framework(string id) => Frameworks.FirstOrDefault(row => row.Id == id);

@@ -2,6 +2,7 @@ using CsCheck;
 using MesosOrleans.Metrics;
 using MesosOrleans.Pages;
 using MesosOrleans.Protocol;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Values;
 using Xunit;
 

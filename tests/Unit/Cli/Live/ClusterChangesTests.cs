@@ -20,6 +20,17 @@ public sealed class ClusterChangesTests
     }
 
     [Fact]
+    public void A_task_that_reuses_the_ID_of_an_ended_one_is_told_once()
+    {
+        var reused = ACluster.With("\"id\":\"0001\",\"name\":\"line 1\"", "\"id\":\"0002\",\"name\":\"again\"");
+
+        Assert.Equal(
+            "task 20261128-1-F0/0002 TASK_RUNNING again on slave S0",
+            Told(ClusterChanges.Between(ACluster.State, reused, DateTimeOffset.UnixEpoch)));
+        Assert.Equal("", Told(ClusterChanges.Between(reused, reused, DateTimeOffset.UnixEpoch)));
+    }
+
+    [Fact]
     public void A_line_begins_with_the_time() => Assert.Equal(
         "1970-01-01T00:00:00.000Z  slave      S1  added  vm", EventsCommand.Line(new ClusterEvent(DateTimeOffset.UnixEpoch, "slave", "S1", "added", "vm")));
 

@@ -1,6 +1,4 @@
-using MesosOrleans.Pages;
-
-namespace MesosOrleans.Silo.Web.Feeds;
+namespace MesosOrleans.Silo.Cluster;
 
 /// <summary>What was read last, and what is wrong now.</summary>
 /// <param name="Value">Null: nothing was read yet.</param>
@@ -23,6 +21,9 @@ internal abstract partial class Feed<T>(TimeProvider time, ILogger log) : IAsync
     private TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task? _pump;
     private long _leftAt;
+
+    /// <summary>Raised for each reading before the watchers are called. The time of its handlers counts as part of the reading.</summary>
+    public event Action<T>? Taken;
 
     /// <summary>The newest.</summary>
     public Reading<T> Current { get; private set; } = new(null, null);
@@ -90,11 +91,6 @@ internal abstract partial class Feed<T>(TimeProvider time, ILogger log) : IAsync
     /// <summary>One reading.</summary>
     protected abstract Task<T> Read(CancellationToken cancelled);
 
-    /// <summary>A reading is done; those who look have not heard of it yet.</summary>
-    protected virtual void Took(T? before, T now)
-    {
-    }
-
     private async Task Pump(CancellationToken stop)
     {
         do
@@ -102,10 +98,9 @@ internal abstract partial class Feed<T>(TimeProvider time, ILogger log) : IAsync
             var began = time.GetTimestamp();
             try
             {
-                var (before, now) = (Current.Value, await Read(stop));
-                // First, so that a reading which cannot be compared with the one before it spoils none but itself.
+                var now = await Read(stop);
                 Current = new Reading<T>(now, null);
-                Took(before, now);
+                Taken?.Invoke(now);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using MesosOrleans.AgentHost.Http;
+using MesosOrleans.Following;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Silo.Security.Http;
 
-namespace MesosOrleans.Silo.Web;
+namespace MesosOrleans.Silo.Cluster;
 
 /// <summary>Reads sandboxes at the agents, for browsers that reach the silo only. Each question says for whom: the agent shows a principal what <c>access_sandboxes</c> allows him; null where nobody has to log in.</summary>
 internal sealed class AgentFiles(HttpClient http, string scheme, AgentPasses passes)
@@ -23,26 +23,14 @@ internal sealed class AgentFiles(HttpClient http, string scheme, AgentPasses pas
         return [.. files.OrderByDescending(file => file.Mode.StartsWith('d')).ThenBy(file => file.Path, StringComparer.Ordinal)];
     }
 
-    /// <summary>The size of a file, in bytes.</summary>
-    /// <exception cref="IOException">It cannot be had; the message says why.</exception>
-    public async Task<long> Size(SlaveInfo slave, string? reader, string path, CancellationToken cancelled) => (await Page(slave, reader, path, -1, cancelled)).Offset;
-
-    /// <summary>At most 64 KB of a file.</summary>
-    /// <returns>The bytes; at its end none.</returns>
-    /// <exception cref="IOException">It cannot be had; the message says why.</exception>
-    public async Task<byte[]> Read(SlaveInfo slave, string? reader, string path, long offset, CancellationToken cancelled)
-    {
-        var page = await Page(slave, reader, path, offset, cancelled);
-        return Encoding.Latin1.GetBytes(page.Data);
-    }
+    /// <summary>A file to read in parts or to follow.</summary>
+    public AgentLog Log(SlaveInfo slave, string? reader, string path) =>
+        new(_agents, AddressOf(slave), path, _ => Task.FromResult(passes.Of(slave, reader)));
 
     /// <summary>A whole file as it comes, for who saves it.</summary>
     /// <exception cref="IOException">It cannot be had; the message says why.</exception>
     public Task<HttpResponseMessage> Download(SlaveInfo slave, string? reader, string path, CancellationToken cancelled) =>
         _agents.Ask(AddressOf(slave), $"files/download.json?path={Uri.EscapeDataString(path)}", passes.Of(slave, reader), cancelled);
-
-    private Task<FilePage> Page(SlaveInfo slave, string? reader, string path, long offset, CancellationToken cancelled) => Read(
-        slave, reader, string.Create(CultureInfo.InvariantCulture, $"read.json?offset={offset}&path={Uri.EscapeDataString(path)}"), FilesJson.Readable.FilePage, cancelled);
 
     private Task<T> Read<T>(SlaveInfo slave, string? reader, string question, JsonTypeInfo<T> type, CancellationToken cancelled) =>
         _agents.Read(AddressOf(slave), $"files/{question}", passes.Of(slave, reader), type, cancelled);

@@ -1,19 +1,18 @@
 using MesosOrleans.Http;
-using MesosOrleans.Pages;
 using MesosOrleans.Services;
 using MesosOrleans.Silo.Services;
 
-namespace MesosOrleans.Silo.Web.Feeds;
+namespace MesosOrleans.Silo.Cluster;
 
-/// <summary>Reads the <see cref="ServiceHealth"/> for the cluster's feed, which must go on while the scheduler does not answer.</summary>
+/// <summary>Reads the services and their health for the cluster's feed, which must go on while the scheduler does not answer.</summary>
 internal sealed class ServiceHealthReader(IGrainFactory grains, TimeProvider time)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(500);
 
     private Task<ServicesView>? _reading;
-    private ServiceHealth? _last;
+    private ServicesView? _last;
 
-    public async Task<ServiceHealth?> Read(ClusterView cluster, CancellationToken cancelled)
+    public async Task<ServicesView?> Read(ClusterView cluster, CancellationToken cancelled)
     {
         if (!cluster.Frameworks.Any(framework => framework.Info.Name == FrameworkSession.FrameworkName))
         {
@@ -24,6 +23,6 @@ internal sealed class ServiceHealthReader(IGrainFactory grains, TimeProvider tim
         var reading = _reading ?? grains.Services().ReadAll();
         await ((Task)reading).WaitAsync(ReadTimeout, time, cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _reading = reading.IsCompleted ? null : reading;
-        return _last = reading.IsCompletedSuccessfully ? new(await reading) : _last;
+        return _last = reading.IsCompletedSuccessfully ? await reading : _last;
     }
 }

@@ -1,4 +1,4 @@
-namespace MesosOrleans.Pages;
+namespace MesosOrleans.Silo.Cluster;
 
 /// <summary>How often a cluster is read for those who look: about once a second, and a large one so seldom that reading takes a bounded share of the time, however many look.</summary>
 public static class ReadingPace
