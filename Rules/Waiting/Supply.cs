@@ -27,11 +27,14 @@ internal sealed record Supply(ImmutableArray<SlaveView> Agents)
     public Unavailability? WindowOf(SlaveView agent) =>
         Schedule.Count == 0 ? null : ScheduleRules.NoticeFor(MachineId.Of(agent.Info), 0, Schedule.GetValueOrDefault).Unavailability;
 
+    public bool IsDrained(SlaveView agent) =>
+        Orders.Drains.ContainsKey(agent.Info.Id!.Value) || Orders.IsCordoned(agent.Info.Id.Value, agent.Info.Hostname);
+
     /// <summary>Why the agent is offered to nobody, or null.</summary>
     public Obstacle? OutageOf(SlaveView agent)
     {
         var (id, host) = (agent.Info.Id!.Value, agent.Info.Hostname);
-        return Orders.Drains.ContainsKey(id) || Orders.IsCordoned(id, host) ? Obstacle.Is("maintenance", "drain", "out for maintenance")
+        return IsDrained(agent) ? Obstacle.Is("maintenance", "drain", "out for maintenance")
             : Orders.Deactivated.Contains(id) ? Obstacle.Is("maintenance", "deactivated", "deactivated")
             : agent.UnreachableSince is not null ? Obstacle.Is("connection", "unreachable", "unreachable")
             : !agent.Connected ? Obstacle.Is("connection", "disconnected", "disconnected")

@@ -39,9 +39,7 @@ internal sealed class WaitAnalysis
         }
 
         var analysis = new WaitAnalysis(demand, supply, viewer);
-        var verdicts = supply.Agents
-            .Select(agent => analysis.Checks(agent).Select(check => check.Distinct().ToList()).FirstOrDefault(found => found.Count > 0, []))
-            .ToList();
+        var verdicts = supply.Agents.Select(analysis.ObstaclesOn).ToList();
         ImmutableArray<WaitCause> causes =
         [
             .. verdicts.SelectMany(found => found).CountBy(obstacle => obstacle).Select(pair => pair.Key.Times(pair.Value))
@@ -56,6 +54,16 @@ internal sealed class WaitAnalysis
         return new(true, summary, verdicts.Count, fitting, causes);
     }
 
+    /// <summary>The agents that nothing rules out.</summary>
+    public static IEnumerable<SlaveView> FindFitting(Demand demand, Supply supply)
+    {
+        var analysis = new WaitAnalysis(demand, supply, ViewFilter.None);
+        return supply.Agents.Where(agent => analysis.ObstaclesOn(agent).Count == 0);
+    }
+
+    /// <summary>What the role could be offered of the agent, if there were no quota and no other offers.</summary>
+    public static Resources FreeFor(string role, SlaveView agent) => (agent.Total.AllocatableTo(role) - agent.Used.NonShared).Allocatable;
+
     /// <summary>Says why an agent takes no new work of any kind.</summary>
     public static WaitExplanation Explain(SlaveView agent, Supply supply, ViewFilter viewer)
     {
@@ -69,18 +77,22 @@ internal sealed class WaitAnalysis
         return new(false, $"the agent takes new tasks{string.Concat(offers)}", 1, 1, []);
     }
 
+    private List<Obstacle> ObstaclesOn(SlaveView agent) =>
+        Checks(agent).Select(check => check.Distinct().ToList()).FirstOrDefault(found => found.Count > 0, []);
+
     private IEnumerable<IEnumerable<Obstacle>> Checks(SlaveView agent)
     {
         var role = _demand.Role;
-        yield return _demand.Objections(agent.Info);
+        yield return _demand.CheckAgent(agent);
 
         // The viewer must not learn of the reservations of hidden roles.
         var total = agent.Total.Where(entry =>
             entry.Role == Resource.AnyRole || RolePath.IsWithin(role, entry.Role) || _viewer.ShowsRole(entry.Role));
-        yield return _demand.ShortagesIn(total).Select(lack => Obstacle.Has("resource", lack.Name, lack.Text));
+        yield return _demand.ShortagesInAnyRole(agent, total).Select(lack => Obstacle.Has("resource", lack.Name, lack.Text));
 
         total = total.AllocatableTo(role);
-        yield return Shortages(total).Select(lack => Obstacle.Has("role", role, $"{lack.Text} for role '{role}', because of reservations"));
+        yield return _demand.ShortagesIn(agent, total)
+            .Select(lack => Obstacle.Has("role", role, $"{lack.Text} for role '{role}', because of {_demand.RoleLimits}"));
 
         if (_demand.Checkpoint && !agent.Info.Checkpoint) yield return [Obstacle.Has("checkpoint", "", "checkpointing turned off")];
         var lacking = AgentEligibility.RestrictionsOf(agent.Info) & ~_demand.Capabilities;
@@ -91,37 +103,28 @@ internal sealed class WaitAnalysis
         }
 
         if (_supply.OutageOf(agent) is { } outage) yield return [outage];
-        if (_supply.WindowOf(agent) is { } window && _demand.Avoids(window))
-        {
-            yield return [Obstacle.Is("maintenance", "schedule", "in or near a maintenance window")];
-        }
 
-        var free = (total - agent.Used.NonShared).Allocatable;
-        yield return Shortages(free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));
+        var free = FreeFor(role, agent);
+        yield return _demand.CheckAvailability(agent, free);
+        yield return _demand.ShortagesIn(agent, free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));
         if (!IsOffered(free)) yield return [TooSmallToOffer];
-        if (_demand.WouldSplit(free) && _supply.KeptWhole.Contains(agent.Info.Id!.Value.Value))
-        {
-            yield return [Obstacle.Is("headroom", "gpus", "kept whole for larger tasks by --whole_gpu_machines")];
-        }
 
         var allowed = WithinQuota(free, _quotaWithoutOffers);
-        yield return Shortages(allowed).Select(lack => OverQuota(lack.Text));
+        yield return _demand.ShortagesIn(agent, allowed).Select(lack => OverQuota(lack.Text));
         if (!IsOffered(allowed)) yield return [OverQuota("too little for an offer")];
 
         var offers = agent.OfferedShares.Where(offer => IsForeign(offer) && !offer.Resources.Intersect(free).IsEmpty).ToList();
         var rest = offers.Aggregate(free, (left, offer) => left - offer.Resources.NonShared).Allocatable;
-        if (!Suffices(rest)) yield return offers.Select(offer => HeldBy(offer, _supply, _viewer));
-        if (!Suffices(WithinQuota(rest, _quotaWithOffers)))
+        if (!Suffices(agent, rest)) yield return offers.Select(offer => HeldBy(offer, _supply, _viewer));
+        if (!Suffices(agent, WithinQuota(rest, _quotaWithOffers)))
         {
             yield return [Obstacle.Is("offer", "", $"held back, because offers to other frameworks fill the quota of role '{role}'")];
         }
     }
 
-    private List<Shortage> Shortages(Resources resources) => _demand.ShortagesIn(resources.Where(_demand.Accepts));
-
     private bool IsOffered(Resources resources) => _demand.TakesRemainders || AllocationSlave.IsOfUse(resources);
 
-    private bool Suffices(Resources resources) => IsOffered(resources) && Shortages(resources).Count == 0;
+    private bool Suffices(SlaveView agent, Resources resources) => IsOffered(resources) && !_demand.ShortagesIn(agent, resources).Any();
 
     private bool IsForeign(FrameworkShare offer) => offer.Holder.FrameworkId != _demand.Framework;
 

@@ -116,7 +116,7 @@ internal static class PodReader
 
         // Each amount is rounded as its task's will be, so that the parts add up to the total.
         double Total(double own, Func<TaskTemplate, double> amount) =>
-            containers.Select(one => amount(one.Task)).Append(own).Sum(OfferMatcher.Milli) / 1000.0;
+            containers.Select(one => amount(one.Task)).Append(own).Sum(TaskAmounts.Milli) / 1000.0;
     }
 
     private static PlacementConstraint? ReadConstraint(JsonFields placement, JsonFields one, int index)

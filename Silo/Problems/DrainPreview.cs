@@ -2,17 +2,18 @@ using MesosOrleans.Api;
 using MesosOrleans.Authorization;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
+using MesosOrleans.Services.Jobs;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Silo.Waiting;
-using MesosOrleans.Waiting;
+using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Problems;
 
 /// <summary>Reads what <see cref="DrainForecast"/> needs. It changes nothing.</summary>
 internal sealed class DrainPreview(
     IGrainFactory grains, ClusterReader cluster, SupplyReader supplies, ServicesWaker scheduler, ServiceAccess access,
-    AuthorizationService acls)
+    AuthorizationService acls, TimeProvider time)
 {
     /// <param name="targets">Host names and agent IDs.</param>
     /// <param name="force">Whether the drain kills what remains at its deadline.</param>
@@ -20,52 +21,61 @@ internal sealed class DrainPreview(
     /// <param name="cancel">Ends the reading.</param>
     public async Task<DrainEffect[]> Read(IReadOnlyList<string> targets, bool force, string? principal, CancellationToken cancel)
     {
-        var (supply, viewer) = (await supplies.Read(cancel), acls.ViewOf(principal));
-        var isNamed =
-            supply.Agents.ToLookup(one => targets.Intersect([one.Info.Hostname, $"{one.Info.Id}"], StringComparer.OrdinalIgnoreCase).Any());
-        var agents = isNamed[true].Select(one => $"{one.Info.Id}").ToHashSet();
-        var view = await scheduler.IsUsed() ? await grains.Services().ReadAll() : new();
-        var rest = isNamed[false].ToList();
-        List<DrainEffect> effects = [];
-        foreach (var service in view.Services.Where(one => one.Tasks.Any(IsLeaving) && access.Shows(principal, one.Definition)))
-            effects.Add(DrainForecast.Of(service, agents, Place(service), force));
+        var supply = await supplies.Read(cancel);
+        var viewer = acls.ViewOf(principal);
+        var named = supply.Agents.Where(agent => IsNamed(agent, targets)).ToList();
+        var agents = named.Select(ClusterRoom.IdOf).ToHashSet();
 
+        var isSchedulerUsed = await scheduler.IsUsed();
+        var view = isSchedulerUsed ? await grains.Services().ReadAll() : new();
+        var jobs = isSchedulerUsed ? await grains.Jobs().ReadAll() : [];
+        var room = new ClusterRoom(supply, view.FrameworkId, viewer, time.GetUtcNow()) { Drained = agents };
+        var moves = new MoveForecast(room, Random.Shared);
+
+        List<DrainEffect> effects = [];
+        foreach (var service in view.Services.Where(service => service.Tasks.Any(copy => agents.Contains(copy.AgentId))))
+        {
+            if (access.Shows(principal, service.Definition))
+            {
+                effects.Add(DrainForecast.Of(service, agents, moves.Move(service, agents), force));
+            }
+        }
+
+        Dictionary<string, string> sequels = [];
+        foreach (var job in jobs.Where(job => access.Shows(principal, job.Definition.Task)))
+        {
+            foreach (var (taskId, sequel) in moves.Move(job, agents))
+            {
+                sequels[taskId] = sequel;
+            }
+        }
+
+        var copies = view.Services.SelectMany(one => one.Tasks.Concat(one.Stopping)).SelectMany(copy => copy.UnfinishedIds());
+        effects.AddRange(await ReadOtherTasks(named, [.. copies], sequels, viewer, cancel));
+
+        return [.. effects.GroupBy(one => one with { Tasks = 0 }, (one, all) => one with { Tasks = all.Sum(its => its.Tasks) })
+            .OrderBy(one => !one.IsOutage)];
+    }
+
+    private static bool IsNamed(SlaveView agent, IReadOnlyList<string> targets) =>
+        targets.Intersect([agent.Info.Hostname, ClusterRoom.IdOf(agent)], StringComparer.OrdinalIgnoreCase).Any();
+
+    private async Task<List<DrainEffect>> ReadOtherTasks(
+        List<SlaveView> named, HashSet<string> copies, Dictionary<string, string> sequels, ViewFilter viewer, CancellationToken cancel)
+    {
         var registry = await cluster.ReadRegistry(cancel) ?? throw new TimeoutException("the registrar does not answer");
         var frameworks =
             (await cluster.FirstPages(registry, cancel)).Select(page => page.Framework!.Info).ToDictionary(info => info.Id!.Value);
-        var copies = view.Services.SelectMany(one => one.Tasks.Concat(one.Stopping)).SelectMany(copy => copy.UnfinishedIds()).ToHashSet();
-        foreach (var agent in await cluster.ReadSlaves(registry with { Slaves = [.. isNamed[true].Select(one => one.Info)] }, cancel))
+        List<DrainEffect> effects = [];
+        foreach (var agent in await cluster.ReadSlaves(registry with { Slaves = [.. named.Select(one => one.Info)] }, cancel))
         {
             var shown = viewer.HidesAny ? viewer.Apply(agent, frameworks).Tasks : agent.Tasks;
-            effects.AddRange(shown.Where(task => !task.State.IsTerminal() && !copies.Contains(task.TaskId.Value)).Select(DrainForecast.Of));
+            var others = shown.Where(task => !task.State.IsTerminal() && !copies.Contains(task.TaskId.Value));
+            effects.AddRange(others.Select(task => DrainForecast.Of(task, sequels.GetValueOrDefault(task.TaskId.Value))));
             if (agent.Tasks.Length - shown.Length is > 0 and var hidden)
                 effects.Add(new("unknown", "other teams' work", hidden, "you may not see whether it moves, waits or stops"));
         }
 
-        return [.. effects.GroupBy(one => one with { Tasks = 0 }, (one, all) => one with { Tasks = all.Sum(its => its.Tasks) })
-            .OrderBy(one => !one.IsOutage)];
-
-        bool IsLeaving(ServiceTask copy) => agents.Contains(copy.AgentId);
-
-        // Each copy takes its room from those that follow it.
-        string? Place(ServiceStatus service)
-        {
-            if (service.Definition is { EveryAgent: true } or { Volumes.IsEmpty: false }) return null;
-            var placed = service.Tasks.RemoveAll(IsLeaving);
-            foreach (var copy in service.Tasks.Where(IsLeaving))
-            {
-                var demand = ServiceWaits.DemandOf(service with { Tasks = placed }) with { Framework = new FrameworkId(view.FrameworkId!) };
-                var cordoned = supply.Orders with { Cordons = [.. supply.Orders.Cordons, .. agents] };
-                var whole = WaitAnalysis.Explain(demand, supply with { Agents = [.. rest, .. isNamed[true]], Orders = cordoned }, viewer);
-                if (whole.Fitting == 0) return rest is [] ? "there is no other agent" : whole.Summary;
-                var at = rest.FindIndex(
-                    one => WaitAnalysis.Explain(demand, supply with { Agents = [one], Quotas = [] }, viewer).Fitting > 0);
-                if (at < 0) continue;
-                rest[at] = rest[at] with { Used = rest[at].Used + demand.Amounts };
-                placed = placed.Add(copy with { Host = rest[at].Info.Hostname, Attributes = AgentPlace.Of(rest[at].Info).Attributes });
-            }
-
-            return null;
-        }
+        return effects;
     }
 }

@@ -98,14 +98,14 @@ internal sealed class ProblemReader(
     private static Func<string, string?> Explainer(ProblemFacts facts, Supply supply, ViewFilter viewer)
     {
         var budget = MaxInspected;
+        var room = new ClusterRoom(supply, facts.Services.FrameworkId, viewer, facts.Now);
         return id =>
         {
             if (budget-- <= 0 || facts.Unread.Any(one => one.Part == "agents")) return "it waits for an agent";
-            var demand = facts.Services.Services.FirstOrDefault(one => one.Definition.Id == id) is { } service
-                ? ServiceWaits.DemandOf(service)
-                : ServiceWaits.DemandOf(facts.Jobs.First(one => one.Definition.Id == id));
-            return WaitAnalysis.Explain(WaitExplainer.OfScheduler(demand, facts.Services, facts.Now), supply, viewer) is { Fitting: 0 } why
-                ? why.Summary : null;
+            var explanation = facts.Services.Services.FirstOrDefault(one => one.Definition.Id == id) is { } service
+                ? room.Explain(service)
+                : room.Explain(facts.Jobs.First(one => one.Definition.Id == id));
+            return explanation.Fitting == 0 ? explanation.Summary : null;
         };
     }
 

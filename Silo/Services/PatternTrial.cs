@@ -37,7 +37,8 @@ internal sealed class PatternTrial(IGrainFactory grains, TimeProvider time)
     private bool Passes(TaskTemplate task, List<AgentPlace> agents)
     {
         var begin = time.GetTimestamp();
-        return task.Constraints.Where(IsPattern).SelectMany(_ => agents, (constraint, agent) => Constraints.Fits(constraint, agent, []))
+        var none = new Peers([]);
+        return task.Constraints.Where(IsPattern).SelectMany(_ => agents, (constraint, agent) => Constraints.Fits(constraint, agent, none))
             .All(_ => time.GetElapsedTime(begin) < MaxPerDefinition);
     }
 }

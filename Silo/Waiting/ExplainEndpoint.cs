@@ -68,7 +68,7 @@ internal static class ExplainEndpoint
         var role = (string?)query["role"] ?? Resource.AnyRole;
         var amounts = Resources.Parse((string?)query["resources"] ?? throw new FormatException("The subject is missing."));
         if (amounts != amounts.Allocatable.Unreserved) throw new FormatException("'resources' takes positive amounts without roles.");
-        return new Demand(amounts)
+        return new ResourceDemand(amounts)
         {
             Role = FrameworkValidation.JudgeRole(role, settings) is { } problem ? throw new FormatException(problem) : role,
             Framework = (string?)query["framework"] is { } id ? new FrameworkId(id) : null,

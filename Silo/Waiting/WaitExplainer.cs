@@ -22,7 +22,7 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
     {
         var view = await grains.Services().Read("/" + id.Trim('/')).WaitAsync(cancel);
         return view.Services is [var service] && shows(service.Definition.Task)
-            ? ServiceWaits.WithoutAgents(service, time.GetUtcNow()) ?? await Of(ServiceWaits.DemandOf(service), view, viewer, cancel)
+            ? ServiceWaits.WithoutAgents(service, time.GetUtcNow()) ?? (await ReadRoom(view, viewer, cancel)).Explain(service)
             : null;
     }
 
@@ -32,15 +32,9 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
 
         // No service is named "/", so this reads only the framework's ID.
         return ServiceWaits.WithoutAgents(job)
-            ?? await Of(ServiceWaits.DemandOf(job), await grains.Services().Read("/").WaitAsync(cancel), viewer, cancel);
+            ?? (await ReadRoom(await grains.Services().Read("/").WaitAsync(cancel), viewer, cancel)).Explain(job);
     }
 
-    public static Demand OfScheduler(Demand demand, ServicesView scheduler, DateTimeOffset now) => demand with
-    {
-        Framework = scheduler.FrameworkId is { } id ? new FrameworkId(id) : null,
-        Avoids = window => AgentDirectory.IsNear(window, now),
-    };
-
-    private Task<WaitExplanation> Of(Demand demand, ServicesView scheduler, ViewFilter viewer, CancellationToken cancel) =>
-        Of(OfScheduler(demand, scheduler, time.GetUtcNow()), viewer, cancel);
+    private async Task<ClusterRoom> ReadRoom(ServicesView scheduler, ViewFilter viewer, CancellationToken cancel) =>
+        new(await supply.Read(cancel), scheduler.FrameworkId, viewer, time.GetUtcNow());
 }

@@ -66,7 +66,7 @@ internal static class GpuPlacementBench
         .MinBy(at => at < 0 ? 0 : (free[at].Milli("cpus") / 128.0) + (free[at].Milli("gpus") / 8.0));
 
     private static IEnumerable<int> Fitting(TaskTemplate task, Resources[] free) =>
-        Enumerable.Range(0, free.Length).Where(at => OfferMatcher.Shortage(task, free[at]) is null);
+        Enumerable.Range(0, free.Length).Where(at => !FitRule.CheckAmounts(task, free[at]).Any());
 
     private static (Figures AtFull, Figures AtEnd) Replay(GpuTrace trace, Policy policy, int seed, CancellationToken cancel)
     {
@@ -80,7 +80,7 @@ internal static class GpuPlacementBench
             large += task.Gpus == LargeTask ? 1 : 0;
             if (policy(task, free) is >= 0 and var at)
             {
-                free[at] -= OfferMatcher.Amounts(task, []);
+                free[at] -= TaskAmounts.Of(task, []);
                 allocated += requested;
                 largePlaced += task.Gpus == LargeTask ? 1 : 0;
             }

@@ -54,7 +54,7 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
     /// The part of a copy's resources that a container takes. The executor takes the GPUs, because the agent frees them only with it.
     /// </summary>
     public static Resources? ShareOf(PodContainer container, Resources all, string role) =>
-        all.Where(entry => entry.Disk is null).Find(OfferMatcher.Amounts(container.Task with { Gpus = 0 }, []), role);
+        all.Where(entry => entry.Disk is null).Find(TaskAmounts.Of(container.Task with { Gpus = 0 }, []), role);
 
     /// <summary>
     /// A container as it is launched, without its volumes. The pod's seccomp setting is its default, because the executor has no

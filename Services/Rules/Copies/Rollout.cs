@@ -195,7 +195,7 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
         {
             result.Launches.Add(new(service, target, Math.Max(0, count))
             {
-                Peers = [.. Where(copy => copy is { IsOutdated: false, IsLeaving: false }).Select(copy => copy.Place)],
+                Peers = new([.. Where(copy => copy is { IsOutdated: false, IsLeaving: false }).Select(copy => copy.Place)]),
                 Numbers = open,
                 NeedRoom = needRoom,
                 Agents = _places,
@@ -218,7 +218,7 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
         List<int> numbers = [.. candidates.Except(taken).Take(count)];
         var demand = new LaunchDemand(service, _fallback!, places?.Count ?? numbers.Count)
         {
-            Peers = [.. Where(copy => copy.IsOutdated).Select(copy => copy.Place)],
+            Peers = new([.. Where(copy => copy.IsOutdated).Select(copy => copy.Place)]),
             Numbers = numbers,
             Agents = places,
         };

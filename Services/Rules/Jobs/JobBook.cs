@@ -206,8 +206,6 @@ internal sealed class JobBook : IWorkload
 
     private static IEnumerable<JobRun> Launched(Job? job) => job?.Active.Where(run => run.HasTask) ?? [];
 
-    private static IEnumerable<AgentPlace> Peers(Job job) => Launched(job).Select(run => new AgentPlace(run.Host!, run.Attributes));
-
     private Job Shown(Job job) => job with
     {
         HoldReason = _recovery.ExclusiveHold,
@@ -225,7 +223,7 @@ internal sealed class JobBook : IWorkload
     {
         var end = turn.Bytes + TurnBudget.MaxBytes;
         while (turn.Bytes < end && _jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
-            && OfferMatcher.Match(job.Definition.Task, offer, Peers(job), out _) is { } placement)
+            && OfferMatcher.Match(WorkNeeds.OfRun(job.Definition, job.Active), offer) is { } placement)
         {
             var launched = RunRules.Launch(job.Definition, run, offer.Offer, turn.Now);
             EnvironmentVariable[] variables =

@@ -126,12 +126,15 @@ internal static class RunRules
         run with { Message = $"{run.Message}; its agent is unreachable", OutcomeUnknown = true },
         run.TimedOut ? JobRunState.Failed : JobRunState.Stopped, now);
 
+    /// <summary>Only retries say that the command may run twice.</summary>
+    public static bool RestartsAfterDrain(JobDefinition job, JobRun run) =>
+        run is { IsRestored: false, TimedOut: false } && job.Retries > 0;
+
     private static JobRun Fail(JobDefinition job, JobRun run, DateTimeOffset now)
     {
         if (run is { IsEvicted: true, TimedOut: false }) run = run with { Message = $"A drain of {run.Host} killed it: {run.Message}" };
 
-        // Only retries say that the command may run twice.
-        if (run is { IsEvicted: true, IsRestored: false, TimedOut: false } && job.Retries > 0)
+        if (run.IsEvicted && RestartsAfterDrain(job, run))
         {
             return run with { State = JobRunState.Waiting, Evictions = run.Evictions + 1 };
         }

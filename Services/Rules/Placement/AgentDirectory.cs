@@ -68,11 +68,10 @@ internal sealed class AgentDirectory
             && (copy.HasVolumes || copy.Resources.Unreserved.Cpus == 0
                 || !over.Any(role => role == task.Role || Reservation.IsBelow(task.Role, role)))
             && (copy.HasVolumes || (task.Constraints.All(SurelyFits) && !copy.Place.IsTooFarFor(task)))
-            && copy.Resources.Where(entry => !entry.IsVolume && (copy.HasVolumes || OfferMatcher.MayUse(task, entry))).Flatten()
-                .Contains(OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort)));
+            && copy.FreedFor(task).Flatten().Contains(TaskAmounts.Of(task, task.Ports.Select(port => port.HostPort)));
 
         // A new constraint that counts copies may allow only some of the places that are in use.
-        bool SurelyFits(PlacementConstraint constraint) => Constraints.Fits(constraint, copy.Place, [])
+        bool SurelyFits(PlacementConstraint constraint) => Constraints.Fits(constraint, copy.Place, new Peers([]))
             && (copy.Definition.Task.Constraints.Contains(constraint)
                 || constraint.Operator is ConstraintOperator.Is or ConstraintOperator.Like or ConstraintOperator.Unlike);
     }
@@ -89,9 +88,8 @@ internal sealed class AgentDirectory
             .Select(pair => (pair.Key, pair.Value.Resources, Place: AgentPlace.Of(pair.Value)))
             .GroupBy(agent => Spread.ZoneOf(agent.Place)).SelectMany(zone => zone.Index()).OrderBy(one => one.Index)
             .Select(one => one.Item).ToList();
-        var fitting = _byZone?.Where(agent => !IsLeaving(agent.Id, agent.Place.Host, service) && !agent.Place.IsTooFarFor(service.Task)
-            && service.Task.Constraints.All(constraint => Constraints.Fits(constraint, agent.Place, []))
-            && OfferMatcher.Shortage(service.Task, agent.Size.AllocatableTo(service.Task.Role)) is null);
+        var none = new Peers([]);
+        var fitting = _byZone?.Where(agent => CouldHost(service, agent.Id, agent.Place, agent.Size, none));
 
         // GPU machines get a share only of work without GPUs that fits nowhere else.
         var plain = fitting?.Where(agent => !GpuPacking.HasGpus(agent.Size));
@@ -112,20 +110,29 @@ internal sealed class AgentDirectory
             return null;
         }
 
-        var (task, used) = (service.Task, copies.Select(copy => copy.Task.AgentId).ToHashSet());
-        Dictionary<string, AgentPlace> chosen = [];
+        var used = copies.Select(copy => copy.Task.AgentId).ToHashSet();
+        var peers = new Peers([]);
+        HashSet<string> chosen = [];
         foreach (var (id, agent) in _facts.Agents.OrderBy(pair => !used.Contains(pair.Key)))
         {
             var place = AgentPlace.Of(agent);
-            if (!IsLeaving(id, agent.Hostname, service) && !place.IsTooFarFor(task)
-                && (used.Contains(id) || (!_facts.Deactivated.Contains(id) && agent.Checkpoint))
-                && OfferMatcher.Shortage(task, agent.Resources.AllocatableTo(task.Role)) is null
-                && task.Constraints.All(constraint => Constraints.Fits(constraint, place, chosen.Values)))
+            var isOpen = used.Contains(id) || (!_facts.Deactivated.Contains(id) && agent.Checkpoint);
+            if (isOpen && CouldHost(service, id, place, agent.Resources, peers))
             {
-                chosen[id] = place;
+                chosen.Add(id);
+                peers.Add(place);
             }
         }
 
-        return [.. chosen.Keys];
+        return chosen;
+    }
+
+    /// <summary>Whether a copy could run on the agent if it were empty. Ports and disks are judged only when it offers.</summary>
+    private bool CouldHost(ServiceDefinition service, string agent, AgentPlace place, Resources size, Peers peers)
+    {
+        var task = service.Task;
+        return !IsLeaving(agent, place.Host, service)
+            && !FitRule.CheckAmounts(task, size.AllocatableTo(task.Role)).Any()
+            && !FitRule.CheckPlace(task, place, peers).Any();
     }
 }

@@ -35,29 +35,28 @@ internal sealed record AgentPlace(string Host, Attributes Attributes)
 /// <summary>Marathon's placement constraints.</summary>
 internal static class Constraints
 {
-    /// <summary>The peers are the agents of the copies that are already placed, one entry for each copy.</summary>
-    public static bool Fits(PlacementConstraint constraint, AgentPlace agent, IEnumerable<AgentPlace> peers)
+    public static bool Fits(PlacementConstraint constraint, AgentPlace agent, Peers peers)
     {
         if (agent.ValueOf(constraint.Field) is not { } value)
         {
             return constraint.Operator == ConstraintOperator.Unlike;
         }
 
-        var taken = peers.Select(peer => peer.ValueOf(constraint.Field)).OfType<string>();
+        var field = constraint.Field;
         return constraint.Operator switch
         {
-            ConstraintOperator.Unique => !taken.Contains(value),
-            ConstraintOperator.Cluster when string.IsNullOrEmpty(constraint.Value) => taken.FirstOrDefault(value) == value,
+            ConstraintOperator.Unique => !peers.CountBy(field).ContainsKey(value),
+            ConstraintOperator.Cluster when string.IsNullOrEmpty(constraint.Value) => peers.CountBy(field).Keys.FirstOrDefault(value) == value,
             ConstraintOperator.Cluster or ConstraintOperator.Is =>
                 value == constraint.Value || (ScalarText.TryParse(constraint.Value, out var milli) && value == ScalarText.Format(milli)),
             ConstraintOperator.Like => ConstraintPattern.Of(constraint.Value ?? "").Matches(value) == true,
             ConstraintOperator.Unlike => ConstraintPattern.Of(constraint.Value ?? "").Matches(value) == false,
-            ConstraintOperator.MaxPer => taken.Count(other => other == value) < Number(constraint),
-            _ => IsSmallestGroup(value, taken.CountBy(other => other).ToDictionary(), Number(constraint)),
+            ConstraintOperator.MaxPer => peers.CountAlike(agent, field) < Number(constraint),
+            _ => IsSmallestGroup(value, peers.CountBy(field), Number(constraint)),
         };
     }
 
-    private static bool IsSmallestGroup(string value, Dictionary<string, int> groups, int expected) =>
+    private static bool IsSmallestGroup(string value, IReadOnlyDictionary<string, int> groups, int expected) =>
         !groups.TryGetValue(value, out var size) || (groups.Count >= expected && size == groups.Values.Min());
 
     private static int Number(PlacementConstraint constraint) =>

@@ -64,19 +64,16 @@ internal sealed class OfferChoice
         }
     }
 
-    /// <summary>Returns false if the offer was only deferred.</summary>
-    public bool Refuse(OfferPool pool, OfferMismatch why)
+    public void Refuse(OfferPool pool, OfferMismatch why)
     {
-        var wasOpen = _open.Remove(pool);
+        _open.Remove(pool);
         // A small offer does not show that its agent is full, because the rest may be on offer to another role.
         var isFinal = (pool.IsUsed && !_hasLimit) || why is OfferMismatch.UnfulfilledConstraint or OfferMismatch.AgentMaintenance;
-        if (wasOpen && isFinal && _wait?.Expected?.Remove(pool.Offer.SlaveId.Value) == true)
+        if (isFinal && _wait?.Expected?.Remove(pool.Offer.SlaveId.Value) == true)
         {
             Spread.Expect(pool.Offer.SlaveId.Value, pool.Place, -1);
             _hasChanged = true;
         }
-
-        return wasOpen;
     }
 
     public void KeepDeferred()

@@ -7,101 +7,51 @@ namespace MesosOrleans.Services;
 /// <summary>What one task takes from an offer. It has one host port, or null, for each declared port.</summary>
 internal sealed record Placement(Offer Offer, Resources Resources, ImmutableArray<int?> HostPorts);
 
+/// <summary>Applies <see cref="FitRule"/> to an offer, and picks the resources of a task that fits.</summary>
 internal static class OfferMatcher
 {
-    private const string PortsName = "ports";
-
-    public static Placement? Match(TaskTemplate task, OfferPool pool, IEnumerable<AgentPlace> peers, out OfferMismatch why)
+    /// <summary>Places a task without volumes, or returns null if it does not fit.</summary>
+    public static Placement? Match(WorkNeeds needs, OfferPool pool)
     {
-        if (Objection(task, pool, peers) is { } objection)
+        if (FindObjection(needs, pool, pool.Profile) is not null)
         {
-            why = objection;
             return null;
         }
 
-        return Pick(task, pool, Resources.Empty, Usable(task, pool), out why);
+        var room = Room.In(pool.Left, needs);
+        if (FitRule.CheckRoom(needs.Task, room).Any())
+        {
+            return null;
+        }
+
+        return Pick(needs.Task, pool, room);
     }
 
-    /// <summary>Why the agent is ruled out, whatever it offers.</summary>
-    public static OfferMismatch? Objection(TaskTemplate task, OfferPool pool, IEnumerable<AgentPlace> peers) =>
-        pool.Offer.Role != task.Role ? OfferMismatch.UnfulfilledRole
-        : !task.Constraints.All(constraint => Constraints.Fits(constraint, pool.Place, peers)) ? OfferMismatch.UnfulfilledConstraint
-        : pool.Place.IsTooFarFor(task) ? OfferMismatch.UnfulfilledConstraint
-        : pool.IsKeptWhole && GpuHeadroom.WouldSplit(task, pool.Left) ? OfferMismatch.InsufficientGpus
-        : pool.IsInMaintenance ? OfferMismatch.AgentMaintenance
-        : null;
+    public static Misfit? FindObjection(WorkNeeds needs, OfferPool pool, AgentProfile agent)
+    {
+        if (pool.Offer.Role != needs.Task.Role)
+        {
+            return new Misfit.OtherRole();
+        }
 
-    /// <summary>The first scalar resource of which there is too little.</summary>
-    public static OfferMismatch? Shortage(TaskTemplate task, Resources resources) =>
-        resources.Milli("cpus") < Milli(task.Cpus) ? OfferMismatch.InsufficientCpus
-        : resources.Milli("mem") < Milli(task.Mem) ? OfferMismatch.InsufficientMemory
-        : resources.Milli("disk") < Milli(task.Disk) ? OfferMismatch.InsufficientDisk
-        : resources.Milli("gpus") < Milli(task.Gpus) ? OfferMismatch.InsufficientGpus
-        : null;
+        return FitRule.FindObjection(needs, agent, pool.Left);
+    }
 
-    public static Resources Usable(TaskTemplate task, OfferPool pool) => pool.Left.Where(entry => MayUse(task, entry));
-
-    /// <summary>Leaves out volumes and labelled reservations, which were made for one purpose.</summary>
-    public static bool MayUse(TaskTemplate task, Resource entry) =>
-        !entry.IsVolume && entry.Reservations is not [.., { Labels.IsEmpty: false }]
-        && (task.AcceptedResourceRoles.IsEmpty || task.AcceptedResourceRoles.Contains(entry.Role));
+    /// <summary>The room must have passed <see cref="FitRule.CheckRoom"/>.</summary>
+    public static Placement Pick(TaskTemplate task, OfferPool pool, Room room)
+    {
+        var ports = HostPorts.Choose(task, room, pool.Random);
+        return new(pool.Offer, PickResources(task, room, ports), ports);
+    }
 
     /// <summary>Takes the task's resources from its own reservation first, and the rest from the free ones.</summary>
-    public static Placement? Pick(TaskTemplate task, OfferPool pool, Resources own, Resources free, out OfferMismatch why)
+    public static Resources PickResources(TaskTemplate task, Room room, ImmutableArray<int?> ports)
     {
-        var all = (own + free).Where(entry => entry.Disk is null);
-        var shortage = Shortage(task, all);
-        why = shortage ?? OfferMismatch.InsufficientPorts;
-        if (shortage is not null || PickPorts(task, own, all, pool.Random) is not { } ports)
-        {
-            return null;
-        }
-
-        var wanted = Amounts(task, ports);
+        var wanted = TaskAmounts.Of(task, ports);
+        var own = room.Own;
         var reused = own.Find(wanted.Intersect(own.Flatten()), task.Role) ?? Resources.Empty;
-        return free.Find(wanted - reused.Flatten(), task.Role) is { } added ? new(pool.Offer, reused + added, ports) : null;
+        var added = room.Free.Find(wanted - reused.Flatten(), task.Role)
+            ?? throw new InvalidOperationException($"The task fits, but {wanted} is not in {room.All}.");
+        return reused + added;
     }
-
-    public static Resources Amounts(TaskTemplate task, IEnumerable<int?> ports) => Resources.Of(
-        Resource.Scalar("cpus", Milli(task.Cpus)), Resource.Scalar("mem", Milli(task.Mem)), Resource.Scalar("disk", Milli(task.Disk)),
-        Resource.Scalar("gpus", Milli(task.Gpus)), Resource.OfRanges(PortsName, RangesOf(ports))).Allocatable;
-
-    public static long Milli(double value) => (long)Math.Round(value * 1000);
-
-    private static ImmutableArray<int?>? PickPorts(TaskTemplate task, Resources own, Resources all, Random random)
-    {
-        var (offered, required) = (all.RangesOf(PortsName) ?? Ranges.Empty, RangesOf(task.Ports.Select(port => port.HostPort)));
-        if (!offered.Contains(required))
-        {
-            return null;
-        }
-
-        var reserved = own.RangesOf(PortsName) ?? Ranges.Empty;
-        var count = task.Ports.Count(port => port.HostPort == 0);
-        var others = FromRandom(offered - required - reserved, random);
-        var chosen = new Queue<int>(Numbers(reserved - required).Concat(others).Take(count).Order());
-        return chosen.Count < count ? null : [.. task.Ports.Select(port => port.HostPort == 0 ? chosen.Dequeue() : port.HostPort)];
-    }
-
-    /// <summary>A port that was just freed may still get another service's requests, so the lowest free port is a bad choice.</summary>
-    private static IEnumerable<int> FromRandom(Ranges ranges, Random random)
-    {
-        if (ranges.IsEmpty)
-        {
-            return [];
-        }
-
-        var start = random.Next(Clamp(ranges.Span[0].Begin), Clamp(ranges.Span[^1].End) + 1);
-        var upper = ranges - Ranges.Of(new ValueRange(0, (ulong)start));
-        return Numbers(upper).Concat(Numbers(ranges - upper));
-    }
-
-    private static IEnumerable<int> Numbers(Ranges ranges) => ranges.Span.ToArray()
-        .Where(range => range is { Begin: <= ushort.MaxValue, End: > 0 })
-        .SelectMany(range => Enumerable.Range(Clamp(range.Begin), Clamp(range.End) - Clamp(range.Begin) + 1));
-
-    private static int Clamp(ulong port) => (int)Math.Clamp(port, 1, ushort.MaxValue);
-
-    private static Ranges RangesOf(IEnumerable<int?> ports) =>
-        Ranges.Of([.. ports.OfType<int>().Where(port => port > 0).Distinct().Select(port => new ValueRange((ulong)port, (ulong)port))]);
 }

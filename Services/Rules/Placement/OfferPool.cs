@@ -8,6 +8,8 @@ internal sealed class OfferPool(Offer offer, Random random)
 {
     public Offer Offer => offer;
 
+    public string AgentId => offer.SlaveId.Value;
+
     /// <summary>Chooses among the free ports.</summary>
     public Random Random => random;
 
@@ -18,6 +20,9 @@ internal sealed class OfferPool(Offer offer, Random random)
 
     /// <summary>See <see cref="GpuHeadroom"/>.</summary>
     public bool IsKeptWhole { get; init; }
+
+    public AgentProfile Profile =>
+        new(Place) { IsInMaintenance = IsInMaintenance, IsKeptWhole = IsKeptWhole, IsRunByMesos = offer.IsOfMesosAgent };
 
     /// <summary>A service would take this offer at that time, unless it gets one that spreads its copies better.</summary>
     public DateTimeOffset? KeptUntil { get; set; }
@@ -39,6 +44,8 @@ internal sealed class OfferPool(Offer offer, Random random)
 
     /// <summary>By instance ID: the part of the role's own reservation that is kept for a copy whose volume is in this offer.</summary>
     public Dictionary<string, Resources> Withheld { get; } = [];
+
+    public Resources UsableBy(TaskTemplate task) => Left.Where(entry => WorkNeeds.MayUse(task, entry));
 
     public void Withhold(string instance, Resources resources) => Left -= Withheld[instance] = resources;
 

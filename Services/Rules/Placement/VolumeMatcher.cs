@@ -12,7 +12,9 @@ internal static class VolumeMatcher
     private const string OwnerLabel = "service_instance";
 
     public static ImmutableArray<string> VolumeIds(ServiceDefinition service, string instance) =>
-        [.. service.Volumes.Select((_, index) => $"{instance}#{index}")];
+        [.. service.Volumes.Select((_, index) => VolumeId(instance, index))];
+
+    public static string VolumeId(string instance, int index) => $"{instance}#{index}";
 
     /// <summary>The instance ID in a volume's ID or in a reservation's label.</summary>
     public static string? OwnerOf(Resource entry) => entry.Disk?.Persistence?.Id.Split('#')[0] ?? ReservedFor(entry);
@@ -27,7 +29,7 @@ internal static class VolumeMatcher
     public static void WithholdRoom(CopyState copy, OfferPool pool)
     {
         var task = copy.Definition.Task;
-        WithholdRoom(copy.Task, task, OfferMatcher.Amounts(task, task.Ports.Select(port => port.HostPort)), pool);
+        WithholdRoom(copy.Task, task, TaskAmounts.Of(task, task.Ports.Select(port => port.HostPort)), pool);
     }
 
     /// <summary>An orphan keeps what its last task used, as it would with a reservation of its own.</summary>
@@ -55,46 +57,25 @@ internal static class VolumeMatcher
     {
         var instance = copy.InstanceId;
         needed -= needed.Intersect(pool.Left.Where(entry => entry.Disk is null && ReservedFor(entry) == instance).Flatten());
-        var shared = OfferMatcher.Usable(task, pool).Where(entry => entry.Disk is null && entry.Role == copy.Role);
+        var shared = pool.UsableBy(task).Where(entry => entry.Disk is null && entry.Role == copy.Role);
         pool.Withhold(instance, shared.Find(needed.Intersect(shared.Flatten()), copy.Role) ?? default);
     }
 
     /// <summary>
-    /// On success, adds the operations that bring the reservation to the size of this version and create missing volumes.
+    /// Adds the operations that bring the reservation to the size of this version and create missing volumes. The room must have passed
+    /// <see cref="FitRule.CheckRoom"/>.
     /// </summary>
-    public static Placement? Match(
-        ServiceDefinition service, string instance, bool mayCreate, OfferPool pool, string principal, out OfferMismatch why)
+    public static Placement Reserve(ServiceDefinition service, string instance, OfferPool pool, Room room, string principal)
     {
-        mayCreate &= !pool.Offer.IsOfMesosAgent;
-        var (own, free) = (pool.Left.Where(entry => OwnerOf(entry) == instance), OfferMatcher.Usable(service.Task, pool));
-        free = free.Where(entry => entry.Role == Resource.AnyRole || entry.Role == service.Task.Role);
-        var (ids, disks) = (VolumeIds(service, instance), new List<Resource>());
-        foreach (var (volume, id) in service.Volumes.Zip(ids))
-        {
-            if ((own.List.FirstOrDefault(entry => entry.Disk?.Persistence?.Id == id)
-                ?? (mayCreate ? FindDisk(volume, own) ?? FindDisk(volume, free) : null)) is not { } disk)
-            {
-                why = mayCreate ? OfferMismatch.InsufficientDisk : OfferMismatch.NoCorrespondingReservationFound;
-                return null;
-            }
-
-            disks.Add(disk);
-            (own, free) = OwnerOf(disk) == instance ? (own - Resources.Of(disk), free) : (own, free - Resources.Of(disk));
-        }
-
-        own = own.Where(entry => entry.Disk is null);
-        if (OfferMatcher.Pick(service.Task, pool, own, free, out why) is not { } placement)
-        {
-            return null;
-        }
-
+        var placement = OfferMatcher.Pick(service.Task, pool, room);
         var reservation = new Reservation(service.Task.Role, principal) { Labels = [new(OwnerLabel, instance)] };
         Resource Reserved(Resource entry) => entry.Role == Resource.AnyRole ? entry.Reserve(reservation) : entry;
-        var (added, surplus) = ((placement.Resources + Resources.Of([.. disks])).Unreserved, own - own.Intersect(placement.Resources));
+        var added = (placement.Resources + Resources.Of([.. room.Disks])).Unreserved;
+        var surplus = room.Own - room.Own.Intersect(placement.Resources);
         pool.Apply(OfferOperation.Unreserve(surplus), surplus, Resources.Empty);
         pool.Apply(OfferOperation.Reserve(added.Select(Reserved)), added, added.Select(Reserved));
         var resources = placement.Resources.Select(Reserved);
-        foreach (var (volume, id, disk) in service.Volumes.Zip(ids, disks.Select(Reserved)))
+        foreach (var (volume, id, disk) in service.Volumes.Zip(VolumeIds(service, instance), room.Disks.Select(Reserved)))
         {
             var created = disk.IsVolume ? disk : disk.AsVolume(id, volume.ContainerPath, principal);
             pool.Apply(OfferOperation.Create(created), disk.IsVolume ? Resources.Empty : Resources.Of(disk), Resources.Of(created));
@@ -102,17 +83,5 @@ internal static class VolumeMatcher
         }
 
         return placement with { Resources = resources };
-    }
-
-    public static Resource? FindDisk(PersistentVolume volume, Resources resources)
-    {
-        var size = OfferMatcher.Milli(volume.Size);
-        var disk = resources.List.Where(entry => entry is { Name: "disk", IsVolume: false } && entry.Milli >= size && volume.Type switch
-        {
-            PersistentVolumeType.Mount => entry.Disk?.Source?.Type == DiskSourceType.Mount && !(entry.Milli > volume.MaxSize * 1000),
-            PersistentVolumeType.Path => entry.Disk?.Source?.Type == DiskSourceType.Path,
-            _ => entry.Disk?.Source is null,
-        }).MinBy(entry => entry.Milli);
-        return disk is { IsDivisible: true } ? disk.WithMilli(size) : disk;
     }
 }

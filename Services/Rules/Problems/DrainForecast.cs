@@ -32,7 +32,13 @@ internal static class DrainForecast
     }
 
     /// <summary>The effect on a task that is no copy of a service.</summary>
-    public static DrainEffect Of(TaskSummary task) => task.Labels.Any(DisruptionLabels.IsOne)
-        ? new("waits", TaskNames.Of(task.TaskId.Value, task.Name), 1, "it is killed when its disruption budget allows")
-        : new("stops", TaskNames.Of(task.TaskId.Value, task.Name), 1, "it is killed, and its scheduler decides whether it runs again");
+    /// <param name="task">The task.</param>
+    /// <param name="sequel">What follows the kill, if the task is a run of a job.</param>
+    public static DrainEffect Of(TaskSummary task, string? sequel)
+    {
+        var name = TaskNames.Of(task.TaskId.Value, task.Name);
+        return task.Labels.Any(DisruptionLabels.IsOne)
+            ? new("waits", name, 1, "it is killed when its disruption budget allows")
+            : new("stops", name, 1, $"it is killed, and {sequel ?? "its scheduler decides whether it runs again"}");
+    }
 }

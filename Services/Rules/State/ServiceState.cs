@@ -117,7 +117,11 @@ internal sealed class CopyState(ServiceState service, CopyRecord record)
     public bool HasVolumes => !Task.VolumeIds.IsEmpty;
 
     /// <summary>What the copy's end makes available on its agent.</summary>
-    public Resources Resources => Record.Resources.IsEmpty ? OfferMatcher.Amounts(Definition.Task, [.. Task.Ports]) : Record.Resources;
+    public Resources Resources => Record.Resources.IsEmpty ? TaskAmounts.Of(Definition.Task, [.. Task.Ports]) : Record.Resources;
+
+    /// <summary>The resources that this task could use once the copy has stopped.</summary>
+    public Resources FreedFor(TaskTemplate task) =>
+        Resources.Where(entry => !entry.IsVolume && (HasVolumes || WorkNeeds.MayUse(task, entry)));
 
     /// <summary>When an offer last showed that a replacement would fit if this copy stopped.</summary>
     public DateTimeOffset? RoomSeenAt { get; set; }
@@ -161,7 +165,7 @@ internal sealed class LaunchDemand(ServiceState service, ServiceDefinition defin
     public List<CopyState> NeedRoom { get; init; } = [];
 
     /// <summary>The copies that count for constraints.</summary>
-    public required List<AgentPlace> Peers { get; init; }
+    public required Peers Peers { get; init; }
 
     /// <summary>For a service that runs on every agent, the agents that lack a copy.</summary>
     public HashSet<string>? Agents { get; init; }

@@ -20,7 +20,7 @@ internal static class ForgottenRun
                 FrameworkId = new(framework),
                 SlaveId = new(run.AgentId!),
                 State = StateOf(run),
-                Resources = OfferMatcher.Amounts(job.Definition.Task, []),
+                Resources = TaskAmounts.Of(job.Definition.Task, []),
             };
         return found.FirstOrDefault();
     }

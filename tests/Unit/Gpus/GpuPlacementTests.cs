@@ -72,9 +72,9 @@ public sealed class GpuPlacementTests
         var pools = machine.Session.OffersToMatch(new Turn(world.Now + GpuPacking.GatherPeriod, Random.Shared));
 
         Assert.Equal(["m3", "m2", "m1", "m0"], pools.Select(pool => pool.Offer.Hostname));
-        Assert.Null(OfferMatcher.Match(new() { Gpus = 1 }, pools[3], [], out _));
-        Assert.NotNull(OfferMatcher.Match(new() { Gpus = 1 }, pools[2], [], out _));
-        Assert.NotNull(OfferMatcher.Match(new() { Gpus = 8 }, pools[3], [], out _));
+        Assert.Null(OfferMatcher.Match(new(new() { Gpus = 1 }, new([])), pools[3]));
+        Assert.NotNull(OfferMatcher.Match(new(new() { Gpus = 1 }, new([])), pools[2]));
+        Assert.NotNull(OfferMatcher.Match(new(new() { Gpus = 8 }, new([])), pools[3]));
         Assert.Empty(GpuHeadroom.Choose(world.Agents.Values, 49));
     }
 

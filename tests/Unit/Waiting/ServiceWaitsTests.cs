@@ -27,13 +27,12 @@ public sealed class ServiceWaitsTests
         Assert.Matches(@"no ports \[443-443]", Explain(Waiting(new() { Ports = [new() { HostPort = 443 }] })));
         Assert.Matches("fewer than 3 ports", Explain(Waiting(new() { Ports = [new(), new(), new(), new() { HostPort = null }] })));
         Assert.Matches("no cpus for role 'ads'", Explain(Waiting(new() { Role = "ads", AcceptedResourceRoles = ["ads"] })));
-        Assert.Matches("no volume", Explain(Waiting(new()) with { Reserved = [Copy with { AgentId = "b" }] }));
+        Assert.Matches("no volume", Explain(Waiting(new()) with { Wanted = 1, Reserved = [Copy with { AgentId = "b" }] }));
 
         var service = Waiting(new());
         PersistentVolume mount = new() { ContainerPath = "data", Size = 5, Type = PersistentVolumeType.Mount };
         Assert.Matches("no MOUNT disk of 5 MB", Explain(service with { Definition = service.Definition with { Volumes = [mount] } }));
-        var demand = ServiceWaits.DemandOf(service with { Definition = service.Definition with { Volumes = [mount] } });
-        Assert.Matches("run by Mesos", demand.Objections(new() { Id = new("a"), Hostname = "a", MesosVersion = "1.11.0" }).Single().OfOne);
+        Assert.Matches("run by Mesos", Explain(service with { Definition = service.Definition with { Volumes = [mount] } }, "1.11.0"));
     }
 
     [Fact]
@@ -58,11 +57,10 @@ public sealed class ServiceWaitsTests
     private static ServiceStatus Waiting(TaskTemplate task) =>
         new() { Definition = new() { Id = "/web", Task = task }, Wanted = 2, Queue = new() { Count = 1 } };
 
-    private static string Explain(ServiceStatus service)
+    private static string Explain(ServiceStatus service, string? mesosVersion = null)
     {
         var agent = WaitAnalysisTests.Agent("a");
-        Supply supply = new([agent with { Info = agent.Info with { Checkpoint = true } }]);
-        return (ServiceWaits.WithoutAgents(service, Now) ?? WaitAnalysis.Explain(ServiceWaits.DemandOf(service), supply, ViewFilter.None))
-            .Summary;
+        Supply supply = new([agent with { Info = agent.Info with { Checkpoint = true, MesosVersion = mesosVersion } }]);
+        return (ServiceWaits.WithoutAgents(service, Now) ?? new ClusterRoom(supply, null, ViewFilter.None, Now).Explain(service)).Summary;
     }
 }

@@ -16,7 +16,7 @@ public sealed class WaitAnalysisTests
     private const string Fits = "there is room on 1 of 1 agents, so an offer should follow";
 
     private static readonly FrameworkId Other = new("other");
-    private static readonly Demand Small = new(Resources.Parse("cpus:2;mem:64")) { Role = "ads/eu" };
+    private static readonly ResourceDemand Small = new(Resources.Parse("cpus:2;mem:64")) { Role = "ads/eu" };
 
     [Theory]
     [InlineData("cpus:1;gpus:1", Size, "", "resource", "no gpus")]
@@ -27,7 +27,7 @@ public sealed class WaitAnalysisTests
     [InlineData("cpus:1;mem:16", Size, "mem:1000", "used", "too little free for an offer")]
     public void A_shortage_is_named_with_its_cause(string wanted, string total, string used, string cause, string text)
     {
-        var found = Assert.Single(Explain(new(Resources.Parse(wanted)), new([Agent("a", total, used)])).Causes);
+        var found = Assert.Single(Explain(new ResourceDemand(Resources.Parse(wanted)), new([Agent("a", total, used)])).Causes);
         Assert.Equal(cause, found.Cause);
         Assert.StartsWith($"1 agent has {text}", found.Text, StringComparison.Ordinal);
     }
@@ -55,23 +55,21 @@ public sealed class WaitAnalysisTests
     }
 
     [Fact]
-    public void Ports_volumes_checkpointing_and_an_empty_cluster_are_explained()
+    public void Volumes_checkpointing_and_an_empty_cluster_are_explained()
     {
         Supply supply = new([Agent("a", "cpus(ads):2;mem:64;ports:[80-81]")]);
-        Assert.Equal(Fits, Explain(Small with { AnyPorts = 2 }, supply).Summary);
-        Assert.Matches("fewer than 2 ports$", Explain(new(Resources.Parse("ports:[80-80]")) { AnyPorts = 2 }, supply).Summary);
+        Assert.Equal(Fits, Explain(Small, supply).Summary);
         Assert.Matches("no volume 'v'$", Explain(Small with { Volumes = ["v"] }, supply).Summary);
         Assert.Matches("checkpointing", Explain(Small with { Checkpoint = true }, supply).Summary);
         Assert.Matches("^no agents are registered", Explain(Small, new([])).Summary);
     }
 
     [Fact]
-    public void A_maintenance_window_counts_only_for_a_scheduler_that_avoids_it()
+    public void A_maintenance_window_does_not_keep_offers_from_a_framework()
     {
         var machine = MachineId.Of(Agent("a").Info);
         Supply supply = new([Agent("a")]) { Schedule = { [machine.Key] = new(machine, new(new(0)), 0, 0, IsDown: false) } };
         Assert.Equal(Fits, Explain(Small, supply).Summary);
-        Assert.Matches("maintenance window$", Explain(Small with { Avoids = _ => true }, supply).Summary);
     }
 
     [Fact]
@@ -86,7 +84,7 @@ public sealed class WaitAnalysisTests
         Assert.Equal(new("offer", "other", 1, "1 agent is in an offer that framework 'spark' holds"), Explain(Small, supply).Causes[0]);
         Assert.Equal(Fits, Explain(Small with { Framework = Other }, supply).Summary);
         Assert.Matches("another framework holds", WaitAnalysis.Explain(Small, supply, blind).Summary);
-        Assert.Equal("resource", WaitAnalysis.Explain(new Demand(Resources.Parse("gpus:1")), supply, blind).Causes[0].Cause);
+        Assert.Equal("resource", WaitAnalysis.Explain(new ResourceDemand(Resources.Parse("gpus:1")), supply, blind).Causes[0].Cause);
     }
 
     [Theory, InlineData("cpus:4", "", "quota"), InlineData("", "cpus:4", "offer")]
