@@ -7,32 +7,44 @@
 # SKIP_GENERICS=1 saves the minutes of deploy/ahead/generics.sh; the programs then start more slowly.
 set -euo pipefail
 
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+source "$(dirname "${BASH_SOURCE[0]}")/build.sh"
+cd "$MESOS_ROOT"
 target="${1:-}"
 commit="${MESOS_COMMIT:-$(git rev-parse HEAD 2> /dev/null || echo unknown)}"
 version="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)"
 name="mesos-orleans-$version-$(uname -s | tr '[:upper:]' '[:lower:]')-$(uname -m)"
 folder="${target:-artifacts/release/$name}"
-with=(-c Release -v quiet -nologo --disable-build-servers "-p:SourceRevisionId=$commit")
+# The analyzers change nothing in the output, and CI runs them.
+properties=(-p:RunAnalyzers=false "-p:SourceRevisionId=$commit")
+with=(-c Release -v quiet -nologo --disable-build-servers "${properties[@]}")
 
-if [ -z "${SKIP_GENERICS:-}" ]; then
-    dotnet build deploy/tools.slnf "${with[@]}"
-    deploy/ahead/generics.sh
-fi
+# Everything is compiled here, once. The later steps only copy it, or turn it into native code.
+level=tools
+[ -z "${SKIP_GENERICS:-}" ] || level=product
+mesos_compile "deploy/$level.slnf" "${properties[@]}"
 
 rm -rf "${folder:?}"
 mkdir -p "$folder"/{bin,examples,libexec}
 for project in Silo AgentHost Cli; do
-    dotnet publish "$project/$project.csproj" "${with[@]}" -p:UseAppHost=false -o "$folder/$project"
+    dotnet publish "$project/$project.csproj" "${with[@]}" --no-build -p:UseAppHost=false -o "$folder/$project"
 done
-deploy/ahead/compile.sh "$folder"/{Silo,AgentHost,Cli}
-deploy/ahead/record.sh "$folder"/{Silo,AgentHost,Cli}
-dotnet publish Cli/Cli.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/native"
+if [ -z "$target" ]; then
+    for project in libraries/Hosting libraries/ZooKeeper Grains.Interfaces; do
+        dotnet pack "$project" "${with[@]}" --no-build -o artifacts/release
+    done
+fi
+
+cp artifacts/bin/ExternalContainerizer/release/native/mesos-external-containerizer "$folder/libexec"
+dotnet publish Cli/Cli.csproj "${with[@]}" -p:IsNativeBuild=true -p:BuildProjectReferences=false -o "$folder/native"
 mv "$folder/native/MesosOrleans.Cli" "$folder/Cli/mesos"
 rm -r "$folder/native"
-deploy/router.sh "$folder/AgentHost" "-p:SourceRevisionId=$commit"
-# Native, if there is a linker: then it is one file.
-dotnet publish ExternalContainerizer/ExternalContainerizer.csproj "${with[@]}" -p:IsNativeBuild=true -o "$folder/libexec"
+deploy/router.sh "$folder/AgentHost" "${properties[@]}" -p:BuildProjectReferences=false
+
+# These steps replace assemblies in artifacts/bin, so they come after all that reads them.
+[ -n "${SKIP_GENERICS:-}" ] || deploy/ahead/generics.sh
+deploy/ahead/compile.sh "$folder"/{Silo,AgentHost,Cli}
+deploy/ahead/record.sh "$folder"/{Silo,AgentHost,Cli}
+
 cp deploy/bin/mesos "$folder/bin/mesos"
 cp -r deploy/systemd deploy/install.sh deploy/certificates.sh docs LICENSE README.md CONTRIBUTING.md SECURITY.md CHANGELOG.md "$folder"
 cp -r examples/shop "$folder/examples"
@@ -40,9 +52,6 @@ printf 'mesos-orleans %s\ncommit %s\n' "$version" "$commit" > "$folder/VERSION"
 deploy/packages/trim.sh "$folder"
 
 if [ -z "$target" ]; then
-    for project in libraries/Hosting libraries/ZooKeeper Grains.Interfaces; do
-        dotnet pack "$project" "${with[@]}" -o artifacts/release
-    done
     deploy/packages/nuget.sh "$folder" artifacts/release
     if command -v dpkg-deb > /dev/null; then
         deploy/packages/deb.sh "$folder" artifacts/release
