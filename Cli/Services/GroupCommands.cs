@@ -16,15 +16,7 @@ internal static class GroupCommands
         }
         catch (SiloException e) when (e.Status == HttpStatusCode.NotFound && session.Values.Positional is [var name, ..])
         {
-            if (await session.Find($"{kind}s/{session.Name}") is not null) throw;
-
-            var other = kind == "job" ? "service" : "job";
-            if (await session.Find($"{other}s/{session.Name}") is not null)
-            {
-                throw new CliException($"'{name}' is a {other}; 'mesos {other} --help' lists its commands");
-            }
-
-            if (await WorkGroup.Find(name, session.Get) is not { } group) throw;
+            if (await FindGroupInstead(session, kind, name) is not { } group) throw;
             if (forGroup is null) throw new CliException(group.Advice());
 
             await forGroup(session, group);
@@ -39,4 +31,18 @@ internal static class GroupCommands
 
     public static Task Stop(ServiceSession session, WorkGroup group) =>
         throw new CliException($"'{group.Name}' is a group; add --group to delete all its services and jobs");
+
+    /// <summary>Returns null if the name is of the expected kind or of none. It throws for a job in place of a service, and back.</summary>
+    private static async Task<WorkGroup?> FindGroupInstead(ServiceSession session, string kind, string name)
+    {
+        if (await session.Find($"{kind}s/{session.Name}") is not null) return null;
+
+        var other = kind == "job" ? "service" : "job";
+        if (await session.Find($"{other}s/{session.Name}") is not null)
+        {
+            throw new CliException($"'{name}' is a {other}; 'mesos {other} --help' lists its commands");
+        }
+
+        return await WorkGroup.Find(name, session.Get);
+    }
 }

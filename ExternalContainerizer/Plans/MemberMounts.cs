@@ -7,6 +7,7 @@ namespace MesosOrleans.ExternalContainerizer.Plans;
 internal static class MemberMounts
 {
     private static readonly string[] OfKernel = ["/dev", "/proc", "/sys"];
+    private static readonly string[] OfRuntime = ["/", "/dev/null", "/dev/pts", .. OfKernel];
 
     /// <summary>Returns why a user other than root may not have these mounts, or null.</summary>
     /// <param name="plan">The container.</param>
@@ -47,8 +48,7 @@ internal static class MemberMounts
         bool IsCovered(string path) => volumes.Any(volume => path == volume || MountPaths.IsBelow(path, volume));
     }
 
-    private static bool IsReserved(string place) =>
-        place is "/" or "/dev" or "/dev/null" or "/dev/pts" or "/proc" or "/sys" || MountPaths.IsBelow(place, "/proc");
+    private static bool IsReserved(string place) => OfRuntime.Contains(place) || MountPaths.IsBelow(place, "/proc");
 
     private static string Refusal(string target) =>
         $"the mount at {target} would cover a path of the container's runtime, which only root may ask for: choose another path";

@@ -18,9 +18,17 @@ internal static class PodLinuxInfo
         return Read(container, hasImage, mayShare: hasImage || !HasAnyImage(pod));
     }
 
-    public static JsonObject? Write(LinuxInfo? info) => info is null ? null : Fields(
-        ("seccomp", info.Seccomp is { } seccomp ? Fields(("unconfined", seccomp.Unconfined)) : null),
-        ("ipcInfo", info.IpcMode is { } mode ? Fields(("mode", NameOf(mode)), ("shmSize", info.ShmSize)) : null));
+    public static JsonObject? Write(LinuxInfo? info)
+    {
+        if (info is null)
+        {
+            return null;
+        }
+
+        return Fields(
+            ("seccomp", info.Seccomp is { } seccomp ? Fields(("unconfined", seccomp.Unconfined)) : null),
+            ("ipcInfo", info.IpcMode is { } mode ? Fields(("mode", NameOf(mode)), ("shmSize", info.ShmSize)) : null));
+    }
 
     private static string NameOf(IpcMode mode) => mode == IpcMode.Private ? Private : ShareParent;
 

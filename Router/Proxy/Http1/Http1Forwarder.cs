@@ -99,8 +99,7 @@ internal sealed class Http1Forwarder
         var head = await _response.ReadHead();
         for (var interim = 0; head.Status is < StatusCodes.Status200OK and not StatusCodes.Status101SwitchingProtocols; interim++)
         {
-            if (interim == MaxInterimAnswers) throw ResponseHead.Invalid("its interim answers do not end");
-            if (head.Status == StatusCodes.Status100Continue) _mayContinue?.TrySetResult();
+            HandleInterim(head, interim);
             head = await _response.ReadHead();
         }
 
@@ -124,6 +123,12 @@ internal sealed class Http1Forwarder
         var isKept = await _response.CopyBody(head);
         if (!_upload.IsCompleted && head.Status < 300) await FinishUpload();
         return isKept && _upload.IsCompleted && await _upload;
+    }
+
+    private void HandleInterim(ResponseHead head, int earlier)
+    {
+        if (earlier == MaxInterimAnswers) throw ResponseHead.Invalid("its interim answers do not end");
+        if (head.Status == StatusCodes.Status100Continue) _mayContinue?.TrySetResult();
     }
 
     /// <summary>A server may accept an upload before it has read it.</summary>

@@ -33,9 +33,12 @@ internal static class ClockProblems
     private static string Describe(TimeSpan offset)
     {
         var size = offset.Duration();
-        var rounded = size.TotalDays >= 2 ? TimeSpan.FromDays(Math.Round(size.TotalDays))
-            : size.TotalMinutes >= 2 ? TimeSpan.FromMinutes(Math.Round(size.TotalMinutes))
-            : TimeSpan.FromSeconds(Math.Round(size.TotalSeconds));
+        var rounded = size switch
+        {
+            { TotalDays: >= 2 } => TimeSpan.FromDays(Math.Round(size.TotalDays)),
+            { TotalMinutes: >= 2 } => TimeSpan.FromMinutes(Math.Round(size.TotalMinutes)),
+            _ => TimeSpan.FromSeconds(Math.Round(size.TotalSeconds)),
+        };
         return $"{DurationText.Format(rounded)} {(offset > TimeSpan.Zero ? "ahead of" : "behind")}";
     }
 }

@@ -56,9 +56,17 @@ internal class ApiRequest(HttpContext http)
         _ => throw new ApiException(400, $"The parameter '{name}' is given more than once"),
     };
 
-    public bool Flag(string name, bool otherwise = false) => Value(name) is not { } text ? otherwise
-        : bool.TryParse(text, out var flag) ? flag
-        : throw new ApiException(400, $"The parameter '{name}' is '{text}': expected true or false");
+    public bool Flag(string name, bool otherwise = false)
+    {
+        if (Value(name) is not { } text)
+        {
+            return otherwise;
+        }
+
+        return bool.TryParse(text, out var flag)
+            ? flag
+            : throw new ApiException(400, $"The parameter '{name}' is '{text}': expected true or false");
+    }
 
     /// <summary>Called before a change, so that a misspelt <c>dryRun</c> or <c>host</c> does no harm.</summary>
     public void RefuseUnreadParameters()

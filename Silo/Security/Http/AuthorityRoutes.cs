@@ -17,11 +17,20 @@ internal sealed class AuthorityRoutes(ApiRequest request, AccessStore store, Sil
         return (request.Method, request.Parts) switch
         {
             ("GET", []) => ApiRequest.Json(Certificates.Parse(view.Trust.Authorities).Select((one, index) => new AuthorityAnswer(
-                Certificates.Fingerprint(one), one.NotAfter, index == view.State.Signer ? "signs" : index == 0 ? "old" : "next"))
-                .ToArray()),
+                Certificates.Fingerprint(one), one.NotAfter, RoleOf(index, view.State.Signer))).ToArray()),
             ("POST", ["rotate"]) => ApiRequest.Json(await Rotate(view)),
             _ => throw request.NoRoute(),
         };
+    }
+
+    private static string RoleOf(int index, int signer)
+    {
+        if (index == signer)
+        {
+            return "signs";
+        }
+
+        return index == 0 ? "old" : "next";
     }
 
     /// <summary>The certificate only opens the gateway's port. The scheduler's credential identifies it.</summary>

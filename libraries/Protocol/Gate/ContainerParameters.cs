@@ -62,8 +62,10 @@ internal static class ContainerParameters
         { Key: "privileged", Value: "false" } => null,
         { Key: "security-opt", Value: "no-new-privileges" or "no-new-privileges:true" or "no-new-privileges=true" } => null,
 
+        { Key: "user" or "privileged" or "env-file" or "volumes-from" or "security-opt" } => parameter.Key,
+
         // The engine copies all variables of a linked container, its secrets too.
-        { Key: "user" or "privileged" or "env-file" or "volumes-from" or "link" or "security-opt" } => parameter.Key,
+        { Key: "link" } => parameter.Key,
         { Key: "volume-driver" } => Privileges.NamedVolume,
 
         // Log drivers run in the engine, with root's files, sockets and cloud credentials.

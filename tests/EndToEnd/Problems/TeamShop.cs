@@ -35,7 +35,11 @@ public sealed class TeamShop : IAsyncLifetime
     public async Task<string> Says(string line, string pattern)
     {
         Answer? last = null;
-        var wait = Eventually.Holds(pattern, async () => Regex.IsMatch((last = await Mesos.Try(line, "ada")).Printed, pattern));
+        var wait = Eventually.Holds(pattern, async () =>
+        {
+            last = await Mesos.Try(line, "ada");
+            return Regex.IsMatch(last.Printed, pattern);
+        });
         Assert.True((await Task.WhenAny(wait)).IsCompletedSuccessfully, $"'{line}' never said '{pattern}': {last}");
         return last!.Printed;
     }

@@ -153,7 +153,8 @@ public sealed class EdgeTests(SharedRouter router) : IClassFixture<SharedRouter>
             await new Wire(stream).ReadHead();
             await new Wire(stream).Write(answer!);
         });
-        int[] copies = cause == "no_copy" ? [] : [answer is null ? FreePorts.Next() : copy.Port];
+        var target = answer is null ? FreePorts.Next() : copy.Port;
+        int[] copies = cause == "no_copy" ? [] : [target];
         var port = await router.Publish(SharedRouter.Route(RouteProtocol.Http) with { LogsAccess = true }, copies);
 
         var (head, body) = await Wire.Ask(port, Wire.Get("/a\"b"));

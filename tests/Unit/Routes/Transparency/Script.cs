@@ -70,9 +70,7 @@ internal sealed class Script
         RequestFraming = needsRequestBody || Method is not ("GET" or "HEAD") ? Pick(Framing.Length, Framing.Chunked) : Framing.None;
         RequestBody = RequestFraming == Framing.None ? "" : Body(needsRequestBody);
 
-        Status = needsResponseBody ? Pick(200, 201, 404) : Pick(200, 204, 206, 301, 304, 401, 418, 500, 503, 599);
-        if (Order == Order.RefusesBeforeBody) Status = Pick(401, 413);
-        if (Order == Order.AnswersWhileReading) Status = 200;
+        Status = PickStatus(needsResponseBody);
         Reason = Pick("OK", "Of Its Own");
         ResponseFields = Some(ResponseChoices);
         HasResponseBody = Method != "HEAD" && Status is not (204 or 304);
@@ -107,6 +105,17 @@ internal sealed class Script
 
     public override string ToString() =>
         $"{Order}: {Method} with {RequestFraming} {RequestBody.Length}, {Status} with {ResponseFraming} {ResponseBody.Length}";
+
+    private int PickStatus(bool needsBody)
+    {
+        var usual = needsBody ? Pick(200, 201, 404) : Pick(200, 204, 206, 301, 304, 401, 418, 500, 503, 599);
+        return Order switch
+        {
+            Order.RefusesBeforeBody => Pick(401, 413),
+            Order.AnswersWhileReading => 200,
+            _ => usual,
+        };
+    }
 
     private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
 
