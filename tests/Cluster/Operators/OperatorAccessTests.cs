@@ -10,7 +10,8 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster.Operators;
 
 /// <summary>Who may make which call of the operator API, where HTTP is authenticated, and what the changes do.</summary>
-public sealed class OperatorAccessTests(GuardedCluster guarded) : IClassFixture<GuardedCluster>
+[Collection(SharedGuardedCluster.Name)]
+public sealed class OperatorAccessTests(GuardedCluster guarded)
 {
     private const string Louder = """{"type":"SET_LOGGING_LEVEL","set_logging_level":{"level":0,"duration":{"nanoseconds":1000}}}""";
 

@@ -11,7 +11,8 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster;
 
 /// <summary>Who may end somebody's framework over HTTP.</summary>
-public sealed class ShutdownEndpointTests(GuardedCluster guarded) : IClassFixture<GuardedCluster>
+[Collection(SharedGuardedCluster.Name)]
+public sealed class ShutdownEndpointTests(GuardedCluster guarded)
 {
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromMinutes(1) };
 

@@ -8,7 +8,8 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster;
 
 /// <summary>What a task can do to others on its machine that run as another user.</summary>
-public sealed class NeighbourTests(GuardedCluster guarded) : IClassFixture<GuardedCluster>
+[Collection(SharedGuardedCluster.Name)]
+public sealed class NeighbourTests(GuardedCluster guarded)
 {
     // Tries what a thief would; what succeeds is printed. What it is allowed to do comes first, so that nothing is refused for another reason.
     private const string Thief = """
