@@ -11,6 +11,7 @@ namespace MesosOrleans.Tests.Cluster.Teams;
 /// <summary>
 /// Walks <c>docs/operating/rights.md</c> as six callers, under the ACL examples of the manual and of both releases (invariant 12).
 /// </summary>
+[Collection(nameof(RightsTableTests)), CollectionDefinition(nameof(RightsTableTests))]
 public sealed partial class RightsTableTests : IAsyncDisposable
 {
     private const string Volume = "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}";

@@ -10,6 +10,7 @@ namespace MesosOrleans.Tests.EndToEnd.Docs;
 /// The blocks of shell commands in the docs do what they say: each page's are run one after the other, as somebody who reads it would, but those that the page says are not run.
 /// They run as they stand: on a machine of their own which has all addresses that the docs name, and a database wherever a page wants one.
 /// </summary>
+[Collection(nameof(DocsTests)), CollectionDefinition(nameof(DocsTests))]
 public sealed partial class DocsTests
 {
     /// <summary>Where the docs have their machines.</summary>

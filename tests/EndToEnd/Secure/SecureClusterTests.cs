@@ -6,6 +6,7 @@ using Xunit;
 namespace MesosOrleans.Tests.EndToEnd.Secure;
 
 /// <summary>A cluster from <c>mesos init</c>, with each program on a machine of its own.</summary>
+[Collection(nameof(SecureClusterTests)), CollectionDefinition(nameof(SecureClusterTests))]
 public sealed class SecureClusterTests
 {
     private const string Web = """
