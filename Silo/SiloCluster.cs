@@ -1,3 +1,5 @@
+using System.Text;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Hosting;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo.ReplicatedLog;
@@ -30,9 +32,7 @@ internal sealed record SiloCluster(string Id, string ServiceId)
 
         var mayHaveLog = !log.Replicas.IsEmpty || (log.WorkDir is { } folder && File.Exists(RegistrarLogPlace.FileIn(folder)));
         var drawn = (mayHaveLog ? await ReadId(log) : null) ?? DrawId();
-        var draft = path + ".new";
-        File.WriteAllText(draft, drawn);
-        File.Move(draft, path, overwrite: true);
+        AtomicFile.Write(path, Encoding.UTF8.GetBytes(drawn));
         return new SiloCluster(drawn, Service);
     }
 

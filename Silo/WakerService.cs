@@ -1,8 +1,8 @@
 using MesosOrleans.Hosting;
+using MesosOrleans.Linux;
 using MesosOrleans.Machines;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
-using MesosOrleans.Silo.Memory;
 using MesosOrleans.Silo.Services;
 using MesosOrleans.Silo.Telemetry;
 

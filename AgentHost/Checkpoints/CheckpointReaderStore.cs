@@ -1,5 +1,6 @@
 using System.Buffers;
 using MesosOrleans.AgentHost.Recovery;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
@@ -104,7 +105,7 @@ internal sealed class CheckpointReaderStore(CheckpointLayout layout, bool strict
         var entries = Told(journal, bytes, TaskJournal.Entries(bytes));
         if (entries.Length < bytes.Length && (entries.Error is null || !strict))
         {
-            CheckpointFileStore.Append(journal, [], entries.Length);
+            FileWriter.Append(journal, [], entries.Length);
         }
 
         return TaskJournal.Tasks(entries).Select(task => Task($"{journal}, task {task.Task}", task.Records)).OfType<RecoveredTask>();

@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
@@ -124,7 +125,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
 
     private void WriteLinks()
     {
-        _links.ForEach(link => CheckpointFileStore.Link(link.Path, link.Target));
+        _links.ForEach(link => AtomicFile.Link(link.Path, link.Target));
         _links.Clear();
     }
 
@@ -134,7 +135,7 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
         var id = info.Id!.Value;
         CheckpointFileStore.Replace(layout.SlaveInfo(id), CheckpointCodecStore.Frame(CheckpointKind.Slave, info), flushes: true);
         CheckpointFileStore.Replace(layout.BootId, System.Text.Encoding.ASCII.GetBytes(bootId), flushes: true);
-        CheckpointFileStore.Link(layout.LatestSlave, SandboxPath.NameOf(id.Value));
+        AtomicFile.Link(layout.LatestSlave, SandboxPath.NameOf(id.Value));
         _kept = info;
     }
 

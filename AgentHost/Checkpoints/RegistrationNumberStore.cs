@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
 
@@ -31,8 +33,7 @@ internal sealed class RegistrationNumberStore(CheckpointLayout layout)
     {
         try
         {
-            File.WriteAllText(FilePath + "~", number.ToString(CultureInfo.InvariantCulture));
-            File.Move(FilePath + "~", FilePath, overwrite: true);
+            AtomicFile.Write(FilePath, Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
@@ -36,7 +37,7 @@ internal sealed class TaskJournalStore
         {
             var length = 0L;
             if ((mayCreate || File.Exists(path))
-                && DiskSpace.TryWrite(() => length = CheckpointFileStore.Append(path, entries.WrittenSpan)))
+                && DiskSpace.TryWrite(() => length = FileWriter.Append(path, entries.WrittenSpan)))
             {
                 _unwritten.Remove(path);
             }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 

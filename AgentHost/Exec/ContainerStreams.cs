@@ -4,6 +4,7 @@ using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Nested;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Exec;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Launcher;
 using MesosOrleans.Operators;
 using MesosOrleans.Protocol;

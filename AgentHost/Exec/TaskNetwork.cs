@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using MesosOrleans.AgentHost.Networks;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.AgentHost.Exec;
 
@@ -67,7 +68,7 @@ internal sealed record TaskNetwork(string? Namespace, ImmutableArray<(int Host, 
         }
     }
 
-    private static long? StartTimeOf(int pid) => Containerizers.Mesos.ProcessStatStore.Read(pid)?.StartTime;
+    private static long? StartTimeOf(int pid) => ProcessStatStore.Read(pid)?.StartTime;
 
     private static Socket NewSocket() => new(SocketType.Stream, ProtocolType.Tcp);
 

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using MesosOrleans.AgentHost.Containerizers.External;
-using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.AgentHost.Executors;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Fetcher;

@@ -10,7 +10,7 @@ namespace MesosOrleans.AgentHost.Gpus;
 /// Denies devices on cgroups v2, which has no control files for that: the kernel asks a BPF program at each open and mknod. The program
 /// stays attached until the cgroup is removed, so it outlives the agent. The constants are those of <c>linux/bpf.h</c>.
 /// </summary>
-internal static unsafe partial class DeviceFilter
+internal static unsafe class DeviceFilter
 {
     private const int LoadProgram = 5, AttachProgram = 8, TryAgain = 11;
     private const uint ProgramTypeDevice = 15, AttachTypeDevice = 6, AllowMulti = 2;
@@ -69,17 +69,14 @@ internal static unsafe partial class DeviceFilter
         $"the BPF program that denies other tasks' GPUs does not {step}: {Marshal.GetLastPInvokeErrorMessage()}; "
         + "gpu/nvidia on cgroups v2 needs root and a kernel with CONFIG_CGROUP_BPF");
 
-    private static int Bpf(int command, void* attributes, int size) => (int)syscall(
+    private static int Bpf(int command, void* attributes, int size) => (int)Native.syscall(
         RuntimeInformation.ProcessArchitecture switch
         {
             Architecture.X64 => 321,
             Architecture.Arm64 => 280,
             var other => throw new IsolatorException($"gpu/nvidia does not support cgroups v2 on {other}"),
         },
-        command, attributes, size);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint syscall(nint number, nint command, void* attributes, nint size);
+        command, (nint)attributes, size);
 
     /// <summary><paramref name="Registers"/> has the destination in its low four bits, and the source in the high ones.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Launcher;
 using MesosOrleans.Operators;
 

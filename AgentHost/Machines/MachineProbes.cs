@@ -1,19 +1,19 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Diagnostics;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Machines;
 
 namespace MesosOrleans.AgentHost.Machines;
 
 /// <summary>Runs the operator's probes and the built-in check of the work directory's disk.</summary>
-internal sealed class MachineProbes(ProgramDirectory programs, string workDirectory, TimeSpan timeout, TimeProvider time)
+internal sealed class MachineProbes(
+    TaskLauncherClient launcher, ProgramDirectory programs, string workDirectory, TimeSpan timeout, TimeProvider time)
 {
-    private const int MaxMessageLength = 200;
+    private const int MaxMessageLength = 200, MaxOutputBytes = 4 * MaxMessageLength, Signalled = 128;
     private const string Disk = "disk";
 
-    /// <summary>A probe on a hung disk cannot be killed, and a probe's child may keep its output open.</summary>
-    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(6);
+    /// <summary>The wait ends this long after the timeout, because a probe on a hung disk cannot be killed.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(12);
 
     private readonly Dictionary<string, Task<(ObservationLevel, string)>> _running = [];
 
@@ -25,35 +25,17 @@ internal sealed class MachineProbes(ProgramDirectory programs, string workDirect
 
     public static bool IsDiskError(Observation seen) => seen is { Monitor: Disk, Level: ObservationLevel.Error };
 
-    private static async Task<string> FirstLine(StreamReader output, CancellationToken cancel)
-    {
-        var (text, length) = (new char[MaxMessageLength], 0);
-        try
-        {
-            while (length < text.Length && await output.ReadAsync(text.AsMemory(length), cancel) is > 0 and var read)
-            {
-                length += read;
-            }
-
-            await output.BaseStream.CopyToAsync(Stream.Null, cancel);
-        }
-        catch (OperationCanceledException)
-        {
-            // The probe has ended, and what it wrote has been read.
-        }
-
-        return new string(text, 0, length).Trim().Split('\n')[0].Trim();
-    }
+    private static string FirstLine(string output) => output[..Math.Min(output.Length, MaxMessageLength)].Trim().Split('\n')[0].Trim();
 
     private async Task<Observation> Check(string monitor, Func<Task<(ObservationLevel, string)>> start)
     {
         var run = _running.GetValueOrDefault(monitor) is { IsCompleted: false } hung ? hung : _running[monitor] = start();
         try
         {
-            var (level, message) = await run.WaitAsync(timeout + Margin + Margin, time);
+            var (level, message) = await run.WaitAsync(timeout + Margin, time);
             return new() { Monitor = monitor, Level = level, Message = message };
         }
-        catch (Exception e) when (e is TimeoutException or Win32Exception or IOException)
+        catch (Exception e) when (e is TimeoutException or LaunchFailedException or IOException)
         {
             return new() { Monitor = monitor, Level = ObservationLevel.Unknown, Message = e.Message };
         }
@@ -67,16 +49,13 @@ internal sealed class MachineProbes(ProgramDirectory programs, string workDirect
     private async Task<(ObservationLevel, string)> Probe(string name)
     {
         var start = programs.Prepare($"exec {ProgramDirectory.Command} 2>&1", name, timeout);
-        start.RedirectStandardOutput = true;
-        using var process = Process.Start(start)!;
-        using var output = process.StandardOutput;
-        using var ended = new CancellationTokenSource();
-        var reading = FirstLine(output, ended.Token);
-        await process.WaitForExitAsync();
-        ended.CancelAfter(Margin);
-        var line = await reading;
-        return process.ExitCode switch
+        var runner = new ProgramClient(launcher, start.Environment.ToDictionary(variable => variable.Key, variable => variable.Value!));
+        string[] argv = [start.FileName, .. start.ArgumentList];
+        var (exit, output, _) = await runner.Capture(argv, start.WorkingDirectory, "", MaxOutputBytes, CancellationToken.None);
+        var line = FirstLine(output);
+        return (exit.ExitCode ?? Signalled + exit.Signal) switch
         {
+            null => (ObservationLevel.Unknown, exit.Message),
             0 => (ObservationLevel.Ok, line),
             1 => (ObservationLevel.Error, line),
             ProgramDirectory.TimedOut => (ObservationLevel.Unknown, "timed out"),

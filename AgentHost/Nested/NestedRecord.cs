@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Nested;
@@ -45,8 +46,7 @@ internal static class NestedRecordStore
     public static void Write(string directory, NestedRecord record)
     {
         var path = Path.Combine(Directory.CreateDirectory(directory).FullName, FileName);
-        File.WriteAllBytes(path + ".new", JsonSerializer.SerializeToUtf8Bytes(record, NestedJson.Default.NestedRecord));
-        File.Move(path + ".new", path, overwrite: true);
+        AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(record, NestedJson.Default.NestedRecord));
     }
 
     /// <summary>The record is null if it is missing or damaged. Its container may run all the same.</summary>

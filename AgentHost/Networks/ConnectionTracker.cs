@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Networks;

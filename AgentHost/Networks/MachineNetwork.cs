@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Text;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.AgentHost.Networks;
 

@@ -1,13 +1,14 @@
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Networks;
 
 /// <summary>A network namespace that a bind mount keeps alive while no process is in it.</summary>
-internal static unsafe partial class NetworkNamespace
+internal static unsafe class NetworkNamespace
 {
-    private const int Detach = 2, InternetFamily = 2, Datagrams = 2, SetInterfaceFlags = 0x8914, Up = 1;
+    private const int InternetFamily = 2, Datagrams = 2, SetInterfaceFlags = 0x8914, Up = 1;
     private const string FirstUnprivilegedPort = "/proc/sys/net/ipv4/ip_unprivileged_port_start";
     private const int RequestBytes = 40, FlagsOffset = 16;
 
@@ -20,7 +21,9 @@ internal static unsafe partial class NetworkNamespace
             Descriptors.Checked(Native.unshare(Native.NewNetworkNamespace), "cannot make a network namespace");
             try
             {
-                Descriptors.Checked(mount("/proc/thread-self/ns/net", path, 0, Native.Bind, 0), "cannot mount the network namespace");
+                if (!MountCalls.TryMount("/proc/thread-self/ns/net", path, Native.Bind))
+                    throw new IOException("cannot mount the network namespace: " + Marshal.GetLastPInvokeErrorMessage());
+
                 StartLoopback();
 
                 // The ports are the container's own, so any user may listen on 80, as with Docker.
@@ -40,7 +43,7 @@ internal static unsafe partial class NetworkNamespace
     /// <summary>Deleting the file also removes the copies of the mount in the mount namespaces of other tasks.</summary>
     public static void Remove(string path)
     {
-        _ = umount2(path, Detach);
+        _ = MountCalls.TryDetach(path, followsLink: true);
         File.Delete(path);
     }
 
@@ -50,26 +53,14 @@ internal static unsafe partial class NetworkNamespace
         new Span<byte>(request, RequestBytes).Clear();
         "lo"u8.CopyTo(new Span<byte>(request, FlagsOffset));
         *(short*)(request + FlagsOffset) = Up;
-        var fd = socket(InternetFamily, Datagrams | Native.CloseOnExec, 0);
+        var fd = Native.socket(InternetFamily, Datagrams | Native.CloseOnExec, 0);
         try
         {
-            Descriptors.Checked(ioctl(fd, SetInterfaceFlags, request), "cannot start the container's loopback device");
+            Descriptors.Checked(Native.ioctl(fd, SetInterfaceFlags, request), "cannot start the container's loopback device");
         }
         finally
         {
             Native.close(fd);
         }
     }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int mount(string source, string target, nint type, nuint flags, nint data);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int umount2(string target, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int socket(int family, int type, int protocol);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int ioctl(int fd, nuint request, byte* argument);
 }

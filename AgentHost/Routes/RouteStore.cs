@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json;
 using MesosOrleans.AgentHost.Secrets;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Routing;
 
 namespace MesosOrleans.AgentHost.Routes;
@@ -61,12 +63,8 @@ internal sealed class RouteStore
         }
     }
 
-    public static void Write(string path, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path + "~", text);
-        File.Move(path + "~", path, overwrite: true);
-    }
+    public static void Write(string path, string text) =>
+        AtomicFile.Write(path, Encoding.UTF8.GetBytes(text), options: AtomicWrite.CreateDirectory);
 
     /// <summary>Returns the command that makes the same change in the router.</summary>
     public RouterCommand Apply(RouteUpdate update)

@@ -1,9 +1,9 @@
-using System.Runtime.InteropServices;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
 
 /// <summary>Recognizes a full disk, before a write or from its error.</summary>
-internal static partial class DiskSpace
+internal static class DiskSpace
 {
     // Enough for the sandbox and the checkpoints of a task.
     private const ulong MinFreeBytes = 1 << 20, MinFreeInodes = 32;
@@ -11,33 +11,23 @@ internal static partial class DiskSpace
     // ENOSPC and EDQUOT.
     private const int NoSpace = 28, QuotaExceeded = 122;
 
-    // Indexes into struct statvfs, the same on x64 and arm64.
-    private const int BlockSize = 1, Blocks = 2, AvailableBlocks = 4, Inodes = 5, AvailableInodes = 7, MountFlags = 9, Words = 16;
-
     /// <summary>True if the path's file system has no room for another task. One that reports no size is never full.</summary>
     public static bool IsFull(string path)
     {
-        Span<ulong> disk = stackalloc ulong[Words];
-        return StatVfs(path, disk) == 0
-            && ((disk[Blocks] > 0 && disk[AvailableBlocks] * disk[BlockSize] < MinFreeBytes)
-                || (disk[Inodes] > 0 && disk[AvailableInodes] < MinFreeInodes));
+        if (FileSystemStatus.Of(path) is not { } disk) return false;
+
+        return (disk.Blocks > 0 && disk.AvailableBytes < MinFreeBytes) || (disk.Inodes > 0 && disk.AvailableInodes < MinFreeInodes);
     }
 
     /// <summary>The used part, 0 to 1, of the inodes. It is 0 for a file system that has no fixed number of them.</summary>
     public static decimal InodesUsed(string path)
     {
-        Span<ulong> disk = stackalloc ulong[Words];
-        if (StatVfs(path, disk) != 0 || disk[Inodes] == 0) return 0;
+        if (FileSystemStatus.Of(path) is not { Inodes: > 0 } disk) return 0;
 
-        return 1 - ((decimal)Math.Min(disk[AvailableInodes], disk[Inodes]) / disk[Inodes]);
+        return 1 - ((decimal)Math.Min(disk.AvailableInodes, disk.Inodes) / disk.Inodes);
     }
 
-    public static bool IsReadOnly(string path)
-    {
-        const ulong ReadOnly = 1;
-        Span<ulong> disk = stackalloc ulong[Words];
-        return StatVfs(path, disk) == 0 && (disk[MountFlags] & ReadOnly) != 0;
-    }
+    public static bool IsReadOnly(string path) => FileSystemStatus.Of(path) is { IsReadOnly: true };
 
     public static bool IsFullError(IOException error) => error.HResult is NoSpace or QuotaExceeded;
 
@@ -54,7 +44,4 @@ internal static partial class DiskSpace
             return false;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "statvfs", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int StatVfs(string path, Span<ulong> result);
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using MesosOrleans.FileTrees;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Sandboxes;

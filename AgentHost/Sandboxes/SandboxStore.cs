@@ -1,10 +1,10 @@
-using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
 
 /// <summary>Makes and reads sandboxes.</summary>
-internal static partial class SandboxStore
+internal static class SandboxStore
 {
     private const UnixFileMode OwnersOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -23,20 +23,15 @@ internal static partial class SandboxStore
         }
         catch (IOException) when (Directory.Exists(sandbox.Latest) || File.Exists(sandbox.Latest))
         {
-            // A task of this ID ran before. A rename changes the link at once, so that nobody sees none.
-            var next = $"{sandbox.Latest}.{sandbox.Container.Value}";
-            File.CreateSymbolicLink(next, sandbox.Container.Value);
-            if (Rename(next, sandbox.Latest) != 0)
-            {
-                throw new IOException($"{next} cannot be renamed: {Marshal.GetLastPInvokeErrorMessage()}");
-            }
+            // A task of this ID ran before.
+            AtomicFile.Link(sandbox.Latest, sandbox.Container.Value, AtomicWrite.UniqueDraft);
         }
     }
 
     public static void CreateInput(SandboxPath sandbox)
     {
-        using var directory = FileTrees.DirectoryHandle.Open(sandbox.Directory);
-        directory.CreatePipe(FileTrees.RawName.Of(Launcher.InputPipe.Name));
+        using var directory = DirectoryHandle.Open(sandbox.Directory);
+        directory.CreatePipe(RawName.Of(Launcher.InputPipe.Name));
     }
 
     /// <summary>
@@ -128,8 +123,4 @@ internal static partial class SandboxStore
         // Last: from here on it is his what is in it.
         UserAccountClient.Give(directory, account);
     }
-
-    // File.Move follows a link to a directory and refuses it.
-    [LibraryImport("libc", EntryPoint = "rename", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
-    private static partial int Rename(string from, string to);
 }

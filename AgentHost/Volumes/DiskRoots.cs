@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
+using MesosOrleans.Launcher;
 using MesosOrleans.Values;
 using Microsoft.Win32.SafeHandles;
 
@@ -9,7 +10,7 @@ namespace MesosOrleans.AgentHost.Volumes;
 /// Checks the PATH and MOUNT disks of <c>--resources</c>, and locks them against other agents. DESTROY empties a whole directory, so no
 /// directory may belong to two disks.
 /// </summary>
-internal sealed partial class DiskRoots : IDisposable
+internal sealed class DiskRoots : IDisposable
 {
     private const int ExclusiveWithoutWaiting = 2 | 4, WouldBlock = 11;
 
@@ -62,7 +63,7 @@ internal sealed partial class DiskRoots : IDisposable
         var directories = sources.Select(disk => layout.RootOf(disk) + (disk.Type == DiskSourceType.Mount ? "" : "/volumes")).ToList();
         if (adopted is not null) directories.Add(adopted);
 
-        new FileTrees.DiskRootsFile(layout.RootOf(null)).Write(directories.ConvertAll(Mounts.RealPath));
+        new DiskRootsFile(layout.RootOf(null)).Write(directories.ConvertAll(Mounts.RealPath));
     }
 
     private string? Lock(string root)
@@ -78,11 +79,8 @@ internal sealed partial class DiskRoots : IDisposable
 
         _locks.Add(FileNative.Open(root, FileNative.Directory | FileNative.CloseOnExec, 0));
         // Some network file systems cannot lock a directory, and are used without the lock.
-        return flock(_locks[^1], ExclusiveWithoutWaiting) != 0 && Marshal.GetLastPInvokeError() == WouldBlock
+        return Native.flock(_locks[^1], ExclusiveWithoutWaiting) != 0 && Marshal.GetLastPInvokeError() == WouldBlock
             ? "is in use by another agent; give each agent its own, for example with a relative root"
             : null;
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int flock(SafeFileHandle file, int operation);
 }

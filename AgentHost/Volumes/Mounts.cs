@@ -1,13 +1,12 @@
 using System.Runtime.InteropServices;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Volumes;
 
 /// <summary>The system calls for mount points and read-only views.</summary>
-internal static partial class Mounts
+internal static class Mounts
 {
     private const nuint ReadOnly = 1, NoSetId = 2, NoDevices = 4, Remount = 32, Bind = 4096;
-    private const int Detach = 2, NoFollow = 8;
 
     /// <summary>Resolves the links in the part of a full path that exists.</summary>
     public static string RealPath(string path)
@@ -36,7 +35,7 @@ internal static partial class Mounts
         {
             BindReadOnly(source, target);
         }
-        else if (mount(source, Directory.CreateDirectory(target).FullName, 0, Bind, 0) != 0)
+        else if (!MountCalls.TryMount(source, Directory.CreateDirectory(target).FullName, Bind))
         {
             throw new IOException($"this volume needs an agent that may mount ({Marshal.GetLastPInvokeErrorMessage()}); run it as root");
         }
@@ -64,7 +63,7 @@ internal static partial class Mounts
     {
         if (FileStatusStore.Of(path)?.Kind == FileKind.Directory)
         {
-            _ = umount2(path, Detach | NoFollow);
+            _ = MountCalls.TryDetach(path);
             Directory.Delete(path);
         }
         else
@@ -75,15 +74,9 @@ internal static partial class Mounts
 
     private static void Mount(string source, string target, nuint flags)
     {
-        if (mount(source, target, 0, flags, 0) != 0)
+        if (!MountCalls.TryMount(source, target, flags))
         {
             throw new IOException($"mode RO needs an agent that may mount ({Marshal.GetLastPInvokeErrorMessage()}); run it as root");
         }
     }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int mount(string source, string target, nint type, nuint flags, nint data);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int umount2(string target, int flags);
 }

@@ -6,6 +6,7 @@ using MesosOrleans.Api;
 using MesosOrleans.Cli.Processes;
 using MesosOrleans.Cli.Transport;
 using MesosOrleans.Connection;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.Cli.Doctor;
 
@@ -179,5 +180,5 @@ internal static class MachineProbe
     }
 
     // Asks the kernel, which knows about read-only mounts too.
-    private static bool CanWrite(string directory) => NativeMethods.Access(directory, NativeMethods.Write) == 0;
+    private static bool CanWrite(string directory) => Native.access(directory, Native.MayWrite) == 0;
 }

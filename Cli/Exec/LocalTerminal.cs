@@ -1,43 +1,19 @@
-using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Cli.Exec;
 
 /// <summary>Keeps the user's terminal raw, so that every key goes to the command, also Ctrl-C.</summary>
-internal sealed partial class LocalTerminal : IDisposable
+internal sealed class LocalTerminal : IDisposable
 {
-    private const int SettingsBytes = 256, AfterOutput = 1;
-    private const nuint GetWindowSize = 0x5413;
-
-    private readonly byte[] _saved = new byte[SettingsBytes];
-
-    public LocalTerminal()
-    {
-        _ = tcgetattr(0, _saved);
-        byte[] raw = [.. _saved];
-        cfmakeraw(raw);
-        _ = tcsetattr(0, AfterOutput, raw);
-    }
+    private readonly byte[] _saved = PseudoTerminal.MakeRaw(0, PseudoTerminal.AfterOutput);
 
     /// <summary>The size of the first standard stream that is a terminal, or else 24 by 80.</summary>
     public static TtyInfo Describe()
     {
-        ushort[] size = [24, 80, 0, 0];
-        _ = Enumerable.Range(0, 3).Any(fd => ioctl(fd, GetWindowSize, size) == 0);
-        return new TtyInfo { WindowSize = new TtyWindowSize { Rows = size[0], Columns = size[1] } };
+        var size = PseudoTerminal.SizeOf(0) ?? PseudoTerminal.SizeOf(1) ?? PseudoTerminal.SizeOf(2) ?? (24, 80);
+        return new TtyInfo { WindowSize = new TtyWindowSize { Rows = size.Rows, Columns = size.Columns } };
     }
 
-    public void Dispose() => _ = tcsetattr(0, AfterOutput, _saved);
-
-    [LibraryImport("libc")]
-    private static partial int ioctl(int fd, nuint request, Span<ushort> size);
-
-    [LibraryImport("libc")]
-    private static partial int tcgetattr(int fd, Span<byte> settings);
-
-    [LibraryImport("libc")]
-    private static partial int tcsetattr(int fd, int when, ReadOnlySpan<byte> settings);
-
-    [LibraryImport("libc")]
-    private static partial void cfmakeraw(Span<byte> settings);
+    public void Dispose() => PseudoTerminal.Restore(0, _saved);
 }

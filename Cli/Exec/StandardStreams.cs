@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Exec;
 
 /// <summary>Plain reads and writes. .NET's console edits a terminal's input by lines, and hides a closed pipe from the writer.</summary>
-internal static partial class StandardStreams
+internal static class StandardStreams
 {
     private const int Interrupted = 4, WouldBlock = 11, BrokenPipe = 32, SigPipe = 13;
 
@@ -15,7 +16,7 @@ internal static partial class StandardStreams
     {
         while (true)
         {
-            var count = (int)read(0, buffer, buffer.Length);
+            var count = Descriptors.Read(0, buffer);
             if (count >= 0 || !AwaitRetry(0, isWrite: false)) return Math.Max(0, count);
         }
     }
@@ -25,7 +26,7 @@ internal static partial class StandardStreams
     {
         while (!bytes.IsEmpty)
         {
-            var count = (int)write(fd, bytes, bytes.Length);
+            var count = Descriptors.Write(fd, bytes);
             if (count >= 0) bytes = bytes[count..];
             else if (Marshal.GetLastPInvokeError() == BrokenPipe) return false;
             else if (!AwaitRetry(fd, isWrite: true)) throw new CliException($"cannot write: {Marshal.GetLastPInvokeErrorMessage()}");
@@ -36,18 +37,8 @@ internal static partial class StandardStreams
 
     private static bool AwaitRetry(int fd, bool isWrite)
     {
-        const int readable = 1, writable = 4;
         if (Marshal.GetLastPInvokeError() is not (Interrupted or WouldBlock)) return false;
-        _ = poll([fd, isWrite ? writable : readable], 1, Timeout.Infinite);
+        Descriptors.Await(fd, isWrite ? Native.PollOut : Native.PollIn);
         return true;
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint read(int fd, Span<byte> buffer, nint count);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint write(int fd, ReadOnlySpan<byte> buffer, nint count);
-
-    [LibraryImport("libc")]
-    private static partial int poll(Span<int> descriptor, nuint count, int timeout);
 }

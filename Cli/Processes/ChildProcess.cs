@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MesosOrleans.Hosting;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.Cli.Processes;
 
@@ -80,7 +81,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     {
         if (!Exited.IsCompleted)
         {
-            _ = NativeMethods.Signal(_process.Id, NativeMethods.Terminate);
+            _ = Native.kill(_process.Id, Native.SigTerm);
         }
 
         try

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.Cli.Processes;
 
@@ -20,7 +21,7 @@ internal sealed class OtherProgram(string project, string assembly)
 
     public static int Execute(string[] line)
     {
-        _ = NativeMethods.Execute(line[0], [.. line, null]);
+        _ = Native.execv(line[0], [.. line, null]);
         throw new CliException($"cannot start {line[0]}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
     }
 }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.Cli.Settings;
@@ -29,16 +31,9 @@ internal sealed class UserSettingsFile(string path)
 
         root["Mesos"] = new JsonObject(settings.OrderBy(setting => setting.Key, StringComparer.Ordinal)
             .Select(setting => KeyValuePair.Create(setting.Key, (JsonNode?)setting.Value)));
-        var folder = System.IO.Path.GetDirectoryName(path)!;
-        Directory.CreateDirectory(folder);
-        var next = path + ".next";
-        File.WriteAllText(next, root.ToJsonString(Indented) + "\n");
-        if (!OperatingSystem.IsWindows())
-        {
-            // It may hold a password.
-            File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        }
 
-        File.Move(next, path, overwrite: true);
+        // The settings may hold a password.
+        var content = Encoding.UTF8.GetBytes(root.ToJsonString(Indented) + "\n");
+        AtomicFile.Write(path, content, AtomicFile.OwnerOnly, AtomicWrite.CreateDirectory | AtomicWrite.UniqueDraft);
     }
 }

@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using System.Text;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.ExternalContainerizer.Docker;
 
@@ -7,7 +7,7 @@ namespace MesosOrleans.ExternalContainerizer.Docker;
 /// Where the kernel writes down what it has killed for want of memory. The engine hears of such a kill from the container's cgroup, and on a busy machine that is gone before it was heard: then only this is left. It needs
 /// the right to read it, which an agent that runs as root has.
 /// </summary>
-internal static partial class KernelLog
+internal static class KernelLog
 {
     private const int ReadAll = 3, SizeOfBuffer = 10;
 
@@ -30,10 +30,7 @@ internal static partial class KernelLog
 
     private static unsafe byte[] Read()
     {
-        var log = new byte[Math.Max(klogctl(SizeOfBuffer, null, 0), 0)];
-        fixed (byte* start = log) return log[..Math.Max(klogctl(ReadAll, start, log.Length), 0)];
+        var log = new byte[Math.Max(Native.klogctl(SizeOfBuffer, null, 0), 0)];
+        fixed (byte* start = log) return log[..Math.Max(Native.klogctl(ReadAll, start, log.Length), 0)];
     }
-
-    [LibraryImport("libc")]
-    private static unsafe partial int klogctl(int type, byte* buffer, int length);
 }

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Runtime.InteropServices;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.ExternalContainerizer.Host;
 
@@ -19,34 +20,17 @@ internal static unsafe class ChildProgram
     public static int Start(IReadOnlyList<string> words, int stdin, int stdout, int stderr)
     {
         Native.KeepDescriptorsFromCommand(3);
-        var argv = Strings(words);
-        var environment = Strings(OwnEnvironment());
-        var actions = stackalloc byte[Native.StructSize];
-        var attributes = stackalloc byte[Native.StructSize];
-        Native.posix_spawn_file_actions_init(actions);
-        Native.posix_spawn_file_actions_adddup2(actions, stdin, 0);
-        Native.posix_spawn_file_actions_adddup2(actions, stdout, 1);
-        Native.posix_spawn_file_actions_adddup2(actions, stderr, 2);
-        Native.InitSessionAttributes(attributes);
-        var pid = 0;
-        var errno = Native.posix_spawnp(&pid, argv[0], actions, attributes, argv, environment);
-        Free(argv);
-        Free(environment);
+        if (words.Any(word => word.Contains('\0', StringComparison.Ordinal)))
+            throw new ContainerizerException($"{words[0]} cannot be started: an argument has a null character in it");
+
+        var options = new SpawnOptions { Descriptors = [stdin, stdout, stderr], SearchesPath = true };
+        var errno = ProcessSpawner.Start(words[0], words, OwnEnvironment(), options, out var pid);
         return errno == 0 ? pid : throw new ContainerizerException($"{words[0]} cannot be started: {Marshal.GetPInvokeErrorMessage(errno)}");
     }
 
     /// <summary>Waits for a child, and gives its status as <c>waitpid</c> has it.</summary>
-    public static int Await(int pid)
-    {
-        int status;
-        while (Native.waitpid(pid, &status, 0) < 0)
-        {
-            if (Native.Errno != Native.Interrupted)
-                throw new ContainerizerException($"cannot wait for process {pid}: {Marshal.GetLastPInvokeErrorMessage()}");
-        }
-
-        return status;
-    }
+    public static int Await(int pid) => ProcessSpawner.WaitFor(pid)
+        ?? throw new ContainerizerException($"cannot wait for process {pid}: {Marshal.GetLastPInvokeErrorMessage()}");
 
     /// <summary>The two ends of a pipe, to read and to write.</summary>
     public static (int Read, int Write) Pipe()
@@ -75,18 +59,5 @@ internal static unsafe class ChildProgram
         var list = new List<string>();
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables()) list.Add($"{variable.Key}={variable.Value}");
         return list;
-    }
-
-    private static byte** Strings(IReadOnlyList<string> words)
-    {
-        var list = (byte**)NativeMemory.AllocZeroed((nuint)words.Count + 1, (nuint)sizeof(byte*));
-        for (var i = 0; i < words.Count; i++) list[i] = (byte*)Marshal.StringToCoTaskMemUTF8(words[i]);
-        return list;
-    }
-
-    private static void Free(byte** strings)
-    {
-        for (var at = strings; *at is not null; at++) Marshal.FreeCoTaskMem((nint)(*at));
-        NativeMemory.Free(strings);
     }
 }

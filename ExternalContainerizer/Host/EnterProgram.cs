@@ -1,20 +1,21 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.ExternalContainerizer.Host;
 
 /// <summary>
 /// <c>enter STDOUT STDERR PROGRAM ARGUMENTS…</c>, the first process of a Docker container: appends its outputs to the two files, which are in the mounted sandbox, and becomes the program.
 /// </summary>
-internal static unsafe partial class EnterProgram
+internal static class EnterProgram
 {
     public const string Command = "enter";
 
     /// <summary>As shells have it: the program was not found, cannot be executed; and as Docker has it: not even its outputs could be opened.</summary>
     public const int NotFound = 127, NotExecutable = 126, NoOutput = 125;
 
-    private const int Pipe = 13, Missing = 2, Default = 0;
+    private const int Missing = 2;
 
     public static int Run(ReadOnlySpan<string> words)
     {
@@ -22,7 +23,7 @@ internal static unsafe partial class EnterProgram
         for (var fd = 1; fd <= 2; fd++)
         {
             var file = Native.Open(words[fd - 1], Native.WriteOnly | Native.Append);
-            if (file < 0 || dup2(file, fd) < 0) return NoOutput;
+            if (file < 0 || Native.dup2(file, fd) < 0) return NoOutput;
         }
 
         Native.KeepDescriptorsFromCommand(3);
@@ -32,7 +33,7 @@ internal static unsafe partial class EnterProgram
     /// <summary>Carries out <see cref="Plans.ChdirCommand"/>.</summary>
     public static int RunIn(string directory, ReadOnlySpan<string> command)
     {
-        if (Native.chdir(Strings([directory])[0]) == 0) return Become(command);
+        if (Native.chdir(directory) == 0) return Become(command);
 
         var reason = Marshal.GetPInvokeErrorMessage(Native.Errno);
         Complain($"cannot enter the working directory {directory}: {reason}; choose one that exists and that the task's user can reach");
@@ -40,38 +41,14 @@ internal static unsafe partial class EnterProgram
     }
 
     /// <summary>Makes a descriptor another name of an open file.</summary>
-    public static void Duplicate(int from, int to) => dup2(from, to);
+    public static void Duplicate(int from, int to) => Native.dup2(from, to);
 
     private static int Become(ReadOnlySpan<string> command)
     {
-        // The runtime ignores it, which the program would inherit.
-        signal(Pipe, Default);
-        var argv = Strings(command);
-        execvp(argv[0], argv);
-        var errno = Native.Errno;
+        var errno = ProcessSpawner.Become(command[0], command.ToArray());
         Complain($"cannot execute {command[0]}: {Marshal.GetPInvokeErrorMessage(errno)}");
         return errno == Missing ? NotFound : NotExecutable;
     }
 
-    private static void Complain(string line)
-    {
-        var text = Encoding.UTF8.GetBytes(line + "\n");
-        fixed (byte* start = text) Native.write(2, start, text.Length);
-    }
-
-    private static byte** Strings(ReadOnlySpan<string> words)
-    {
-        var list = (byte**)NativeMemory.AllocZeroed((nuint)words.Length + 1, (nuint)sizeof(byte*));
-        for (var i = 0; i < words.Length; i++) list[i] = (byte*)Marshal.StringToCoTaskMemUTF8(words[i]);
-        return list;
-    }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int dup2(int from, int to);
-
-    [LibraryImport("libc")]
-    private static partial nint signal(int number, nint handler);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int execvp(byte* file, byte** argv);
+    private static void Complain(string line) => _ = Descriptors.Write(2, Encoding.UTF8.GetBytes(line + "\n"));
 }

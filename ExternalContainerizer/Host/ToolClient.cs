@@ -11,7 +11,7 @@ namespace MesosOrleans.ExternalContainerizer.Host;
 internal sealed record ToolResult(int ExitCode, string Output, string Errors);
 
 /// <summary>Runs a program to its end.</summary>
-internal static partial class ToolClient
+internal static class ToolClient
 {
     private const uint MemoryFileCloseOnExec = 1;
 
@@ -55,13 +55,10 @@ internal static partial class ToolClient
 
     private static int MemoryFile(string text)
     {
-        var descriptor = memfd_create("input", MemoryFileCloseOnExec);
+        var descriptor = Native.memfd_create("input", MemoryFileCloseOnExec);
         if (descriptor < 0) throw new ContainerizerException($"a file in memory cannot be made: {Marshal.GetLastPInvokeErrorMessage()}");
         using var file = new Microsoft.Win32.SafeHandles.SafeFileHandle(descriptor, ownsHandle: false);
         RandomAccess.Write(file, Encoding.UTF8.GetBytes(text), 0);
         return descriptor;
     }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int memfd_create(string name, uint flags);
 }

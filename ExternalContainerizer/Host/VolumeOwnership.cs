@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
 using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.ExternalContainerizer.Host;
 
 /// <summary>Gives persistent volumes to the user of an image, whom the agent does not know.</summary>
-internal static partial class VolumeOwnership
+internal static class VolumeOwnership
 {
     private const uint SameGroup = uint.MaxValue;
 
@@ -14,14 +15,11 @@ internal static partial class VolumeOwnership
         if (uid == 0 || plan.GainsNoPrivileges) return;
         foreach (var volume in plan.OwnedVolumes.Where(volume => FileOwner.Of(volume).Uid != uid))
         {
-            if (chown(volume, uid, SameGroup) != 0)
+            if (Native.chown(volume, uid, SameGroup) != 0)
             {
                 var reason = Marshal.GetLastPInvokeErrorMessage();
                 throw new ContainerizerException($"a persistent volume cannot be given to the image's user (uid {uid}): {reason}");
             }
         }
     }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int chown(string path, uint owner, uint group);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
 using MesosOrleans.FileTrees;
@@ -8,9 +9,9 @@ using MesosOrleans.FileTrees;
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
 /// <summary>Makes bundles and removes them, with the mounts that belong to them.</summary>
-internal static partial class BundleStore
+internal static class BundleStore
 {
-    private const int DetachMount = 2, NoFollow = 8, NotMounted = 22, Missing = 2;
+    private const int NotMounted = 22, Missing = 2;
     private const int TextBytesMax = 4 << 20;
 
     private static readonly ImmutableArray<string> Inits = ["docker-init", "tini-static", "catatonit"];
@@ -65,7 +66,7 @@ internal static partial class BundleStore
     public static void Remove(Bundle bundle)
     {
         if (!Directory.Exists(bundle.Folder)) return;
-        if (umount2(bundle.Root, DetachMount | NoFollow) != 0 && Marshal.GetLastPInvokeError() is not (NotMounted or Missing))
+        if (!MountCalls.TryDetach(bundle.Root) && Marshal.GetLastPInvokeError() is not (NotMounted or Missing))
             throw new ContainerizerException($"{bundle.Root} cannot be unmounted: {Marshal.GetLastPInvokeErrorMessage()}");
         try
         {
@@ -85,12 +86,8 @@ internal static partial class BundleStore
         File.Exists(bundle.Exit) && int.TryParse(File.ReadAllText(bundle.Exit), NumberStyles.Integer, CultureInfo.InvariantCulture, out var status) ? status : null;
 
     /// <summary>There whole, or not at all.</summary>
-    public static void WriteExit(Bundle bundle, int status)
-    {
-        var next = bundle.Exit + ".next";
-        File.WriteAllText(next, status.ToString(CultureInfo.InvariantCulture));
-        File.Move(next, bundle.Exit, overwrite: true);
-    }
+    public static void WriteExit(Bundle bundle, int status) =>
+        AtomicFile.Write(bundle.Exit, Encoding.ASCII.GetBytes(status.ToString(CultureInfo.InvariantCulture)));
 
     /// <summary>Why this machine has no such mounts; null if it has.</summary>
     public static string? ProbeMount(string folder)
@@ -137,7 +134,7 @@ internal static partial class BundleStore
     private static void Mount(Bundle bundle, nuint flags)
     {
         var options = $"lowerdir={bundle.Image},upperdir={bundle.Upper},workdir={bundle.Work}";
-        if (mount("overlay", bundle.Root, "overlay", flags, options) != 0)
+        if (!MountCalls.TryMount("overlay", bundle.Root, flags, "overlay", options))
             throw new ContainerizerException($"{bundle.Root}: an overlay cannot be mounted: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
@@ -170,14 +167,8 @@ internal static partial class BundleStore
         using var file = new FileStream(parent.OpenFile(names[^1]), FileAccess.Read);
         var bytes = new byte[file.CanSeek ? Math.Min(file.Length, TextBytesMax) : 0];
         file.ReadExactly(bytes);
-        return System.Text.Encoding.UTF8.GetString(bytes);
+        return Encoding.UTF8.GetString(bytes);
     }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int mount(string source, string target, string type, nuint flags, string data);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int umount2(string target, int flags);
 
     private static IEnumerable<string> ThermalCounters() =>
         Directory.EnumerateDirectories("/sys/devices/system/cpu", "cpu*").Select(cpu => cpu + "/thermal_throttle").Where(Directory.Exists);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.Linux;
 using MesosOrleans.Router.Network;
 using MesosOrleans.Router.Table;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Registrar;
 using MesosOrleans.Silo.ReplicatedLog;
 using MesosOrleans.Storage;
@@ -25,29 +26,10 @@ internal static class BackupFile
             throw new StoreException($"the directory {folder} does not exist; create it, or name another file");
         }
 
-        byte[] content = [.. Header, Version, .. Snapshot(registry).Span];
-        var draft = $"{path}.{Guid.NewGuid():N}.tmp";
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        try
-        {
-            using (var file = new FileStream(draft, options))
-            {
-                file.Write(content);
-                file.Write(SHA256.HashData(content));
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(draft, path, overwrite: true);
-        }
-        finally
-        {
-            File.Delete(draft);
-        }
+        byte[] content = [.. Header, Version, .. Snapshot(registry).Span, .. new byte[SHA256.HashSizeInBytes]];
+        var end = content.Length - SHA256.HashSizeInBytes;
+        SHA256.HashData(content.AsSpan(0, end), content.AsSpan(end));
+        AtomicFile.Write(path, content, AtomicFile.OwnerOnly, AtomicWrite.Flush | AtomicWrite.UniqueDraft);
     }
 
     /// <exception cref="StoreException">The file is missing, damaged, or of a newer version.</exception>

@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.Silo.Membership;
 
@@ -24,12 +24,9 @@ internal sealed partial class FatalEnd(ILogger<FatalEnd> log) : IFatalErrorHandl
         LogEnd(log, exception, reason);
         var shown = reason.StartsWith(DeclaredDead, StringComparison.Ordinal) ? $"{DeclaredDead}. {Advice}" : reason;
         Console.Error.WriteLine($"mesos silo: this silo stops after a fatal error: {shown}");
-        _exit(ExitCode);
+        Native.ExitAtOnce(ExitCode);
     }
 
     [LoggerMessage(106, LogLevel.Critical, "This silo stops after a fatal error: {Reason}")]
     private static partial void LogEnd(ILogger log, Exception? exception, string reason);
-
-    [DllImport("libc")]
-    private static extern void _exit(int code);
 }

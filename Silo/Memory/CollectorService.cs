@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Silo.Memory;
 

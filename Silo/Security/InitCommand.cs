@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using MesosOrleans.Authentication;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Security;
@@ -122,7 +123,7 @@ internal static class InitCommand
     /// <summary>The silo's unit runs as the owner of its work directory, and not as the root who ran this command.</summary>
     private static async Task GiveToOwner(string workDir, SecurityFolder folder, CancellationToken cancel)
     {
-        if (!Environment.IsPrivilegedProcess || AgentHost.Sandboxes.FileStatusStore.Behind(workDir) is not { UserId: > 0 } owner) return;
+        if (!Environment.IsPrivilegedProcess || FileStatusStore.Behind(workDir) is not { UserId: > 0 } owner) return;
         string[] words = ["-Rh", $"{owner.UserId}:{owner.GroupId}", folder.Root, Path.Combine(workDir, WorkDirectory.LockFile)];
         using var chown = Process.Start("chown", words);
         await chown.WaitForExitAsync(cancel);

@@ -1,9 +1,9 @@
-using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
 
 namespace MesosOrleans.Bench;
 
 /// <summary>Names of cgroup roots for the agents of a bench; what these leave of them is removed when they have ended.</summary>
-internal sealed partial class BenchCgroups : IDisposable
+internal sealed class BenchCgroups : IDisposable
 {
     private const string Hierarchies = "/sys/fs/cgroup";
 
@@ -32,8 +32,5 @@ internal sealed partial class BenchCgroups : IDisposable
     }
 
     // Directory.Delete looks for files in it, which a cgroup always has.
-    private static bool IsRemoved(string cgroup) => Remove(cgroup) == 0 || !Directory.Exists(cgroup);
-
-    [LibraryImport("libc", EntryPoint = "rmdir", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Remove(string path);
+    private static bool IsRemoved(string cgroup) => Native.rmdir(cgroup) == 0 || !Directory.Exists(cgroup);
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MesosOrleans.Bench;
@@ -75,7 +76,7 @@ internal static class SpawnBench
         try
         {
             var pid = LauncherProcess.Start(argv, Environment, "/", theirs);
-            return LauncherNative.WaitFor(pid) == 0 ? Task.CompletedTask : throw new InvalidOperationException($"{argv[0]} failed");
+            return ProcessSpawner.WaitFor(pid) == 0 ? Task.CompletedTask : throw new InvalidOperationException($"{argv[0]} failed");
         }
         finally
         {

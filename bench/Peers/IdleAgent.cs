@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Bench.Peers;
 
@@ -25,19 +25,5 @@ internal sealed record IdleAgent(double Megabytes, double CpuPercent)
     });
 
     private static IEnumerable<int> Tree(int root) =>
-        PeerTurn.OtherProcesses().Where(pid => ParentOf(pid) == root).SelectMany(Tree).Prepend(root);
-
-    private static int? ParentOf(int pid)
-    {
-        try
-        {
-            var stat = File.ReadAllText($"/proc/{pid}/stat");
-            return int.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[1], CultureInfo.InvariantCulture);
-        }
-        catch (IOException)
-        {
-            // The process has ended.
-            return null;
-        }
-    }
+        PeerTurn.OtherProcesses().Where(pid => ProcessStatStore.Read(pid)?.Parent == root).SelectMany(Tree).Prepend(root);
 }

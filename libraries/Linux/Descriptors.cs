@@ -31,6 +31,25 @@ internal static unsafe partial class Descriptors
         _ = fcntl(fd, setFlags, flags);
     }
 
+    /// <summary>Makes one read(2), and returns its result.</summary>
+    public static int Read(int fd, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer) return (int)Native.read(fd, start, buffer.Length);
+    }
+
+    /// <summary>Makes one write(2), and returns its result.</summary>
+    public static int Write(int fd, ReadOnlySpan<byte> bytes)
+    {
+        fixed (byte* start = bytes) return (int)Native.write(fd, start, bytes.Length);
+    }
+
+    /// <summary>Waits for one of the events of poll(2), or for a signal.</summary>
+    public static void Await(int fd, short events)
+    {
+        var poll = new Native.PollFd { Fd = fd, Events = events };
+        _ = Native.poll(&poll, 1, Timeout.Infinite);
+    }
+
     /// <summary>Whether a read would return at once.</summary>
     public static bool IsReadable(int fd)
     {

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace MesosOrleans.Launcher;
 
-/// <summary>Users, namespaces, mounts, and the socket of the run directory.</summary>
+/// <summary>Users, namespaces and sockets.</summary>
 internal static unsafe partial class Native
 {
     [LibraryImport("libc", SetLastError = true)]
@@ -26,8 +26,8 @@ internal static unsafe partial class Native
     [LibraryImport("libc")]
     public static partial int unsetenv(byte* name);
 
-    [LibraryImport("libc", SetLastError = true)]
-    public static partial int chdir(byte* path);
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int chdir(string path);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int unshare(int flags);
@@ -35,14 +35,17 @@ internal static unsafe partial class Native
     [LibraryImport("libc", SetLastError = true)]
     public static partial int setns(int fd, int type);
 
-    [LibraryImport("libc", SetLastError = true)]
-    public static partial int mount(byte* source, byte* target, byte* type, nuint flags, byte* data);
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int sethostname(string name, nuint length);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int pipe2(int* ends, int flags);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int socket(int family, int type, int protocol);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int socketpair(int family, int type, int protocol, int* ends);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int bind(int fd, byte* address, uint size);

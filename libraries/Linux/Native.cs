@@ -2,18 +2,19 @@ using System.Runtime.InteropServices;
 
 namespace MesosOrleans.Launcher;
 
-/// <summary>The system calls of the launcher. The numbers are those of Linux on every architecture that .NET runs on.</summary>
+/// <summary>Bare system calls. The numbers are those of Linux on every architecture that .NET runs on.</summary>
 internal static unsafe partial class Native
 {
     public const int Interrupted = 4, WouldBlock = 11;
     public const int SigKill = 9, SigTerm = 15, SigChld = 17, SigStop = 19;
     public const int WriteOnly = 1, Create = 0x40, Truncate = 0x200, Append = 0x400, CloseOnExec = 0x80000, NonBlocking = 0x800;
+    public const int Exclusive = 0x80;
     public const int DoNotWait = 0x40, NoSignal = 0x4000;
     public const int NoHang = 1;
     public const int NewMountNamespace = 0x20000, NewPidNamespace = 0x20000000;
     public const int NewNetworkNamespace = 0x40000000, NewUtsNamespace = 0x4000000;
     public const nuint Bind = 0x1000, Recursive = 0x4000, Slave = 0x80000, NoSetId = 2, NoDevices = 4, NoExecute = 8;
-    public const short PollIn = 1;
+    public const short PollIn = 1, PollOut = 4;
 
     private const int SetChildSubreaper = 36, SetNoNewPrivileges = 38, SetBlockedSignals = 2;
     private const int PidfdOpenNumber = 434, CloseRangeNumber = 436, CloseRangeSetsCloseOnExec = 4;
@@ -57,27 +58,16 @@ internal static unsafe partial class Native
         return signalfd(-1, set, CloseOnExec | NonBlocking);
     }
 
-    public static int Open(string path, int flags)
-    {
-        var bytes = Marshal.StringToCoTaskMemUTF8(path);
-        try
-        {
-            return open((byte*)bytes, flags | CloseOnExec, LowestMode);
-        }
-        finally
-        {
-            Marshal.FreeCoTaskMem(bytes);
-        }
-    }
+    public static int Open(string path, int flags, int mode = LowestMode) => open(path, flags | CloseOnExec, mode);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int prctl(int option, nint a, nint b, nint c, nint d);
 
     [LibraryImport("libc", SetLastError = true)]
-    private static partial nint syscall(nint number, nint a, nint b, nint c);
+    public static partial nint syscall(nint number, nint a, nint b, nint c);
 
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int open(byte* path, int flags, int mode);
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int open(string path, int flags, int mode);
 
     [LibraryImport("libc")]
     public static partial int access(byte* path, int mode);
@@ -122,9 +112,6 @@ internal static unsafe partial class Native
     public static partial void close(int fd);
 
     [LibraryImport("libc", SetLastError = true)]
-    public static partial int rename(byte* from, byte* to);
-
-    [LibraryImport("libc", SetLastError = true)]
     public static partial int poll(PollFd* fds, nuint count, int timeout);
 
     [LibraryImport("libc", SetLastError = true)]
@@ -135,6 +122,20 @@ internal static unsafe partial class Native
 
     [LibraryImport("libc")]
     public static partial int getpid();
+
+    [LibraryImport("libc")]
+    public static partial int getsid(int pid);
+
+    /// <summary>Ends the process at once, without the runtime's handlers.</summary>
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    public static partial void ExitAtOnce(int code);
+
+    /// <summary>Replaces this process by another program; the array ends in null. Returns only on failure.</summary>
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int execv(string path, string?[] args);
+
+    [LibraryImport("libc")]
+    public static partial int klogctl(int type, byte* buffer, int length);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int kill(int pid, int signal);

@@ -5,6 +5,9 @@ namespace MesosOrleans.Launcher;
 /// <summary>System calls on pseudo-terminals.</summary>
 internal static unsafe partial class PseudoTerminal
 {
+    /// <summary>When new settings take effect.</summary>
+    public const int AtOnce = 0, AfterOutput = 1;
+
     private const int OpenFlags = Descriptors.ReadWrite | 0x100; // O_NOCTTY
     private const nuint GetWindowSize = 0x5413, SetWindowSize = 0x5414, GetNumber = 0x80045430, SetLock = 0x40045431;
 
@@ -13,8 +16,8 @@ internal static unsafe partial class PseudoTerminal
     {
         var master = Descriptors.Checked(Native.Open("/dev/ptmx", OpenFlags), "cannot open /dev/ptmx");
         int unlocked = 0, number = -1;
-        _ = ioctl(master, SetLock, &unlocked);
-        _ = ioctl(master, GetNumber, &number);
+        _ = Native.ioctl(master, SetLock, &unlocked);
+        _ = Native.ioctl(master, GetNumber, &number);
         var path = "/dev/pts/" + number;
         var device = Native.Open(path, OpenFlags);
         if (device < 0) Native.close(master);
@@ -25,33 +28,34 @@ internal static unsafe partial class PseudoTerminal
     public static (ushort Rows, ushort Columns)? SizeOf(int fd)
     {
         var size = stackalloc ushort[4];
-        return ioctl(fd, GetWindowSize, size) == 0 ? (size[0], size[1]) : null;
+        return Native.ioctl(fd, GetWindowSize, size) == 0 ? (size[0], size[1]) : null;
     }
 
     public static void Resize(int fd, ushort rows, ushort columns)
     {
         var size = stackalloc ushort[] { rows, columns, 0, 0 };
-        _ = ioctl(fd, SetWindowSize, size);
+        _ = Native.ioctl(fd, SetWindowSize, size);
     }
 
-    /// <summary>Makes the terminal pass all bytes unchanged.</summary>
-    public static void MakeRaw(int fd)
+    /// <summary>Makes the terminal pass all bytes unchanged, and returns its former settings for <see cref="Restore"/>.</summary>
+    public static byte[] MakeRaw(int fd, int when = AtOnce)
     {
-        var settings = stackalloc byte[Native.StructSize];
-        _ = tcgetattr(fd, settings);
-        cfmakeraw(settings);
-        _ = tcsetattr(fd, 0, settings);
+        var former = new byte[Native.StructSize];
+        _ = tcgetattr(fd, former);
+        byte[] raw = [.. former];
+        cfmakeraw(raw);
+        _ = tcsetattr(fd, when, raw);
+        return former;
     }
 
-    [LibraryImport("libc")]
-    private static partial int ioctl(int fd, nuint request, void* argument);
+    public static void Restore(int fd, byte[] settings) => _ = tcsetattr(fd, AfterOutput, settings);
 
     [LibraryImport("libc")]
-    private static partial int tcgetattr(int fd, byte* settings);
+    private static partial int tcgetattr(int fd, Span<byte> settings);
 
     [LibraryImport("libc")]
-    private static partial int tcsetattr(int fd, int when, byte* settings);
+    private static partial int tcsetattr(int fd, int when, Span<byte> settings);
 
     [LibraryImport("libc")]
-    private static partial void cfmakeraw(byte* settings);
+    private static partial void cfmakeraw(Span<byte> settings);
 }

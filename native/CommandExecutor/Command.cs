@@ -2,6 +2,7 @@ using System.Collections;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.CommandExecutor;
@@ -30,21 +31,18 @@ internal sealed class Command
     /// <param name="reason">Why it cannot be started.</param>
     /// <param name="argv0">The name that the program sees as its own; null for the first word.</param>
     /// <returns>Null if it cannot.</returns>
-    public static unsafe Command? Start(
+    public static Command? Start(
         IReadOnlyList<string> argv, IEnumerable<KeyValuePair<string, string>> more, out string? reason, string? argv0 = null)
     {
         Native.AdoptOrphans();
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "");
         foreach (var name in ExecutorVariables.MeansOfControl) environment.Remove(name);
         foreach (var (name, value) in more) environment[name] = value;
-        using var arguments = new NativeStrings([argv[0], argv0 ?? argv[0], .. argv.Skip(1)]);
-        using var variables = new NativeStrings([.. environment.Select(variable => $"{variable.Key}={variable.Value}")]);
-        var attributes = stackalloc byte[Native.StructSize];
-        Native.InitSessionAttributes(attributes);
+        string[] arguments = [argv0 ?? argv[0], .. argv.Skip(1)];
+        string[] variables = [.. environment.Select(variable => $"{variable.Key}={variable.Value}")];
         lock (Gate)
         {
-            int pid;
-            var errno = Native.posix_spawnp(&pid, arguments.Pointers[0], null, attributes, arguments.Pointers + 1, variables.Pointers);
+            var errno = ProcessSpawner.Start(argv[0], arguments, variables, new SpawnOptions { SearchesPath = true }, out var pid);
             reason = errno == 0 ? null : $"cannot start {argv[0]}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})";
             if (errno != 0) return null;
             var command = new Command(pid);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Launcher;
 
@@ -51,26 +52,22 @@ internal static unsafe class Command
     {
         failure = user is null ? "" : Account.Take(user);
         errno = failure.Length > 0 ? Native.Errno : 0;
-        var actions = stackalloc byte[Native.StructSize];
-        Native.posix_spawn_file_actions_init(actions);
-        for (var i = 0; i < descriptors.Length; i++) Native.posix_spawn_file_actions_adddup2(actions, descriptors[i], i);
         var helper = user is null ? -1 : OpenHiddenHelper(user, argv, descriptors.Length, openedHelper);
-        if (helper >= 0) Native.posix_spawn_file_actions_adddup2(actions, helper, descriptors.Length);
-
-        // A session leader gets its controlling terminal by opening it.
-        if (user?.Terminal is { } terminal)
-            Native.posix_spawn_file_actions_addopen(actions, 0, Strings([terminal])[0], Descriptors.ReadWrite, 0);
-        if (user?.Directory is { } directory) Native.posix_spawn_file_actions_addchdir_np(actions, Strings([directory])[0]);
-
-        var attributes = stackalloc byte[Native.StructSize];
-        Native.InitSessionAttributes(attributes, Native.SpawnResetsIds);
+        var options = new SpawnOptions
+        {
+            Descriptors = helper >= 0 ? [.. descriptors, helper] : descriptors,
+            Terminal = user?.Terminal,
+            Directory = user?.Directory,
+            SearchesPath = true,
+            ResetsIds = true,
+        };
         UsePathOf(environment);
         var pid = 0;
         if (errno == 0)
         {
             var program = argv[0];
             if (user?.Argv0 is { } name) argv[0] = (byte*)Marshal.StringToCoTaskMemUTF8(name);
-            errno = Native.posix_spawnp(&pid, program, actions, attributes, argv, environment);
+            errno = ProcessSpawner.Start(program, argv, environment, options, out pid);
             if (errno != 0) failure = "cannot start " + Marshal.PtrToStringUTF8((nint)program);
         }
 

@@ -99,16 +99,16 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         if (misleads && arguments.UserId > 0 && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
         if (arguments.Network.Length > 0 && TaskNetwork.Join(arguments.Network, arguments.Hostname) is [_, ..] failure) return failure;
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
-        if (Mount("", "/", Native.Slave | Native.Recursive, "") != 0) return "cannot keep its mounts apart";
+        if (!MountCalls.TryMount(null, "/", Native.Slave | Native.Recursive)) return "cannot keep its mounts apart";
         foreach (var pair in arguments.Mounts)
         {
             var colon = pair.IndexOf(':');
-            if (Mount(pair[..colon], pair[(colon + 1)..], Native.Bind | Native.Recursive, "") != 0) return "cannot mount " + pair;
+            if (!MountCalls.TryMount(pair[..colon], pair[(colon + 1)..], Native.Bind | Native.Recursive)) return "cannot mount " + pair;
         }
 
         if (arguments.Volumes.Count > 0 && MountVolumes() is [_, ..] refusal) return refusal;
 
-        return arguments.PidNamespace && Mount("proc", "/proc", Native.NoSetId | Native.NoDevices | Native.NoExecute, "proc") != 0
+        return arguments.PidNamespace && !MountCalls.TryMount("proc", "/proc", Native.NoSetId | Native.NoDevices | Native.NoExecute, "proc")
             ? "cannot mount /proc"
             : "";
     }
@@ -130,12 +130,6 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         }
 
         return "";
-    }
-
-    private static int Mount(string source, string target, nuint flags, string type)
-    {
-        var argv = Command.Strings([source, target, type]);
-        return Native.mount(argv[0], argv[1], argv[2], flags, null);
     }
 
     private static void Report(string line)

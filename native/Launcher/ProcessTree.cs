@@ -1,3 +1,5 @@
+using MesosOrleans.Linux;
+
 namespace MesosOrleans.Launcher;
 
 /// <summary>
@@ -57,7 +59,7 @@ internal sealed class ProcessTree
     private void AskAll(int signal)
     {
         foreach (var pid in ProcessLists.All())
-            if (!_known.Contains(pid) && _known.Contains(ProcessStat.ParentOf(pid))) Take(pid, signal);
+            if (!_known.Contains(pid) && _known.Contains(ProcessStatStore.Read(pid)?.Parent ?? 0)) Take(pid, signal);
     }
 
     private void Take(int pid, int signal)

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using MesosOrleans.FileTrees;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Launcher;
 
@@ -34,21 +36,23 @@ internal sealed unsafe class RunDirectory(string path)
         return -1;
     }
 
-    public bool Record(string name, int pid) => Write(name, pid + " " + ProcessStat.StartTimeOf(pid));
+    public bool Record(string name, int pid) => Write(name, pid + " " + (ProcessStatStore.Read(pid)?.StartTime ?? 0));
 
     public bool WriteStatus(string line) => Write("status", line);
 
     /// <summary>Nothing is flushed to the disk: after another start of the machine the agent is a new slave, which asks for none of this (rule 13.4).</summary>
     private bool Write(string name, string line)
     {
-        var temporary = Of(name) + ".tmp";
-        var fd = Native.Open(temporary, Native.WriteOnly | Native.Create | Native.Truncate);
-        if (fd < 0) return false;
-        var bytes = Encoding.UTF8.GetBytes(line + "\n");
-        nint written;
-        fixed (byte* start = bytes) written = Native.write(fd, start, bytes.Length);
-        Native.close(fd);
-        return written == bytes.Length && Native.rename((byte*)Marshal.StringToCoTaskMemUTF8(temporary), (byte*)Marshal.StringToCoTaskMemUTF8(Of(name))) == 0;
+        try
+        {
+            AtomicFile.Write(Of(name), Encoding.UTF8.GetBytes(line + "\n"), AtomicFile.OwnerWrites);
+            return true;
+        }
+        catch (IOException e)
+        {
+            Marshal.SetLastPInvokeError(e.HResult);
+            return false;
+        }
     }
 
     private string Of(string name) => path + "/" + name;

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace MesosOrleans.Launcher;
 
 /// <summary>
@@ -25,7 +23,7 @@ internal static unsafe class Series
             var (user, system) = Native.TimesOfChildren();
             var goesOn = supervisor.Record(end) && supervisor.IsUndisturbed
                 && arguments is { GoesOn: true, HasInside: false } && number < CommandsMax && user < Tick && system < Tick;
-            if (goesOn && number == 1) ProcessStat.BlankOwnCommandLine();
+            if (goesOn && number == 1) OwnCommandLine.Blank();
             supervisor.Tell(goesOn ? end + "\nidle " + Native.getpid() : end);
             if (!goesOn || control.ReceiveOrder() is not { } order) return 0;
             supervisor.Close();
@@ -40,7 +38,7 @@ internal static unsafe class Series
         var variables = Array.IndexOf(order, "", 1);
         environment = Command.Strings(order.AsSpan(1..variables));
         var arguments = LauncherArguments.Parse(order.AsSpan(variables + 1), out var error);
-        if (arguments is not null && Native.chdir((byte*)Marshal.StringToCoTaskMemUTF8(order[0])) == 0) return arguments;
+        if (arguments is not null && Native.chdir(order[0]) == 0) return arguments;
         control.Send(arguments is null ? FailureReport.Of(0, error) : FailureReport.Of(Native.Errno, "cannot start in " + order[0]));
         return null;
     }

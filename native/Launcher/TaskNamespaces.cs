@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.FileTrees;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Launcher;
 
 /// <summary>Enters the namespaces of a running task, given its inner process. A method returns what failed, or an empty text.</summary>
-internal static unsafe partial class TaskNamespaces
+internal static unsafe class TaskNamespaces
 {
     private const int OwnFileSystem = 0x200, PollMilliseconds = 5, PollsMax = 400;
 
@@ -39,16 +41,8 @@ internal static unsafe partial class TaskNamespaces
     private static bool ReturnTo(string sandbox, int outside)
     {
         var inside = Native.Open(sandbox, Descriptors.PathOnly);
-        var isSame = inside >= 0 && IdentityOf(inside) is { } identity && identity == IdentityOf(outside);
-        return fchdir(isSame ? inside : outside) == 0;
-    }
-
-    private static (ulong Device, ulong Inode)? IdentityOf(int descriptor)
-    {
-        // STATX_INO, and indexes into struct statx.
-        const int emptyPath = 0x1000, wantInode = 0x100, inode = 4, device = 17, words = 32;
-        var status = stackalloc ulong[words];
-        return statx(descriptor, "", emptyPath, wantInode, status) == 0 ? (status[device], status[inode]) : null;
+        var isSame = inside >= 0 && FileStatusStore.LocationOf(inside) is { } location && location == FileStatusStore.LocationOf(outside);
+        return Native.fchdir(isSame ? inside : outside) == 0;
     }
 
     private static bool MayGainPrivileges(int pid)
@@ -69,7 +63,7 @@ internal static unsafe partial class TaskNamespaces
         var isPlain = fd >= 0 && UserNamespaceOf("/proc/" + pid) == UserNamespaceOf("/proc/self");
 
         // If the process is still the task's now, it was also when its files were read.
-        var isSame = startTime == 0 || ProcessStat.StartTimeOf(pid) == startTime;
+        var isSame = startTime == 0 || ProcessStatStore.Read(pid)?.StartTime == startTime;
         var hasEntered = isPlain && isSame && Native.setns(fd, type) == 0;
         if (fd >= 0) Native.close(fd);
         return hasEntered ? "" : "cannot enter the task's " + name + " namespace";
@@ -79,15 +73,6 @@ internal static unsafe partial class TaskNamespaces
     {
         const int size = 64;
         var target = stackalloc byte[size];
-        return Marshal.PtrToStringUTF8((nint)target, Math.Max(0, (int)readlink(process + "/ns/user", target, size)));
+        return Marshal.PtrToStringUTF8((nint)target, Math.Max(0, (int)Native.readlink(process + "/ns/user", target, size)));
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int fchdir(int descriptor);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int statx(int directory, string path, int flags, int mask, ulong* status);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint readlink(string path, byte* target, nint size);
 }

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 
 /// <summary>Makes the kernel's cgroups ready for an agent: finds or mounts the controllers, and makes its root.</summary>
-internal static partial class CgroupSetupService
+internal static class CgroupSetupService
 {
     /// <param name="hierarchy"><c>--cgroups_hierarchy</c>.</param>
     /// <param name="root"><c>--cgroups_root</c>.</param>
@@ -63,7 +64,7 @@ internal static partial class CgroupSetupService
 
         // Where several controllers share a hierarchy, each name is a link to it.
         var real = new DirectoryInfo(point).ResolveLinkTarget(true)?.FullName ?? point;
-        if (mounts.Has(real, controller) || MountAt("cgroup", point, "cgroup", 0, controller) == 0) return;
+        if (mounts.Has(real, controller) || MountCalls.TryMount("cgroup", point, 0, "cgroup", controller)) return;
         var why = Marshal.GetLastPInvokeErrorMessage();
         if (isNew) Directory.Delete(point);
         throw new IsolatorException(
@@ -96,7 +97,4 @@ internal static partial class CgroupSetupService
         "blkio" => "io",
         _ => controller,
     };
-
-    [LibraryImport("libc", EntryPoint = "mount", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
-    private static partial int MountAt(string source, string target, string type, nuint flags, string data);
 }

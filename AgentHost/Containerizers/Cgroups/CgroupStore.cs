@@ -1,12 +1,11 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 
 /// <summary>Cgroups as the kernel shows them: directories with control files.</summary>
-internal static partial class CgroupStore
+internal static class CgroupStore
 {
     private const string Processes = "cgroup.procs";
 
@@ -54,10 +53,10 @@ internal static partial class CgroupStore
     public static bool IsEmpty(string cgroup) => Read(cgroup, Processes) == "" && !NamesIn(cgroup).Any();
 
     /// <summary>Within the same parent, and in version 1 alone. False: the kernel refuses.</summary>
-    public static bool Rename(string cgroup, string to) => RenameDirectory(cgroup, to) == 0;
+    public static bool Rename(string cgroup, string to) => Native.rename(cgroup, to) == 0;
 
     /// <summary>The kernel keeps a cgroup that has processes or children.</summary>
-    public static void RemoveIfEmpty(string cgroup) => _ = RemoveDirectory(cgroup);
+    public static void RemoveIfEmpty(string cgroup) => _ = Native.rmdir(cgroup);
 
     /// <summary>Of a cgroup's direct children.</summary>
     public static IEnumerable<string> NamesIn(string cgroup) =>
@@ -102,12 +101,12 @@ internal static partial class CgroupStore
 
     private static bool Remove(string cgroup)
     {
-        if (RemoveDirectory(cgroup) == 0) return true;
+        if (Native.rmdir(cgroup) == 0) return true;
         // It may have others below it, which go first.
         foreach (var directory in Enumerable.Reverse(WithNested(cgroup)))
         {
             // Directory.Delete looks for files in it, which a cgroup always has.
-            if (RemoveDirectory(directory) != 0 && Directory.Exists(directory)) return false;
+            if (Native.rmdir(directory) != 0 && Directory.Exists(directory)) return false;
         }
 
         return true;
@@ -129,10 +128,4 @@ internal static partial class CgroupStore
 
         return [];
     }
-
-    [LibraryImport("libc", EntryPoint = "rmdir", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int RemoveDirectory(string path);
-
-    [LibraryImport("libc", EntryPoint = "rename", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int RenameDirectory(string path, string to);
 }

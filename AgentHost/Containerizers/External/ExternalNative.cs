@@ -21,7 +21,7 @@ internal static unsafe class ExternalNative
     /// <exception cref="LaunchFailedException">It cannot be opened.</exception>
     public static SafeFileHandle OpenNull()
     {
-        var fd = Native.Open("/dev/null", LauncherNative.ReadWrite);
+        var fd = Native.Open("/dev/null", Descriptors.ReadWrite);
         return fd >= 0 ? new SafeFileHandle(fd, ownsHandle: true) : throw new LaunchFailedException("cannot open /dev/null", Marshal.GetLastPInvokeError());
     }
 

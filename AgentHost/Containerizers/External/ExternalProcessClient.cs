@@ -1,7 +1,7 @@
 using System.IO.Pipes;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
-using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Containerizers.External;
@@ -11,7 +11,7 @@ namespace MesosOrleans.AgentHost.Containerizers.External;
 /// and, if it has a result, one on its output.
 /// Reading and writing wait in the runtime's one poll loop, not in a thread per call.
 /// </summary>
-internal sealed unsafe class ExternalProcessClient : IDisposable
+internal sealed class ExternalProcessClient : IDisposable
 {
     /// <summary>The descriptor of a launch's report: what a program says there that stays with its container.</summary>
     public const int Report = 3;
@@ -53,14 +53,15 @@ internal sealed unsafe class ExternalProcessClient : IDisposable
         {
             // What a container inherits of a call without a result must not break when the call is over, so that gets no pipe.
             var output = call.Command.HasResult() ? outputWrite.DangerousGetHandle() : nothing.DangerousGetHandle();
-            int? report = call.Command == ContainerizerCommand.Launch ? (int)outputWrite.DangerousGetHandle() : null;
             string[] environment = [.. call.Environment.Select(variable => $"{variable.Key}={variable.Value}")];
-            var (stdin, stdout, stderr) = ((int)inputRead.DangerousGetHandle(), (int)output, (int)errorsFile.DangerousGetHandle());
+            int[] descriptors = [(int)inputRead.DangerousGetHandle(), (int)output, (int)errorsFile.DangerousGetHandle()];
+            if (call.Command == ContainerizerCommand.Launch) descriptors = [.. descriptors, (int)outputWrite.DangerousGetHandle()];
+            var options = new SpawnOptions { Descriptors = descriptors, Directory = directory };
             int pid;
             // What cannot be started so, the shell tries too, and tells why not.
-            if (PlainCommand.Words(command) is not { } words || Spawn(words[0], words, environment, directory, [stdin, stdout, stderr, report], out pid) != 0)
+            if (PlainCommand.Words(command) is not { } words || ProcessSpawner.Start(words[0], words, environment, options, out pid) != 0)
             {
-                var errno = Spawn("/bin/sh", ["sh", "-c", command], environment, directory, [stdin, stdout, stderr, report], out pid);
+                var errno = ProcessSpawner.Start("/bin/sh", ["sh", "-c", command], environment, options, out pid);
                 if (errno != 0) throw new LaunchFailedException($"cannot start /bin/sh in {directory}", errno);
             }
 
@@ -83,29 +84,5 @@ internal sealed unsafe class ExternalProcessClient : IDisposable
     {
         Input.Dispose();
         Output.Dispose();
-    }
-
-    /// <summary>Nothing here forks: posix_spawn does, in C, with the agent's memory shared until the program is replaced.</summary>
-    /// <param name="file">The program.</param>
-    /// <param name="argv">Its name and arguments.</param>
-    /// <param name="environment">All variables.</param>
-    /// <param name="directory">Where it starts.</param>
-    /// <param name="descriptors">What becomes its descriptors from 0 on; null for none.</param>
-    /// <param name="pid">Its process ID.</param>
-    /// <returns>0, or why not, as an errno.</returns>
-    private static int Spawn(string file, string[] argv, string[] environment, string directory, ReadOnlySpan<int?> descriptors, out int pid)
-    {
-        using var arguments = new NativeStrings(argv);
-        using var variables = new NativeStrings(environment);
-        using var paths = new NativeStrings([directory, file]);
-        var actions = stackalloc byte[Native.StructSize];
-        Native.posix_spawn_file_actions_init(actions);
-        Native.posix_spawn_file_actions_addchdir_np(actions, paths.Pointers[0]);
-        for (var i = 0; i < descriptors.Length; i++)
-        {
-            if (descriptors[i] is { } descriptor) Native.posix_spawn_file_actions_adddup2(actions, descriptor, i);
-        }
-
-        return LauncherNative.Spawn(out pid, paths.Pointers[1], actions, arguments, variables);
     }
 }

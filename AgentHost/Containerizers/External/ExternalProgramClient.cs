@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Containerizers.External;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 
@@ -10,25 +11,16 @@ namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 /// Hears from the kernel when a memory cgroup has reached its end: in version 1 by an event descriptor, in version 2 by a change of
 /// <c>memory.events</c>. One thread waits for all of them.
 /// </summary>
-internal sealed unsafe partial class OomWatchService : IDisposable
+internal sealed unsafe class OomWatchService : IDisposable
 {
-    private const int Insert = 1, Delete = 2;
-    private const uint Readable = 1, Priority = 2, EdgeTriggered = 1u << 31;
-
-    private const int EntrySizeMax = 16;
-
-    // struct epoll_event is packed on x86-64 alone; elsewhere its 64 bits of data are aligned.
-    private static readonly int EntrySize = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 12 : EntrySizeMax;
-    private static readonly int DataOffset = EntrySize - sizeof(ulong);
-
     private readonly ConcurrentDictionary<int, Action> _watches = new();
-    private readonly int _poll = CreatePoll(Native.CloseOnExec);
-    private readonly int _stop = CreateEvent(0, Native.CloseOnExec | Native.NonBlocking);
+    private readonly EventPoll _poll = new();
+    private readonly int _stop = EventPoll.CreateEvent();
     private readonly Thread _thread;
 
     public OomWatchService()
     {
-        Control(Insert, _stop, Readable);
+        _poll.Add(_stop, EventPoll.Readable);
         _thread = new Thread(Wait) { IsBackground = true, Name = "oom-watch" };
         _thread.Start();
     }
@@ -43,7 +35,7 @@ internal sealed unsafe partial class OomWatchService : IDisposable
         var fd = version == CgroupVersion.V1 ? EventOf(cgroup) : ChangesOf(cgroup);
         if (fd < 0) throw new IsolatorException($"the memory events of the cgroup {cgroup} cannot be watched: {Marshal.GetLastPInvokeErrorMessage()}");
         _watches[fd] = tell;
-        Control(Insert, fd, (version == CgroupVersion.V1 ? Readable : Priority) | EdgeTriggered);
+        _poll.Add(fd, (version == CgroupVersion.V1 ? EventPoll.Readable : EventPoll.Priority) | EventPoll.EdgeTriggered);
         return new Watch(this, fd);
     }
 
@@ -53,7 +45,7 @@ internal sealed unsafe partial class OomWatchService : IDisposable
         _ = Native.write(_stop, (byte*)&one, sizeof(ulong));
         _thread.Join();
         foreach (var fd in _watches.Keys) Native.close(fd);
-        Native.close(_poll);
+        _poll.Dispose();
         Native.close(_stop);
     }
 
@@ -61,7 +53,7 @@ internal sealed unsafe partial class OomWatchService : IDisposable
     {
         var control = Native.Open(Path.Combine(cgroup, "memory.oom_control"), 0);
         if (control < 0) return -1;
-        var fd = CreateEvent(0, Native.CloseOnExec | Native.NonBlocking);
+        var fd = EventPoll.CreateEvent();
         try
         {
             CgroupStore.Write(cgroup, new ControlWrite("cgroup.event_control", string.Create(CultureInfo.InvariantCulture, $"{fd} {control}")));
@@ -90,25 +82,16 @@ internal sealed unsafe partial class OomWatchService : IDisposable
     private void Wait()
     {
         const int most = 64;
-        var entries = stackalloc byte[most * EntrySizeMax];
+        Span<int> ready = stackalloc int[most];
         while (true)
         {
-            var count = WaitFor(_poll, entries, most, -1);
-            for (var i = 0; i < count; i++)
+            var count = _poll.Wait(ready);
+            foreach (var fd in ready[..count])
             {
-                var fd = *(int*)(entries + i * EntrySize + DataOffset);
                 if (fd == _stop) return;
                 if (_watches.TryGetValue(fd, out var tell)) ThreadPool.QueueUserWorkItem(static tell => tell(), tell, preferLocal: false);
             }
         }
-    }
-
-    private void Control(int operation, int fd, uint events)
-    {
-        var entry = stackalloc byte[EntrySizeMax];
-        *(uint*)entry = events;
-        *(int*)(entry + DataOffset) = fd;
-        _ = ControlPoll(_poll, operation, fd, entry);
     }
 
     private sealed class Watch(OomWatchService service, int fd) : IDisposable
@@ -118,20 +101,8 @@ internal sealed unsafe partial class OomWatchService : IDisposable
         public void Dispose()
         {
             if (Interlocked.Exchange(ref _isDone, 1) == 1 || !service._watches.TryRemove(fd, out _)) return;
-            service.Control(Delete, fd, 0);
+            service._poll.Remove(fd);
             Native.close(fd);
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
-    private static partial int CreatePoll(int flags);
-
-    [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
-    private static partial int ControlPoll(int poll, int operation, int fd, byte* entry);
-
-    [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
-    private static partial int WaitFor(int poll, byte* events, int most, int timeout);
-
-    [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
-    private static partial int CreateEvent(uint value, int flags);
 }

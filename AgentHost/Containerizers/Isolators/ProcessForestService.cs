@@ -1,4 +1,4 @@
-using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 

@@ -1,3 +1,5 @@
+using MesosOrleans.Linux;
+
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
 /// <summary>A command and the launcher that watches it: one that was just started, or one that a former agent has started.</summary>
@@ -65,7 +67,7 @@ internal sealed class LaunchedTask : IDisposable
         }
 
         _control.Dispose();
-        var status = LauncherPid == 0 ? null : LauncherNative.WaitFor(LauncherPid);
+        var status = LauncherPid == 0 ? null : ProcessSpawner.WaitFor(LauncherPid);
         if (exit is null && statusFile is not null && LauncherStatusStore.Read(statusFile) is { } left) exit = Take(left);
         return exit ?? CleanUpAfterLauncher(status);
     }

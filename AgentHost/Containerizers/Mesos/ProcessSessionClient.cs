@@ -13,7 +13,7 @@ internal static class ProcessSessionClient
 
         _ = Native.kill(-session, Native.SigKill);
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
-            if (int.TryParse(Path.GetFileName(directory), CultureInfo.InvariantCulture, out var pid) && LauncherNative.getsid(pid) == session)
+            if (int.TryParse(Path.GetFileName(directory), CultureInfo.InvariantCulture, out var pid) && Native.getsid(pid) == session)
                 _ = Native.kill(pid, Native.SigKill);
     }
 }

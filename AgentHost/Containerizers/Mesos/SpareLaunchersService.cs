@@ -1,4 +1,5 @@
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
 
@@ -13,7 +14,7 @@ internal sealed record IdleLauncher(int Pid, LauncherControlClient Control, User
     {
         Control.Dispose();
         _ = Native.kill(Pid, LauncherNative.SigCont);
-        _ = LauncherNative.WaitFor(Pid);
+        _ = ProcessSpawner.WaitFor(Pid);
     }
 }
 

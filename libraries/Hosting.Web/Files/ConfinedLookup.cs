@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.FileTrees;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Sandboxes;

@@ -1,4 +1,4 @@
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Http;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Http;

@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Http;
+using MesosOrleans.FileTrees;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.AgentHost.Sandboxes;

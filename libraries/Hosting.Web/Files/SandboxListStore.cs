@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Http;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
 

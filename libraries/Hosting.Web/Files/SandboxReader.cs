@@ -1,5 +1,5 @@
-using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Authentication;
+using MesosOrleans.FileTrees;
 using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace MesosOrleans.AgentHost.Http;

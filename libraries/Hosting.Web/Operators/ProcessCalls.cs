@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Hosting;
 using MesosOrleans.Http;
 using MesosOrleans.Operators;

@@ -118,7 +118,7 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
     public void GrantOwnerAccess(RawName name) => _ = fchmodat(Descriptor, name.ToCString(), OwnerAll, AtNoFollow);
 
     /// <summary>Makes the directory's entries survive a power loss.</summary>
-    public void Flush() => Check(fsync(Descriptor), RawName.Of("."));
+    public void Flush() => Check(Native.fsync(Descriptor), RawName.Of("."));
 
     public void SetMode(UnixFileMode mode) => File.SetUnixFileMode(_handle, mode);
 
@@ -218,7 +218,4 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fchmodat(int directory, ReadOnlySpan<byte> name, int mode, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int fsync(int descriptor);
 }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace MesosOrleans.FileTrees;
 
 /// <summary>The further directories in which an agent keeps volumes. The agent writes the list, and its containerizer reads it.</summary>
@@ -14,8 +16,6 @@ internal sealed class DiskRootsFile(string workDirectory)
         Directory.CreateDirectory(workDirectory);
 
         // A containerizer may read the list at any time, and a short one would protect too little.
-        var next = _path + ".new";
-        File.WriteAllText(next, string.Join('\0', directories));
-        File.Move(next, _path, overwrite: true);
+        AtomicFile.Write(_path, Encoding.UTF8.GetBytes(string.Join('\0', directories)));
     }
 }

@@ -3,7 +3,7 @@ using MesosOrleans.Launcher;
 
 namespace MesosOrleans.FileTrees;
 
-/// <summary>Mounts by descriptor. A failure is an <see cref="IOException"/> whose <c>HResult</c> is the error number.</summary>
+/// <summary>Mounts and unmounts. A failure is an <see cref="IOException"/> whose <c>HResult</c> is the error number.</summary>
 internal static unsafe partial class MountCalls
 {
     /// <summary>Attributes for <see cref="TryRestrict"/>.</summary>
@@ -12,6 +12,13 @@ internal static unsafe partial class MountCalls
     private const int OpenTreeNumber = 428, MoveMountNumber = 429, SetAttributesNumber = 442;
     private const int CloneTree = 1, EmptyPath = 0x1000, WholeTree = 0x8000, FromDescriptor = 4, ToDescriptor = 0x40;
     private const int AttributeWords = 4, Detach = 2, NoFollow = 8;
+
+    /// <summary>Calls mount(2). If that fails, the reason is in <see cref="Native.Errno"/>.</summary>
+    public static bool TryMount(string? source, string target, nuint flags, string? type = null, string? options = null) =>
+        mount(source, target, type, flags, options) == 0;
+
+    /// <summary>Takes a mount away although it is in use. If that fails, the reason is in <see cref="Native.Errno"/>.</summary>
+    public static bool TryDetach(string path, bool followsLink = false) => umount2(path, followsLink ? Detach : Detach | NoFollow) == 0;
 
     /// <summary>Shows the source, with the mounts below it, at the target.</summary>
     public static void Bind(PathHandle source, PathHandle target) =>
@@ -49,7 +56,7 @@ internal static unsafe partial class MountCalls
     /// <summary>Takes away a mount and those below it, if there is one. The mounts that they were copied from stay.</summary>
     public static void Unmount(string path)
     {
-        if (mount(null, path, null, Native.Slave | Native.Recursive, null) == 0) _ = umount2(path, Detach | NoFollow);
+        if (mount(null, path, null, Native.Slave | Native.Recursive, null) == 0) _ = TryDetach(path);
     }
 
     private static int SetAttributes(int descriptor, ulong attributes)
@@ -68,7 +75,7 @@ internal static unsafe partial class MountCalls
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int mount(string? source, string target, string? type, nuint flags, string? data);
 
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int umount2(string target, int flags);
 
     [LibraryImport("libc", SetLastError = true)]

@@ -34,8 +34,8 @@ internal sealed unsafe partial class LogFifos : IDisposable
         _thread.Join();
         _stdout.Dispose();
         _stderr.Dispose();
-        _ = unlink(PathOf(Stdout));
-        _ = unlink(PathOf(Stderr));
+        _ = Native.unlink(PathOf(Stdout));
+        _ = Native.unlink(PathOf(Stderr));
         Native.close(_stop.Read);
         Native.close(_directory);
     }
@@ -44,7 +44,7 @@ internal sealed unsafe partial class LogFifos : IDisposable
     {
         const int ownerOnly = 0x180, getPipeSize = 1032;
         var failure = "cannot make " + fifo + " in the sandbox";
-        _ = unlink(PathOf(fifo));
+        _ = Native.unlink(PathOf(fifo));
         Descriptors.Checked(mkfifo(PathOf(fifo), ownerOnly), failure);
 
         // A reader that is also a writer sees no end of file before the task has opened the pipe.
@@ -71,7 +71,4 @@ internal sealed unsafe partial class LogFifos : IDisposable
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int mkfifo(string path, int mode);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int unlink(string path);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.Launcher;
 
@@ -13,8 +14,7 @@ namespace MesosOrleans.Launcher;
 /// <param name="limit">When the log rotates.</param>
 internal sealed unsafe partial class RotatingLog(int directory, string name, LogLimit limit)
 {
-    private const int Exclusive = 0x80, OwnerWrites = 0x1A4, KindMask = 0xF000, RegularFile = 0x8000;
-    private const int EmptyPath = 0x1000, BasicFields = 0x7FF, NameMax = 256;
+    private const int OwnerWrites = 0x1A4, NameMax = 256;
 
     /// <summary>Drops what cannot be written, for example on a full disk, so that the task does not block.</summary>
     public void Write(ReadOnlySpan<byte> data)
@@ -35,15 +35,15 @@ internal sealed unsafe partial class RotatingLog(int directory, string name, Log
         var path = PathOf(0, stackalloc byte[NameMax]);
         var flags = Native.WriteOnly | Native.Append | Native.NoFollow | Native.NonBlocking | Native.CloseOnExec;
         var file = openat(directory, path, flags, 0);
-        if (file < 0 && (file = openat(directory, path, flags | Native.Create | Exclusive, OwnerWrites)) >= 0)
+        if (file < 0 && (file = openat(directory, path, flags | Native.Create | Native.Exclusive, OwnerWrites)) >= 0)
         {
-            var owner = StatusOf(directory);
-            _ = Descriptors.fchown(file, owner.User, owner.Group);
+            var owner = FileStatusStore.Of(directory).GetValueOrDefault();
+            _ = Descriptors.fchown(file, owner.UserId, owner.GroupId);
         }
 
-        var status = StatusOf(file);
-        size = status.Size;
-        if (file < 0 || ((status.Mode & KindMask) == RegularFile && status.Links == 1)) return file;
+        var status = FileStatusStore.Of(file);
+        size = status?.Size ?? 0;
+        if (file < 0 || status is { Kind: FileKind.File, Links: 1 }) return file;
         Native.close(file);
         return -1;
     }
@@ -68,13 +68,6 @@ internal sealed unsafe partial class RotatingLog(int directory, string name, Log
         return buffer;
     }
 
-    private static Statx StatusOf(int fd)
-    {
-        Statx status = default;
-        _ = statx(fd, "\0"u8, EmptyPath, BasicFields, &status);
-        return status;
-    }
-
     [LibraryImport("libc")]
     private static partial int openat(int directory, ReadOnlySpan<byte> path, int flags, int mode);
 
@@ -83,17 +76,4 @@ internal sealed unsafe partial class RotatingLog(int directory, string name, Log
 
     [LibraryImport("libc")]
     private static partial int unlinkat(int directory, ReadOnlySpan<byte> path, int flags);
-
-    [LibraryImport("libc")]
-    private static partial int statx(int directory, ReadOnlySpan<byte> path, int flags, int mask, Statx* status);
-
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct Statx
-    {
-        [FieldOffset(16)] public uint Links;
-        [FieldOffset(20)] public uint User;
-        [FieldOffset(24)] public uint Group;
-        [FieldOffset(28)] public ushort Mode;
-        [FieldOffset(40)] public long Size;
-    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Storage;
 
 namespace MesosOrleans.Log;
@@ -39,13 +40,7 @@ internal sealed class LogWitnessFile(string workDir, LogWitness witness)
         if (bytes.AsSpan().SequenceEqual(_saved))
             return;
 
-        using (var file = File.Create(_path + ".tmp"))
-        {
-            file.Write(bytes);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(_path + ".tmp", _path, overwrite: true);
+        AtomicFile.Write(_path, bytes, options: AtomicWrite.Flush);
         _saved = bytes;
     }
 }

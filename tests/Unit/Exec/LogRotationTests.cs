@@ -2,6 +2,7 @@ using System.Text;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Http;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
 using MesosOrleans.Launcher;
 using MesosOrleans.Tests.Support;

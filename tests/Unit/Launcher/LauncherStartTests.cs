@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Launcher;
@@ -50,7 +51,7 @@ public sealed class LauncherStartTests : IDisposable
         var spec = _sandbox.Spec(script) with { RunDirectory = new RunDirectory(_sandbox.Path), RecoveryTimeout = TimeSpan.FromMilliseconds(50), Grace = TimeSpan.FromMinutes(10) };
         var pid = LauncherProcess.Start([.. _sandbox.Launcher.Program, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)], spec.Environment, _sandbox.Path, theirs);
         Native.close(theirs);
-        Assert.Equal(0, LauncherNative.WaitFor(pid));
+        Assert.Equal(0, ProcessSpawner.WaitFor(pid));
         return LauncherStatusStore.Read(spec.RunDirectory.Status);
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Exec;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 using Xunit;

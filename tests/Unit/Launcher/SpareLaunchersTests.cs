@@ -134,7 +134,7 @@ public sealed class SpareLaunchersTests : IDisposable
     [Fact]
     public async Task None_stays_that_could_not_leave_its_status_for_a_restarted_agent_would_wait_for_it()
     {
-        Directory.CreateDirectory(_next.File("status.tmp"));
+        Directory.CreateDirectory(_next.File("status~new"));
         Assert.False(IsThere(await InAStream(Checkpointing(_first.Spec($"read x < {_go.Path}"), new RunDirectory(_next.Path)))));
     }
 

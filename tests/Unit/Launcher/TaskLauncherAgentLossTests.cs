@@ -71,7 +71,7 @@ public sealed class TaskLauncherAgentLossTests : IDisposable
         using var task = _sandbox.Launcher.Launch(Checkpointing("true", TimeSpan.Zero));
         Assert.Equal(0, (await task.Exited).ExitCode);
         Assert.StartsWith("exited 0 ", File.ReadAllText(_sandbox.File("status")), StringComparison.Ordinal);
-        Assert.False(File.Exists(_sandbox.File("status.tmp")));
+        Assert.False(File.Exists(_sandbox.File("status~new")));
     }
 
     private LaunchSpec Checkpointing(string script, TimeSpan recoveryTimeout) => _sandbox.Spec(script) with

@@ -1,8 +1,10 @@
 using System.Diagnostics;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Machines;
 using MesosOrleans.Flags;
 using MesosOrleans.Machines;
 using MesosOrleans.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Machines;
@@ -90,6 +92,15 @@ public sealed class MachineProgramsTests : IDisposable
             ["disk Ok ", "probe:bad Error no route", "probe:broken Unknown exited with 7", "probe:good Ok fine"], await Probe(Ample));
     }
 
+    [Fact]
+    public async Task A_probe_that_a_signal_ends_or_that_leaves_a_child_is_answered()
+    {
+        ShellScript.Write(Programs, "killed", "kill -9 $$");
+        ShellScript.Write(Programs, "parent", "echo fine; sleep 1000 &");
+
+        Assert.Equal(["disk Ok ", "probe:killed Unknown exited with 137", "probe:parent Ok fine"], await Probe(Ample));
+    }
+
     [Theory]
     [InlineData("max_machines_out", "0")]
     [InlineData("max_machines_out", "101%")]
@@ -104,7 +115,8 @@ public sealed class MachineProgramsTests : IDisposable
 
     private async Task<string[]> Probe(TimeSpan timeout)
     {
-        var results = await new MachineProbes(new(Programs), Work, timeout, TimeProvider.System).Run();
+        var launcher = new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance);
+        var results = await new MachineProbes(launcher, new(Programs), Work, timeout, TimeProvider.System).Run();
         return [.. results.Select(seen => $"{seen.Monitor} {seen.Level} {seen.Message}")];
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime;
+using MesosOrleans.Linux;
 using MesosOrleans.Silo.Memory;
 using MesosOrleans.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
 using MesosOrleans.Tests.Unit.Launcher;
 using Xunit;
 
@@ -100,7 +101,7 @@ public sealed class ContainerRecoveryTests
             Assert.Equal(pid, LauncherStatusStore.LivingProcess(spec.RunDirectory.Launcher));
         }
 
-        Assert.Equal(0, LauncherNative.WaitFor(pid));
+        Assert.Equal(0, ProcessSpawner.WaitFor(pid));
         Assert.Equal(new LauncherReport.Failed(0, "its agent ended before its start"), LauncherStatusStore.Read(spec.RunDirectory.Status));
         Assert.False(File.Exists(sandbox.File("stdout")));
     }

@@ -1,5 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers.Isolators;
-using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 using Xunit;
 
@@ -24,10 +24,6 @@ public sealed class IsolatorRulesTests
         Assert.Equal(new ProcessUsage(1 + 4 + 100 + 20, 2 + 8, 20), ProcessUsage.Below(forest, 10));
         Assert.Equal(default, ProcessUsage.Below(forest, 99));
     }
-
-    [Theory, InlineData("12 (a b) R) S 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23")]
-    public void The_name_of_a_process_may_hold_anything(string text) =>
-        Assert.Equal(new ProcessStat(12, 1, 3, 11, 12, 13, 14, 19, 21), ProcessStat.Parse(12, text));
 
     [Fact]
     public void A_volume_is_mounted_after_the_one_that_it_lies_in()

@@ -4,7 +4,7 @@ using System.IO.Compression;
 using System.Text;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Fetcher.Archives;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Fetcher;

@@ -1,5 +1,5 @@
 using MesosOrleans.AgentHost.Fetcher;
-using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 using Xunit;
 
@@ -19,7 +19,7 @@ public sealed class FetcherFileTests : FetchScene
         Assert.Equal(["a.tgz", "d", "l", "stderr", "stdout"], Names());
         Assert.All(
             [Sandbox, .. Directory.EnumerateFileSystemEntries(Sandbox, "*", SearchOption.AllDirectories)],
-            path => Assert.Equal(Nobody.UserId, FileStatusStore.Of(path)!.UserId));
+            path => Assert.Equal(Nobody.UserId, FileStatusStore.Of(path)?.UserId));
         Assert.Contains("Extracted 'a.tgz'", Errors, StringComparison.Ordinal);
     }
 
@@ -31,8 +31,8 @@ public sealed class FetcherFileTests : FetchScene
 
         await FetchAll(null, Nobody, []);
 
-        Assert.Equal(0u, FileStatusStore.Of($"{Folder}/roots")!.UserId);
-        Assert.Equal(Nobody.UserId, FileStatusStore.Of($"{Sandbox}/link")!.UserId);
+        Assert.Equal(0u, FileStatusStore.Of($"{Folder}/roots")?.UserId);
+        Assert.Equal(Nobody.UserId, FileStatusStore.Of($"{Sandbox}/link")?.UserId);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class FetcherFileTests : FetchScene
         await Fetch(new FetchSettings { FrameworksHome = $"{Folder}/home" }, Nobody, "tools/run");
 
         Assert.Equal("x", await File.ReadAllTextAsync($"{Sandbox}/run", Cancel));
-        Assert.Equal(Nobody.UserId, FileStatusStore.Of($"{Sandbox}/run")!.UserId);
+        Assert.Equal(Nobody.UserId, FileStatusStore.Of($"{Sandbox}/run")?.UserId);
     }
 
     [Theory]
@@ -193,8 +193,8 @@ public sealed class FetcherFileTests : FetchScene
         await FetchAll(null, Nobody, []);
 
         Assert.Equal(["stderr", "stdout"], Names());
-        Assert.Equal(Nobody.UserId, FileStatusStore.Of($"{Sandbox}/stdout")!.UserId);
-        Assert.Equal(Nobody.UserId, FileStatusStore.Of(Sandbox)!.UserId);
+        Assert.Equal(Nobody.UserId, FileStatusStore.Of($"{Sandbox}/stdout")?.UserId);
+        Assert.Equal(Nobody.UserId, FileStatusStore.Of(Sandbox)?.UserId);
     }
 
     private void Hadoop(string script)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Sandboxes;
@@ -73,7 +74,7 @@ public sealed class OutputFileStoreTests : IDisposable
 
         Assert.All(
             [_sandbox.FullName, Errors, inner.FullName, Path.Combine(inner.FullName, "own"), Path.Combine(inner.FullName, "out")],
-            path => Assert.Equal(nobody.UserId, FileStatusStore.Of(path)!.UserId));
-        Assert.All([_outside.FullName, Secret], path => Assert.Equal(0u, FileStatusStore.Of(path)!.UserId));
+            path => Assert.Equal(nobody.UserId, FileStatusStore.Of(path)?.UserId));
+        Assert.All([_outside.FullName, Secret], path => Assert.Equal(0u, FileStatusStore.Of(path)?.UserId));
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,6 @@
 using MesosOrleans.AgentHost.Executors;
-using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Unit.AgentHost.Executors;
 using MesosOrleans.Values;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace MesosOrleans.AgentHost.Sandboxes;
+namespace MesosOrleans.FileTrees;
 
 /// <summary>open(2), for where it matters what a path leads to: .NET follows links, and waits for who is at the other end of a pipe.</summary>
 internal static partial class FileNative

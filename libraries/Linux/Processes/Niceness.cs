@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MesosOrleans.Silo.Memory;
+namespace MesosOrleans.Linux;
 
 /// <summary>Lets work in the background give way to the threads that serve calls (setpriority(2)). Only on Linux has each thread a niceness of its own, which the threads that it starts inherit.</summary>
 internal static partial class Niceness

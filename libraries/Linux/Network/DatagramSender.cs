@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace MesosOrleans.Router.Network;
+namespace MesosOrleans.Linux;
 
 /// <summary>
 /// Sends a datagram from a chosen address of this machine, which .NET cannot. A socket on all addresses would otherwise answer from the

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace MesosOrleans.AgentHost.Sandboxes;
+namespace MesosOrleans.FileTrees;
 
 /// <summary>Names of users and groups, as the system knows them; the number as text where it knows none. Asks once for each.</summary>
 internal sealed unsafe partial class FileOwnerClient

@@ -2,10 +2,10 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using MesosOrleans.Launcher;
 
-namespace MesosOrleans.AgentHost.Networks;
+namespace MesosOrleans.Linux;
 
 /// <summary>A netlink socket, for what no program that the agent requires can tell. A failure is a <see cref="Win32Exception"/>.</summary>
-internal sealed unsafe partial class Netlink : IDisposable
+internal sealed unsafe class Netlink : IDisposable
 {
     public const int Routing = 0, Netfilter = 12;
 
@@ -19,7 +19,7 @@ internal sealed unsafe partial class Netlink : IDisposable
 
     public Netlink(int protocol)
     {
-        _socket = socket(Family, Raw | Native.CloseOnExec, protocol);
+        _socket = Native.socket(Family, Raw | Native.CloseOnExec, protocol);
         if (_socket < 0) throw new Win32Exception();
     }
 
@@ -76,7 +76,7 @@ internal sealed unsafe partial class Netlink : IDisposable
         payload.CopyTo(message.AsSpan(HeaderBytes));
         fixed (byte* bytes = message)
         {
-            if (send(_socket, bytes, (nuint)message.Length, 0) < 0) throw new Win32Exception();
+            if (Native.send(_socket, bytes, message.Length, 0) < 0) throw new Win32Exception();
         }
     }
 
@@ -86,19 +86,10 @@ internal sealed unsafe partial class Netlink : IDisposable
         {
             while (true)
             {
-                var count = recv(_socket, bytes, (nuint)_buffer.Length, 0);
+                var count = Native.recv(_socket, bytes, _buffer.Length, 0);
                 if (count >= 0) return _buffer.AsSpan(0, (int)count);
                 if (Marshal.GetLastPInvokeError() != Interrupted) throw new Win32Exception();
             }
         }
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int socket(int family, int type, int protocol);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint send(int fd, byte* bytes, nuint count, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint recv(int fd, byte* bytes, nuint count, int flags);
 }
