@@ -8,7 +8,7 @@ namespace MesosOrleans.Registrar;
 /// The registrar's list of framework IDs: those in the cluster database, which include IDs that nobody has subscribed with yet, and
 /// those that the log has a record of. A failed write leaves the list as it was, so the registrar outlives the database.
 /// </summary>
-internal sealed class FrameworkIndexStore(GrainStateRow<FrameworkIndexState> storage) : IDisposable
+internal sealed class FrameworkIndexStore(GrainStateRow<FrameworkIndexState> storage) : IFrameworkList, IDisposable
 {
     /// <summary>After this the caller has timed out, so retries do not pile up behind a database that hangs.</summary>
     private static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(10);
@@ -42,7 +42,7 @@ internal sealed class FrameworkIndexStore(GrainStateRow<FrameworkIndexState> sto
 
     public Task Add(FrameworkId framework, string? owner) => InTurn(async row =>
     {
-        row.State = new() { Frameworks = [.. Frameworks, framework], Owners = new(_owners) };
+        row.State = new() { Frameworks = [.. Frameworks.Remove(framework), framework], Owners = new(_owners) };
         if (owner is not null)
         {
             row.State.Owners[framework] = owner;

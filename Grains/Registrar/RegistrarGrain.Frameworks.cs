@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
@@ -5,14 +6,13 @@ using Orleans.Storage;
 
 namespace MesosOrleans.Registrar;
 
-/// <summary>Which frameworks there are, and whose.</summary>
+/// <summary>Stores what <see cref="FrameworkAdmissions"/> decides.</summary>
 public sealed partial class RegistrarGrain : IChosenIdsGrain
 {
     /// <summary>Ended frameworks that are kept for people (rule 5.7).</summary>
-    public const int CompletedMax = 50;
+    public const int CompletedMax = FrameworkAdmissions.CompletedMax;
 
-    private readonly Queue<FrameworkView> _completed = new();
-    private FrameworkOwners _owners = null!;
+    private FrameworkAdmissions _frameworks = null!;
 
     /// <summary>The last ID that was given out before it was written. That task never fails.</summary>
     private (FrameworkId? Framework, Task Write) _early = (null, Task.CompletedTask);
@@ -21,21 +21,19 @@ public sealed partial class RegistrarGrain : IChosenIdsGrain
     {
         var owner = Caller.Principal ?? principal;
         await WriteOf(drawn);
-        if (drawn is { } known && _index.Frameworks.Contains(known) && _index.Owners.GetValueOrDefault(known) == owner)
+        if (drawn is { } known && _frameworks.IsListedFor(known, owner))
         {
             return known;
         }
 
         _downtime.ThrowIfDatabaseDown();
-        var framework = _identity.NewFrameworkId();
-        // After a restore, a scheduler can have claimed an ID of this silo while another one led.
-        while (_index.Frameworks.Contains(framework)) framework = _identity.NewFrameworkId();
-        if (_owners.Add(framework, owner) is { } refusal)
+        var admission = _frameworks.Draw(owner, _time.GetUtcNow());
+        if (admission is FrameworkAdmission.Refused refused)
         {
-            throw new NotAuthorizedException(refusal);
+            throw new NotAuthorizedException(refused.Reason);
         }
 
-        _drawn.Add(framework, _time.GetUtcNow());
+        var framework = ((FrameworkAdmission.Admitted)admission).Framework;
         // One at a time: who asks faster than the disk writes is held up by it.
         if (early && _early.Write.IsCompleted)
         {
@@ -52,56 +50,32 @@ public sealed partial class RegistrarGrain : IChosenIdsGrain
     async Task<string?> IChosenIdsGrain.Claim(FrameworkId framework, string? principal)
     {
         _downtime.ThrowIfDatabaseDown();
-        if (_store.Current.Records.Find(RecordKinds.EndedFramework.Name, framework.Value) is not null)
+        var admission = _frameworks.Claim(framework, principal, _store.Current.Records, _time.GetUtcNow());
+        if (admission is FrameworkAdmission.Admitted)
         {
-            return SubscribeAnswer.Removed;
+            await Write(framework, principal);
         }
 
-        if (_index.Frameworks.Contains(framework))
-        {
-            return _index.Owners.GetValueOrDefault(framework) == principal ? null : $"Framework {framework} belongs to another principal";
-        }
-
-        if (_owners.Add(framework, principal) is { } refusal)
-        {
-            return refusal;
-        }
-
-        _drawn[framework] = _time.GetUtcNow();
-        await Write(framework, principal);
-        return null;
+        return (admission as FrameworkAdmission.Refused)?.Reason;
     }
 
     public async Task RemoveFramework(FrameworkId framework, FrameworkView? completed)
     {
-        // The log first: a record that stayed there would bring the framework back.
-        var kind = RecordKinds.Framework.Name;
-        while (_store.Current.Records.Find(kind, framework.Value) is not null)
+        while (PlanRemoval(framework) is { IsEmpty: false } writes)
         {
-            await WriteRecords([_store.Current.Records.Next(kind, framework.Value, null), .. TombstoneOf(framework)]);
+            await WriteRecords(writes);
         }
 
         var known = _index.Frameworks.Contains(framework);
         await ChangeIndex(_index.Remove(framework));
-        _owners.Remove(framework);
-        _drawn.Remove(framework);
-        if (known && completed is not null)
-        {
-            _completed.Enqueue(completed);
-            while (_completed.Count > Math.Max(CompletedMax, _settings.History.Frameworks))
-            {
-                _completed.Dequeue();
-            }
-        }
+        _frameworks.RecordRemoval(framework, known ? completed : null);
     }
 
-    private IEnumerable<RegistryRecord> TombstoneOf(FrameworkId framework)
+    private ImmutableArray<RegistryRecord> PlanRemoval(FrameworkId framework)
     {
-        if (!ChosenIds.IsChosen(framework)) return [];
-        var (records, kind) = (_store.Current.Records, RecordKinds.EndedFramework);
-        var expired = records.OfKind(kind.Name).Count() < ChosenIds.MaxTombstones ? [] : ChosenIds.Expired(_codec.GetAll(records, kind));
-        return expired.Select(id => records.Next(kind.Name, id, null))
-            .Concat(_codec.Put(records, kind, _time.GetUtcNow(), framework.Value));
+        var records = _store.Current.Records;
+        var tombstone = _codec.Encode(_time.GetUtcNow());
+        return FrameworkAdmissions.PlanRemoval(framework, records, tombstone, () => _codec.GetAll(records, RecordKinds.EndedFramework));
     }
 
     private Task WriteOf(FrameworkId? framework) => framework == _early.Framework ? _early.Write : Task.CompletedTask;
@@ -127,11 +101,9 @@ public sealed partial class RegistrarGrain : IChosenIdsGrain
         {
             await writing;
         }
-        catch
+        finally
         {
-            // Retries during an outage must not use up the principal's limit.
-            _owners.Remove(framework);
-            throw;
+            _frameworks.EndWrite(framework);
         }
     }
 

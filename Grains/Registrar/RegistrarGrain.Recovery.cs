@@ -10,9 +10,6 @@ public sealed partial class RegistrarGrain
     /// <summary>Enough to hide the way to other silos, few enough not to crowd out what agents ask meanwhile.</summary>
     private const int CallsAtOnce = 500;
 
-    /// <summary>After this an ID that was drawn is not waited for any more: who asked for it has died, or has not heard the answer.</summary>
-    private static readonly TimeSpan DrawnMax = TimeSpan.FromMinutes(10);
-
     /// <summary>After a restore, frameworks that the backup lacks have this much of one registrar's uptime to return.</summary>
     private static readonly TimeSpan RestoreGrace = TimeSpan.FromHours(1);
 
@@ -20,7 +17,6 @@ public sealed partial class RegistrarGrain
     private readonly ISiloStatusOracle _silos;
     private readonly ISiloEnd _end;
     private readonly RecoveryRounds _rounds;
-    private readonly Dictionary<FrameworkId, DateTimeOffset> _drawn = [];
     private readonly RemovalQueue _removals;
     private DateTimeOffset _pruneAt;
     private DateTimeOffset _restoreGraceEnd;
@@ -147,11 +143,11 @@ public sealed partial class RegistrarGrain
         _rounds.ScheduleKeepAlive(_index.Frameworks, now);
         return Each(_rounds.FrameworksToKeepAlive, async framework =>
         {
-            var isOld = _drawn.TryGetValue(framework, out var drawn) && now - drawn >= DrawnMax;
+            var isOld = _frameworks.IsOverdue(framework, now);
             await GrainFactory.Framework(framework).KeepAlive(isOld);
             if (isOld)
             {
-                _drawn.Remove(framework);
+                _frameworks.StopWaiting(framework);
             }
         });
     }

@@ -105,12 +105,7 @@ public sealed partial class RegistrarGrain
             Domain = _settings.Domain,
             ElectedAt = _time.GetUtcNow(),
         };
-        _owners = new FrameworkOwners(_settings.MaxOpenPerClient, _index.Owners);
-        foreach (var framework in _index.Frameworks)
-        {
-            _drawn.Add(framework, _time.GetUtcNow());
-        }
-
+        _frameworks = new FrameworkAdmissions(_index, _identity, _settings, _time.GetUtcNow());
         _restoreGraceEnd = RecoveryClock + RestoreGrace;
         _schedule = new ScheduleNotifier(() => _store.Current, _codec, GrainFactory, _time, _log);
         _registrarInstruments.Show(Measure);
@@ -275,7 +270,7 @@ public sealed partial class RegistrarGrain
             Slaves = brief ? [] : _view.Slaves,
             RemovedSlaves = registry.Removed.Count,
             Frameworks = _index.Frameworks,
-            Completed = brief ? [] : [.. _completed],
+            Completed = brief ? [] : [.. _frameworks.Completed],
             Owner = awaited is { } framework ? _index.Owners.GetValueOrDefault(framework) : null,
             KeepsRecords = true,
             PagesRecords = true,
