@@ -60,7 +60,9 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
     {
         var id = framework.Id!.Value;
         var twin = TwinOf(id, tasks);
-        if (twin?.State.IsTerminal() == false)
+        // An accept of an earlier session may be a repeat, whose task has run and ended meanwhile. That end must not become TASK_LOST.
+        var mayBeRepeat = accept.SlaveEpoch != slave.Epoch;
+        if (twin is not null && (mayBeRepeat || !twin.State.IsTerminal()))
         {
             // A framework grain that does not know its tasks yet. The one that has the ID goes on, and is what is told of.
             effects.Facts.Add((id, slave.List(id)));

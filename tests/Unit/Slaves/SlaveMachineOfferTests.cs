@@ -190,6 +190,27 @@ public sealed class SlaveMachineOfferTests
     }
 
     [Fact]
+    [Trait("Invariant", "5 no lost word")]
+    public void An_accept_that_is_repeated_after_its_task_has_ended_gets_the_true_end()
+    {
+        var offer = _slave.Offer(Ann, "cpus:1;mem:32");
+        var accept = new FrameworkCall.Accept(_slave.Machine.Epoch, [offer.Id], [ASlave.Task("t")], null);
+        var finished = ASlave.Update(Ann, "t", TaskState.Finished, 1);
+        _slave.Register(new AgentRegistration
+        {
+            Info = ASlave.Info(),
+            Frameworks = [ASlave.Framework(Ann)],
+            Tasks = [ASlave.Shown(Ann, "t", TaskState.Finished)],
+            Pending = [finished],
+        });
+
+        _slave.Submit(Ann, accept);
+
+        var listed = Assert.IsType<SlaveFact.TasksListed>(Assert.Single(_slave.Facts).Fact);
+        Assert.Equal(finished.Uuid, Assert.Single(listed.Pending).Uuid);
+    }
+
+    [Fact]
     public void A_framework_that_asks_for_its_list_gives_its_offers_back()
     {
         var offer = _slave.Offer(Ann, "cpus:1");
