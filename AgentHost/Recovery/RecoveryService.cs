@@ -65,7 +65,7 @@ internal sealed partial class RecoveryService(
                 }
 
                 takes(over.Slave);
-                await TakeOver(over, cancel);
+                plan = over with { Found = await TakeOver(over, cancel) };
                 var tasks = over.Frameworks.Sum(framework => framework.Executors.Sum(executor => executor.Tasks.Length));
                 LogRecovered(log, over.Slave.Id!.Value.Value, over.Frameworks.Length, tasks, (long)Stopwatch.GetElapsedTime(begin).TotalMilliseconds);
                 break;
@@ -104,7 +104,8 @@ internal sealed partial class RecoveryService(
         collector.Inherit();
     }
 
-    private async Task TakeOver(RecoveryPlan.TakeOver over, CancellationToken cancel)
+    /// <summary>Returns the containers that were found and kept.</summary>
+    private async Task<IReadOnlySet<ContainerId>> TakeOver(RecoveryPlan.TakeOver over, CancellationToken cancel)
     {
         var known = over.Leftovers.Select(SpecOf).ToList();
         foreach (var framework in over.Frameworks)
@@ -135,6 +136,7 @@ internal sealed partial class RecoveryService(
 
         checkpoints.RemoveSlaves(except: over.Slave.Id);
         collector.Inherit();
+        return kept;
     }
 
     private IEnumerable<(SandboxPath, VolumeUse)> VolumesInUse(
@@ -170,43 +172,25 @@ internal sealed partial class RecoveryService(
         }
     }
 
-    /// <summary>All at once: a framework of which a part is back might end with that part, and its checkpoints with it.</summary>
-    private void Restore(RecoveryPlan.TakeOver over, IReadOnlyDictionary<ContainerId, IContainer> found) => executors.Step((machine, now, effects) =>
+    private void Restore(RecoveryPlan.TakeOver over, IReadOnlyDictionary<ContainerId, IContainer> found)
     {
-        var slave = over.Slave.Id!.Value;
-        foreach (var framework in over.Frameworks)
+        var pids = found.ToDictionary(one => one.Key, one => one.Value.Pid);
+        executors.Step((machine, now, effects) =>
         {
-            foreach (var executor in framework.Executors)
+            machine.Recover(over, pids, container => networks?.InfosOf(container) ?? [], now, effects);
+            // The containers are watched within the step, so that they are known before any kill is carried out.
+            foreach (var framework in over.Frameworks)
             {
-                machine.Recovery.Restore(
-                    slave, framework.Info, executor with { Networks = networks?.InfosOf(executor.Container) ?? [] },
-                    found.GetValueOrDefault(executor.Container) is { Pid: not 0 }, now, effects);
-            }
-
-            // The former process has ended between the end of its last executor and its own.
-            if (framework.Executors.IsEmpty)
-            {
-                effects.Checkpoints.Add(new CheckpointChange.FrameworkDone(framework.Info.Id!.Value));
-            }
-        }
-
-        foreach (var (framework, executor) in over.Frameworks.SelectMany(framework => framework.Executors.Select(executor => (framework.Info.Id!.Value, executor))))
-        {
-            if (found.TryGetValue(executor.Container, out var container))
-            {
-                var hasExecutor = !executor.IsCommand || (container.Pid is null && settings.Containerizers.HasForeignProgram);
-                containers.Attach(container, SandboxOf(slave, framework, executor), hasExecutor: hasExecutor);
-                if (container.Pid is not 0)
+                foreach (var executor in framework.Executors.Where(executor => found.ContainsKey(executor.Container)))
                 {
-                    machine.Started(container.Id, now, effects, container.Pid);
+                    var container = found[executor.Container];
+                    var hasExecutor = !executor.IsCommand || (container.Pid is null && settings.Containerizers.HasForeignProgram);
+                    var sandbox = SandboxOf(over.Slave.Id!.Value, framework.Info.Id!.Value, executor);
+                    containers.Attach(container, sandbox, hasExecutor: hasExecutor);
                 }
             }
-            else
-            {
-                machine.Vanished(executor.Container, now, effects);
-            }
-        }
-    });
+        });
+    }
 
     private static async Task End(IEnumerable<IContainer> found, CancellationToken cancel)
     {

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.HealthChecks;
+using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Executors;
@@ -85,6 +87,8 @@ internal sealed class AgentMachine
         {
             holder.Deliver(effects);
         }
+
+        ReleaseUnstartedExecutor(info.Id!.Value, tasks[0], effects);
     }
 
     /// <summary>A nested container has come or gone, so its parent's own share has changed.</summary>
@@ -139,13 +143,25 @@ internal sealed class AgentMachine
             _updates.Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.TaskInvalid, now, effects);
         }
 
-        // The ledgers have counted the resources of an executor that now never starts.
-        if (tasks[0].Executor is { } executor && !framework.Executors.ContainsKey(executor.ExecutorId))
+        ReleaseUnstartedExecutor(framework.Id, tasks[0], effects);
+        Table.RemoveIfDone(framework, effects);
+    }
+
+    /// <summary>
+    /// The ledgers count an executor from its first task until its exit. If a refused launch has left no container that will report that
+    /// exit, it is reported here. The ledger ignores the exit of an executor that it does not count.
+    /// </summary>
+    private void ReleaseUnstartedExecutor(FrameworkId framework, TaskInfo task, AgentEffects effects)
+    {
+        if (task.Executor is not { ExecutorId: var id } || Table.Find(framework) is { IsTerminating: true })
         {
-            effects.Actions.Add(new AgentAction.Exited(framework.Id, executor.ExecutorId, -1));
+            return;
         }
 
-        Table.RemoveIfDone(framework, effects);
+        if (Table.Find(framework, id) is not { IsCommand: false, State: not ExecutorState.Terminated })
+        {
+            effects.Actions.Add(new AgentAction.Exited(framework, id, -1));
+        }
     }
 
     /// <summary>A task that fits comes (rules 11.2, 11.3).</summary>
@@ -211,6 +227,7 @@ internal sealed class AgentMachine
             _updates.Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.ContainerLaunchFailed, now, effects);
         }
 
+        ReleaseUnstartedExecutor(id, tasks[0], effects);
         return true;
     }
 
@@ -426,6 +443,44 @@ internal sealed class AgentMachine
         }
 
         Table.RemoveIfDone(executor, effects);
+    }
+
+    /// <summary>
+    /// Takes over what the previous process left, before any other input. <paramref name="found"/> has the process ID of each container
+    /// that is still there, as <see cref="IContainer.Pid"/> gives it. <see cref="Ended"/> must follow for each of those.
+    /// </summary>
+    public void Recover(
+        RecoveryPlan.TakeOver plan, IReadOnlyDictionary<ContainerId, int?> found, Func<ContainerId, ImmutableArray<NetworkInfo>> networksOf,
+        DateTimeOffset now, AgentEffects effects)
+    {
+        // All executors come back before any ends. Otherwise a framework could end with its first executor, and lose its checkpoints.
+        foreach (var framework in plan.Frameworks)
+        {
+            foreach (var executor in framework.Executors)
+            {
+                var runs = found.TryGetValue(executor.Container, out var pid) && pid != 0;
+                var recovered = executor with { Networks = networksOf(executor.Container) };
+                Recovery.Restore(plan.Slave.Id!.Value, framework.Info, recovered, runs, now, effects);
+            }
+
+            // The former process has ended between the end of its last executor and its own.
+            if (framework.Executors.IsEmpty)
+            {
+                effects.Checkpoints.Add(new CheckpointChange.FrameworkDone(framework.Info.Id!.Value));
+            }
+        }
+
+        foreach (var container in plan.Frameworks.SelectMany(framework => framework.Executors).Select(executor => executor.Container))
+        {
+            if (!found.TryGetValue(container, out var pid))
+            {
+                Vanished(container, now, effects);
+            }
+            else if (pid != 0)
+            {
+                Started(container, now, effects, pid);
+            }
+        }
     }
 
     /// <summary>

@@ -37,16 +37,34 @@ internal abstract record RecoveryPlan
     internal sealed record TakeOver(
         SlaveInfo Slave, ImmutableArray<RecoveredFramework> Frameworks, ImmutableArray<LeftoverRun> Leftovers, bool Cleanup) : RecoveryPlan
     {
+        /// <summary>The containers that the containerizer still knows; null until it has been asked.</summary>
+        public IReadOnlySet<ContainerId>? Found { get; init; }
+
         /// <summary>What the agent held, for its session. What happened since is told after the registration.</summary>
         public AgentRegistration Registration() => new()
         {
             Info = Slave,
             Frameworks = [.. Frameworks.Select(framework => framework.Info)],
-            Executors = [.. Frameworks.SelectMany(framework => framework.Executors).Where(executor => !executor.IsCommand).Select(executor => executor.Info)],
+            Executors = [.. Frameworks.SelectMany(framework => framework.Executors).Where(HoldsResources).Select(one => one.Info)],
             Tasks = [.. Tasks().Select(task => task.Task.SummaryOf(task.Framework))],
             Pending = [.. Tasks().SelectMany(task => task.Task.Pending)],
             Again = true,
         };
+
+        /// <summary>
+        /// An executor's checkpoint outlasts its container until the ends of its tasks are acknowledged. The masters may have heard of its
+        /// exit by then, and given its resources to others.
+        /// </summary>
+        private bool HoldsResources(RecoveredExecutor executor)
+        {
+            if (executor.IsCommand)
+            {
+                return false;
+            }
+
+            var isGone = Found?.Contains(executor.Container) == false;
+            return !isGone || executor.Tasks.Any(task => !task.Updates.Any(update => update.Status.State.IsTerminal()));
+        }
 
         private IEnumerable<(FrameworkId Framework, RecoveredTask Task)> Tasks() =>
             from framework in Frameworks

@@ -94,6 +94,25 @@ public sealed class RecoveryPlanTests
         Assert.Equal(Former.Id, registration.Info.Id);
     }
 
+    [Theory]
+    [InlineData(TaskState.Finished, false, false)]
+    [InlineData(TaskState.Finished, true, true)]
+    [InlineData(TaskState.Running, false, true)]
+    public void The_registration_omits_an_executor_whose_end_was_handled_before_the_restart(TaskState state, bool isFound, bool isShown)
+    {
+        var task = new RecoveredTask(AnAgent.TaskOf("t1"), [AnAgent.UpdateOf("t1", state, 1)], []);
+        var executor = new RecoveredExecutor(task.Info.Executor!, IsCommand: false, AnAgent.Container(1), "/run", [task]);
+        var plan = new RecoveryPlan.TakeOver(Former, [new(new AnAgent().Framework, [executor])], [], Cleanup: false)
+        {
+            Found = isFound ? [executor.Container] : new HashSet<ContainerId>(),
+        };
+
+        var registration = plan.Registration();
+
+        Assert.Equal(isShown, registration.Executors.Contains(executor.Info));
+        Assert.Single(registration.Pending);
+    }
+
     [Fact]
     public void A_replay_counts_each_update_once_nothing_after_the_end_and_an_acknowledgement_covers_those_before_it()
     {
