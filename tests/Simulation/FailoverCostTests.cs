@@ -27,7 +27,7 @@ public sealed class FailoverCostTests(ITestOutputHelper output)
         var cluster = new SimulatedCluster(scenario, new(), null);
         var plan = new ClusterScenario.FrameworkPlan(slaves / frameworks, "*", true, 3_600, ReusesNames: false, UsesExecutors: false);
         var size = Resources.Parse("cpus:8;mem:512");
-        var machines = Enumerable.Range(0, slaves).Select(i => new AgentMachine(cluster, i, size, checkpoint: true)).ToList();
+        var machines = Enumerable.Range(0, slaves).Select(i => new SimulatedMachine(cluster, i, size, checkpoint: true)).ToList();
         var users = Enumerable.Range(0, frameworks).Select(i => new FrameworkUser(cluster, i, plan)).ToList();
         RunUntil(() => machines.Sum(machine => machine.Count) >= slaves * 0.9 && cluster.World.Now > TimeSpan.FromSeconds(30));
         // Schedulers that decline would be offered every slave in turn, with or without a failover.

@@ -1,3 +1,5 @@
+using MesosOrleans.AgentHost.Checkpoints;
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Allocation;
 using MesosOrleans.Bench.Simulation.Cluster;
 using MesosOrleans.Failover;
@@ -86,6 +88,19 @@ internal static class PlantedClusterFault
             },
         },
         ["6: a restarted agent forgets a task that runs"] = new() { Recover = former => former with { Tasks = [.. former.Tasks.Skip(1)], Pending = [] } },
+        ["5: an agent's machine does not checkpoint its updates"] = new()
+        {
+            AgentStep = effects => effects.Checkpoints.RemoveAll(change => change is CheckpointChange.Update),
+        },
+        ["6: an agent's machine does not checkpoint its tasks"] = new()
+        {
+            AgentStep = effects => effects.Checkpoints.RemoveAll(change => change is CheckpointChange.Task),
+        },
+        ["6: an agent's machine never ends a container by force"] = new()
+        {
+            AgentStep = effects => effects.Actions.RemoveAll(action => action is AgentAction.Kill kill && kill.Grace == TimeSpan.Zero),
+        },
+        ["7: the registrar does not read the tombstones of frameworks"] = new() { FrameworkRecords = _ => RecordTable.Empty },
         ["7: the end of a framework does not reach its slaves"] = new()
         {
             SlaveStep = (_, effects) => effects.Commands.RemoveAll(command => command is AgentCommand.ShutdownFramework),

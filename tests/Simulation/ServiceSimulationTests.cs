@@ -53,6 +53,10 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
         {
             Problems = problems => Array.FindAll(problems, one => one.Kind != Api.Problem.ServiceShort),
         }),
+        ["a router confirms changes that it has not applied"] = ("outdated table", new()
+        {
+            RouteUpdate = update => update.Retained is null ? update with { Rows = [] } : update,
+        }),
         ["the masters' downtime counts against an agent"] = ("invariant 8", new() { MastersWereDown = _ => false }),
     };
 

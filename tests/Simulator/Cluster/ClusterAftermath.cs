@@ -6,7 +6,7 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 internal static class ClusterAftermath
 {
     /// <summary>What still has to happen; null if the cluster has come to rest (invariants 3, 5, 6 and 7).</summary>
-    public static string? Unsettled(SimulatedCluster cluster, IReadOnlyList<AgentMachine> machines, IReadOnlyList<FrameworkUser> users)
+    public static string? Unsettled(SimulatedCluster cluster, IReadOnlyList<SimulatedMachine> machines, IReadOnlyList<FrameworkUser> users)
     {
         var (registry, silos, model) = (cluster.Records.Registry, cluster.Silos, cluster.Model);
         if (cluster.Maintenance?.Unsettled() is { } stuck)
@@ -21,6 +21,8 @@ internal static class ClusterAftermath
                 return $"invariant 6: {machine.Running.First()} runs on {machine.Name}";
             if (agent.Count > 0)
                 return $"invariant 5: {machine.Name} keeps {agent.Snapshot().Tasks[0]} for acknowledgement";
+            if (machine.FindRemains() is { } remains)
+                return remains;
             if (cluster.Scenario.HasOperations && OperationModel.Unsettled(machine, silos.Find(agent.Id.Value)!.Machine!) is { } open)
                 return open;
         }
@@ -57,11 +59,14 @@ internal static class ClusterAftermath
                 return $"invariant 3: {slave} has no agent and is not removed";
         }
 
+        if (cluster.Records.Frameworks.Except(users.Select(user => user.Id)).ToList() is [var unused, ..])
+            return $"invariant 7: nobody has subscribed with {unused}, and it is not given back";
+
         return cluster.Records.Frameworks.FirstOrDefault(model.HasEnded) is { Value: not null } ended ? $"invariant 7: {ended} has ended and is on record" : Unoffered(cluster, users);
     }
 
     /// <summary>What may not be so once the cluster has come to rest; null if all is well.</summary>
-    public static string? Broken(SimulatedCluster cluster, IReadOnlyList<AgentMachine> machines)
+    public static string? Broken(SimulatedCluster cluster, IReadOnlyList<SimulatedMachine> machines)
     {
         foreach (var launch in cluster.Model.Launches)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Allocation;
 using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
@@ -24,6 +25,15 @@ internal sealed record ClusterMachinery
 
     /// <summary>What a restarted agent finds of the former process.</summary>
     public Func<AgentRegistration, AgentRegistration> Recover { get; init; } = former => former;
+
+    /// <summary>Sees a group of an agent's effects, before it is carried out.</summary>
+    public Action<AgentEffects> AgentStep { get; init; } = _ => { };
+
+    /// <summary>What the registrar reads of the log when a scheduler claims a framework ID.</summary>
+    public Func<RecordTable, RecordTable> FrameworkRecords { get; init; } = records => records;
+
+    /// <summary>What a router gets of an update of its table.</summary>
+    public Func<Routing.RouteUpdate, Routing.RouteUpdate> RouteUpdate { get; init; } = update => update;
 
     /// <summary>What a slave grain hears of an agent's registration.</summary>
     public Func<AgentRegistration, AgentRegistration> Hear { get; init; } = registration => registration;

@@ -130,7 +130,10 @@ internal sealed class ClusterModel(Func<TimeSpan> now, Action<string>? trace)
     /// <summary>An agent has made an update, which its framework must hear now (invariant 5).</summary>
     public void Made(LaunchModel launch, StatusUpdate update)
     {
-        trace?.Invoke($"{update.SlaveId} has {update.Status.State} of {launch}");
+        if (_updates.ContainsKey(update.Uuid))
+            return;
+        trace?.Invoke($"{update.SlaveId} has {update.Status.State} of {launch}: {update.Status.Message}");
+        launch.WasDrained |= update.Status.Reason == TaskStatusReason.SlaveDraining;
         launch.WasRunning |= update.Status.State == TaskState.Running;
         _updates.Add(update.Uuid, (launch, launch.Made++));
     }
@@ -205,6 +208,8 @@ internal sealed class LaunchModel(int number, FrameworkId framework, TaskId task
     public bool Runs { get; set; }
 
     public bool WasRunning { get; set; }
+
+    public bool WasDrained { get; set; }
 
     public TimeSpan StoppedAt { get; set; }
 

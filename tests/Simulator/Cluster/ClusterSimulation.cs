@@ -23,7 +23,7 @@ internal sealed class ClusterSimulation
 
     private readonly ClusterScenario _scenario;
     private readonly SimulatedCluster _cluster;
-    private readonly List<AgentMachine> _machines = [];
+    private readonly List<SimulatedMachine> _machines = [];
     private readonly List<FrameworkUser> _users = [];
     private readonly List<string>? _trace;
 
@@ -41,7 +41,11 @@ internal sealed class ClusterSimulation
 
         var random = _cluster.World.Random;
         for (var i = 0; i < scenario.Slaves && scenario.Services is null; i++)
-            _machines.Add(new AgentMachine(_cluster, i, Resources.Parse($"cpus:{random.Next(2, 6)};mem:{random.Next(2, 6) * 128}"), random.Next(4) > 0));
+        {
+            var size = Resources.Parse($"cpus:{random.Next(2, 6)};mem:{random.Next(2, 6) * 128}");
+            _machines.Add(new SimulatedMachine(_cluster, i, size, checkpoint: random.Next(4) > 0));
+        }
+
         for (var i = 0; i < scenario.Frameworks.Length; i++)
             _users.Add(new FrameworkUser(_cluster, i, scenario.Frameworks[i]));
         if (scenario.Services is { } services)

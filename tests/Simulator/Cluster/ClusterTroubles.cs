@@ -1,7 +1,8 @@
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>Does to silos, machines and schedulers what can happen to them.</summary>
-internal sealed class ClusterTroubles(SimulatedCluster cluster, IReadOnlyList<AgentMachine> machines, IReadOnlyList<FrameworkUser> users)
+internal sealed class ClusterTroubles(
+    SimulatedCluster cluster, IReadOnlyList<SimulatedMachine> machines, IReadOnlyList<FrameworkUser> users)
 {
     private readonly HashSet<SimulatedProcess> _touched = [];
 
@@ -32,6 +33,9 @@ internal sealed class ClusterTroubles(SimulatedCluster cluster, IReadOnlyList<Ag
             case ClusterStepKind.LoseFrameworkGrain:
                 cluster.Trace?.Invoke($"the grain of {users[step.Actor].Id} ends");
                 cluster.Silos.Find(users[step.Actor].Id)?.Deactivate();
+                break;
+            case ClusterStepKind.CrashAgent when cluster.Chance(50):
+                machines[step.Actor].CrashAgentWhenBusy(step.Lasts);
                 break;
             case ClusterStepKind.CrashAgent:
                 machines[step.Actor].CrashAgent(step.Lasts);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
@@ -9,8 +10,9 @@ namespace MesosOrleans.Bench.Simulation.Cluster;
 /// What outlives every silo: the registry (the log under it has a simulation of its own, so here it is one value), the list of frameworks, and each framework's state, which is written only over the version
 /// that was read.
 /// </summary>
-internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, ClusterModel model, SimulatedWorld world)
+internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, ClusterModel model, SimulatedWorld world) : IFrameworkList
 {
+    private readonly HashSet<FrameworkId> _endedFrameworks = [];
     private readonly Dictionary<FrameworkId, (FrameworkState State, int Version)> _states = [];
     private readonly Dictionary<SlaveId, SlaveRetention> _retention = [];
     private (Registry? Of, IReadOnlyList<SlaveId> Slaves) _order = (null, []);
@@ -28,6 +30,15 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
     public RecordTable Table { get; set; } = RecordTable.Empty;
 
     public HashSet<FrameworkId> Frameworks { get; } = [];
+
+    /// <summary>The log's records of frameworks, and their tombstones. The values are empty.</summary>
+    public RecordTable FrameworkRecords { get; private set; } = RecordTable.Empty;
+
+    public MasterIdentity Identity { get; } = new("19700101-000000-0-0-0");
+
+    ImmutableArray<FrameworkId> IFrameworkList.Frameworks => [.. Frameworks];
+
+    IReadOnlyDictionary<FrameworkId, string> IFrameworkList.Owners => ImmutableDictionary<FrameworkId, string>.Empty;
 
     /// <summary>The newest activation of the registrar: the log takes nothing from others.</summary>
     public RegistrarActivation? Registrar { get; set; }
@@ -49,6 +60,7 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
     {
         var (registry, retention, restoreModel) = (Registry, _retention.ToList(), model.Backup());
         var frameworks = Frameworks.Select(id => (id, Read(id).State)).Where(framework => framework.State.Info is not null).ToList();
+        var frameworkRecords = FrameworkRecords;
         return () =>
         {
             (Registry, Registrar, IsRestored) = (registry, null, true);
@@ -58,6 +70,7 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
             retention.ForEach(pair => _retention[pair.Key] = pair.Value with { UnreachableSince = null });
             _states.Clear();
             Frameworks.Clear();
+            FrameworkRecords = frameworkRecords;
             foreach (var (id, state) in frameworks)
             {
                 state.Scheduler = Guid.Empty;
@@ -92,6 +105,22 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
         }
     }
 
+    public void AddFramework(FrameworkId framework)
+    {
+        if (_endedFrameworks.Contains(framework))
+            model.Violate(7, $"{framework} has ended, and its ID is listed again");
+        Frameworks.Add(framework);
+    }
+
+    public void RemoveFramework(FrameworkId framework)
+    {
+        var writes = FrameworkAdmissions.PlanRemoval(framework, FrameworkRecords, [], () => throw new NotSupportedException());
+        FrameworkRecords = FrameworkRecords.With(writes);
+        Frameworks.Remove(framework);
+        if (!writes.IsEmpty)
+            _endedFrameworks.Add(framework);
+    }
+
     public (FrameworkState State, int Version) Read(FrameworkId framework) =>
         _states.TryGetValue(framework, out var stored) ? (stored.State.Copy(), stored.Version) : (new FrameworkState(), 0);
 
@@ -101,6 +130,9 @@ internal sealed class DurableRecords(ClusterMachinery machinery, bool strict, Cl
         if (_states.TryGetValue(framework, out var stored) ? stored.Version != version : version != 0)
             return false;
         _states[framework] = (state.Copy(), version + 1);
+        var kind = RecordKinds.Framework.Name;
+        if (state.Info is not null && Frameworks.Contains(framework) && FrameworkRecords.Find(kind, framework.Value) is null)
+            FrameworkRecords = FrameworkRecords.With([FrameworkRecords.Next(kind, framework.Value, [])]);
         return true;
     }
 }

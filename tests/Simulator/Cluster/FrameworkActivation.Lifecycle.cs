@@ -102,6 +102,30 @@ internal sealed partial class FrameworkActivation
         _lifecycle.CloseSession();
     }
 
+    /// <summary>The registrar forgets an ID that nobody has subscribed with.</summary>
+    public void GiveBack(Action<bool> answer, Action done)
+    {
+        if (_state.Info is null)
+            Read();
+        if (_state.Info is not null)
+        {
+            Finish(true);
+            return;
+        }
+
+        Cluster.Trace?.Invoke($"{Id} is given back");
+        Ask(
+            () => Cluster.Silos.Registrar().Hears((RegistrarActivation grain, Action<bool> reply) => grain.RemoveFramework(Id, reply)),
+            Finish,
+            done);
+
+        void Finish(bool isHeard)
+        {
+            answer(isHeard);
+            done();
+        }
+    }
+
     private void EndOffers() => Ask(() => Cluster.Silos.Allocator().Hears((AllocatorActivation allocator, Action<bool> reply) => reply(allocator.RemoveFramework(Id))), _ => { }, () => { });
 
     /// <summary>The slaves must have heard it before it is forgotten that it is to be told.</summary>

@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
@@ -15,14 +16,15 @@ internal sealed class FrameworkUser
     private readonly HashSet<Guid> _heard = [];
     private readonly List<TaskId> _names = [];
     private readonly bool _reusesNames;
+    private readonly bool _drawsId;
     private readonly SimulatedProcess _process;
     private int _left;
-    private bool _entered;
 
     public FrameworkUser(SimulatedCluster cluster, int number, ClusterScenario.FrameworkPlan plan)
     {
         _cluster = cluster;
         _reusesNames = plan.ReusesNames;
+        _drawsId = number % 2 == 1;
         _process = new SimulatedProcess(cluster.World, $"user {number}");
         _left = plan.Tasks;
         Info = new FrameworkInfo
@@ -38,10 +40,11 @@ internal sealed class FrameworkUser
             Info = Info with { Capabilities = Info.Capabilities.Add(new(FrameworkCapabilityType.SharedResources)) };
         UsesExecutors = plan.UsesExecutors;
         IsService = plan.IsService;
-        cluster.World.After(cluster.World.Between(0, 5_000), Enter);
+        cluster.World.After(cluster.World.Between(0, 5_000), GetId);
     }
 
-    public FrameworkInfo Info { get; }
+    /// <summary>A drawn ID replaces the first one before any scheduler starts.</summary>
+    public FrameworkInfo Info { get; private set; }
 
     public FrameworkId Id => Info.Id!.Value;
 
@@ -103,6 +106,9 @@ internal sealed class FrameworkUser
         _cluster.Trace?.Invoke($"{Id} is over: {why}");
         IsOver = true;
         _cluster.Model.Ended(Id);
+        // A supervisor may start the program again, with the ID that it has chosen.
+        if (!_drawsId)
+            _cluster.World.After(_cluster.World.Between(100, 10_000), GetId);
     }
 
     public TaskInfo Want(SlaveId slave, Resources resources)
@@ -164,22 +170,32 @@ internal sealed class FrameworkUser
             _open.Remove(launch);
     }
 
+    private void GetId() => _cluster.Network.Call(
+        _process,
+        () => _cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<FrameworkAdmission> reply) =>
+        {
+            if (_drawsId)
+                registrar.DrawFramework(reply);
+            else
+                registrar.ClaimFramework(Id, reply);
+        }),
+        admission =>
+        {
+            if (admission is FrameworkAdmission.Admitted admitted)
+                Info = Info with { Id = admitted.Framework };
+            Enter();
+        },
+        GetId);
+
     private void Enter()
     {
         if (IsOver)
             return;
         _cluster.Network.Call(
             _process,
-            () => _cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<bool> reply) =>
-            {
-                if (_entered)
-                    reply(true);
-                else
-                    registrar.AddFramework(Id, reply);
-            }),
+            () => _cluster.Silos.Registrar().Answers(_ => true),
             _ =>
             {
-                _entered = true;
                 // A take-over and a crash may each have sent for one.
                 Scheduler?.Retire();
                 Scheduler = new SchedulerProcess(_cluster, this);

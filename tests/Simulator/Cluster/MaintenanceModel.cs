@@ -5,7 +5,7 @@ using MesosOrleans.Registrar;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>Stores the planner's state, runs its actions, and checks both budgets against what really runs.</summary>
-internal sealed class MaintenanceModel(SimulatedCluster cluster, MaintenancePlan plan, IReadOnlyList<AgentMachine> machines)
+internal sealed class MaintenanceModel(SimulatedCluster cluster, MaintenancePlan plan, IReadOnlyList<SimulatedMachine> machines)
 {
     /// <summary>The masters can miss a failure for this long: the longest pause of a silo, and then its pings.</summary>
     private static readonly TimeSpan DetectionTime = TimeSpan.FromSeconds(50);

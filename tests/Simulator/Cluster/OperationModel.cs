@@ -42,7 +42,7 @@ internal sealed class OperationModel(ClusterModel model, Action<string>? trace)
     }
 
     /// <summary>Checks a step of a slave grain. The machine is null unless the grain has its agent's current session.</summary>
-    public void Stepped(SlaveMachine slave, SlaveEffects effects, AgentMachine? machine)
+    public void Stepped(SlaveMachine slave, SlaveEffects effects, SimulatedMachine? machine)
     {
         if (slave.Connected && ResourceCheckpoint.Unconverted(slave.Total) != slave.Info.Resources)
             model.Violate(4, $"resources are not conserved: {slave.Id} has {slave.Total} out of {slave.Info.Resources}");
@@ -62,7 +62,7 @@ internal sealed class OperationModel(ClusterModel model, Action<string>? trace)
     }
 
     /// <summary>What still has to happen on a machine after everything has healed, or null.</summary>
-    public static string? Unsettled(AgentMachine machine, SlaveMachine slave) =>
+    public static string? Unsettled(SimulatedMachine machine, SlaveMachine slave) =>
         slave.Total != machine.Total ? $"invariant 4: the masters count {slave.Total}, and {machine.Name} has stored {machine.Total}"
         : machine.Disk.Remains.FirstOrDefault() is { } volume ? $"invariant 9: {volume} has data, and {machine.Name} does not keep it"
         : machine.Agent!.Snapshot().Operations is [var left, ..] ? $"invariant 7: {machine.Name} keeps {left.Operation.Id} {left.State}"

@@ -7,7 +7,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>Holds the stored quotas, and checks them against the slaves' ledgers and the running tasks.</summary>
-internal sealed class QuotaModel(SimulatedCluster cluster, QuotaPlan plan, IReadOnlyList<AgentMachine> machines, List<FrameworkUser> users)
+internal sealed class QuotaModel(
+    SimulatedCluster cluster, QuotaPlan plan, IReadOnlyList<SimulatedMachine> machines, List<FrameworkUser> users)
 {
     /// <summary>Proposals made under the former limits may still be on their way.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);

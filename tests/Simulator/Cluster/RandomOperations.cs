@@ -37,7 +37,7 @@ internal sealed class RandomOperations(SimulatedCluster cluster)
     }
 
     /// <summary>Until the troubles end, an operator changes agents without regard to offers and tasks.</summary>
-    public void StartOperator(IReadOnlyList<AgentMachine> machines) =>
+    public void StartOperator(IReadOnlyList<SimulatedMachine> machines) =>
         new SimulatedProcess(cluster.World, "operator").Every(TimeSpan.FromSeconds(4), () =>
         {
             var machine = machines[cluster.World.Random.Next(machines.Count)];

@@ -21,6 +21,7 @@ internal sealed class RegistrarActivation : SimulatedActivation
     private readonly SlaveHolders _holders = new();
     private readonly SlaveAdmissions _admissions;
     private readonly RecoveryRounds _rounds;
+    private readonly FrameworkAdmissions _frameworks;
     private bool _isInRound;
     private int _losses = -1;
 
@@ -30,6 +31,10 @@ internal sealed class RegistrarActivation : SimulatedActivation
         _recovery = new SlaveRecovery(cluster.Settings.SlaveReregisterTimeout, cluster.Settings.RecoverySlaveRemovalLimit);
         (_admissions, _rounds) = (new(_recovery, _holders), new(_recovery, _holders));
         Removals = new RemovalQueue(cluster.Settings.Partitions.RemovalInterval ?? TimeSpan.Zero);
+        _frameworks = new FrameworkAdmissions(cluster.Records, cluster.Records.Identity, cluster.Settings, World.GetUtcNow())
+        {
+            SubscriptionTimeout = TimeSpan.FromSeconds(45),
+        };
         cluster.Records.Registrar = this;
     }
 
@@ -94,14 +99,21 @@ internal sealed class RegistrarActivation : SimulatedActivation
             [.. Cluster.Records.Slaves], [.. Cluster.Records.Frameworks], Cluster.Records.Registry,
             [.. Cluster.Records.Unreachable.Keys])));
 
-    public void AddFramework(FrameworkId framework, Action<bool> answer) => Confirmed(() =>
+    public void DrawFramework(Action<FrameworkAdmission> answer) =>
+        Confirmed(() => answer(Store(_frameworks.Draw(principal: null, World.GetUtcNow()))));
+
+    public void ClaimFramework(FrameworkId framework, Action<FrameworkAdmission> answer) => Confirmed(() =>
     {
-        Cluster.Records.Frameworks.Add(framework);
-        answer(true);
+        var records = Cluster.Machinery.FrameworkRecords(Cluster.Records.FrameworkRecords);
+        answer(Store(_frameworks.Claim(framework, principal: null, records, World.GetUtcNow())));
     });
 
-    public void RemoveFramework(FrameworkId framework, Action<bool> answer) =>
-        Confirmed(() => answer(Cluster.Records.Frameworks.Remove(framework)));
+    public void RemoveFramework(FrameworkId framework, Action<bool> answer) => Confirmed(() =>
+    {
+        Cluster.Records.RemoveFramework(framework);
+        _frameworks.RecordRemoval(framework, completed: null);
+        answer(true);
+    });
 
     public void Wake()
     {
@@ -130,6 +142,17 @@ internal sealed class RegistrarActivation : SimulatedActivation
     {
     }
 
+    private FrameworkAdmission Store(FrameworkAdmission admission)
+    {
+        if (admission is FrameworkAdmission.Admitted { Framework: var framework })
+        {
+            Cluster.Records.AddFramework(framework);
+            _frameworks.EndWrite(framework);
+        }
+
+        return admission;
+    }
+
     private SlaveInfo? InfoOf(SlaveId slave) => Cluster.Records.Registry.Slaves.GetValueOrDefault(slave)?.Info;
 
     private Route<bool>? WakeSlave(SlaveId slave) =>
@@ -144,7 +167,16 @@ internal sealed class RegistrarActivation : SimulatedActivation
     private void KeepFrameworks()
     {
         _rounds.ScheduleKeepAlive(Cluster.Records.Frameworks, World.GetUtcNow());
-        CallEach(_rounds.FrameworksToKeepAlive, framework => Cluster.Silos.Framework(framework).Answers(_ => true), ExpireSlaves);
+        CallEach(_rounds.FrameworksToKeepAlive, KeepAlive, ExpireSlaves, _frameworks.StopWaiting);
+    }
+
+    /// <summary>The answer is true if the grain has heard that its ID is overdue.</summary>
+    private Route<bool>? KeepAlive(FrameworkId framework)
+    {
+        var grain = Cluster.Silos.Framework(framework);
+        if (!_frameworks.IsOverdue(framework, World.GetUtcNow()))
+            return grain.Answers(_ => false);
+        return grain.HearsLong((FrameworkActivation activation, Action<bool> reply, Action done) => activation.GiveBack(reply, done));
     }
 
     private void ExpireSlaves()

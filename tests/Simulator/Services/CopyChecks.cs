@@ -15,7 +15,7 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
     private readonly HashSet<string> _toAdopt = [];
 
     /// <summary>The machines that have had no admitted agent at some time since the last restore.</summary>
-    private readonly HashSet<AgentMachine> _outOfSight = [];
+    private readonly HashSet<SimulatedMachine> _outOfSight = [];
 
     private readonly Dictionary<(string Id, DateTimeOffset? Version), ServiceDefinition> _versions = [];
     private readonly Dictionary<string, Deployment> _deployments = [];
@@ -24,7 +24,7 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
     /// <summary>For each service whose configuration cannot start, the old copies that must be running in the end.</summary>
     public Dictionary<string, int> Floors { get; } = [];
 
-    public bool WasOutOfSight(AgentMachine machine) => _outOfSight.Contains(machine);
+    public bool WasOutOfSight(SimulatedMachine machine) => _outOfSight.Contains(machine);
 
     public void KilledByUser(ServiceTask copy, bool wipe)
     {

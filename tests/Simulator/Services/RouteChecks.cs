@@ -1,19 +1,13 @@
 using System.Text.Json;
-using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
-/// <summary>Runs the route table from the scheduler to one router, and checks that no row leads to another service or port.</summary>
+/// <summary>Checks that no row of a router leads to another service or port, and that every router catches up after the faults.</summary>
 internal sealed class RouteChecks(SimulatedCluster cluster, SimulatedServices services)
 {
     private const string Served = "SERVED_PORT";
-
-    private readonly Dictionary<string, RouteEntry> _rows = [];
-    private ServicesActivation? _source;
-    private RouteDirectory _directory = null!;
-    private RouteCursor _fromScheduler, _fromDirectory;
 
     /// <summary>Each release publishes another of its two ports, under another name and protocol.</summary>
     public static ServiceDefinition WithRoute(ServiceDefinition service, int release)
@@ -27,50 +21,21 @@ internal sealed class RouteChecks(SimulatedCluster cluster, SimulatedServices se
         };
     }
 
-    /// <summary>Does what the endpoints grain and an agent do, without delay.</summary>
-    public void Follow(ServicesActivation scheduler)
+    public string? Unsettled(SimulatedEndpoints endpoints)
     {
-        if (scheduler != services.Scheduler || scheduler.Machine.Services.Routes is not { } export) return;
-        if (scheduler != _source) Subscribe(scheduler);
-
-        var now = cluster.World.GetUtcNow();
-        while (export.Next(_fromScheduler, []) is { } update)
+        foreach (var machine in services.Machines)
         {
-            _directory.ApplyServices(update, now);
-            _fromScheduler = update.Cursor;
+            var current = endpoints.TableFor(machine.Agent!.Info);
+            if (current.Count != machine.Routes.Count || current.Any(row => machine.Routes.GetValueOrDefault(row.Key) != row.Value))
+                return $"routes: the router of {machine.Name} keeps an outdated table";
         }
 
-        while (_directory.Pull(_directory.Subscribers["edge"], new(_fromDirectory, [], false, []), now) is { } update)
-        {
-            Apply(update);
-            _fromDirectory = update.Cursor;
-        }
+        return null;
     }
 
-    private void Subscribe(ServicesActivation scheduler)
+    public void Check(string json)
     {
-        _source = scheduler;
-        _directory = new((_, _) => throw new NotSupportedException());
-        _directory.Subscribers["edge"] = new(new SlaveInfo { Hostname = "edge" }, Guid.Empty);
-        _fromScheduler = default;
-        _fromDirectory = default;
-    }
-
-    private void Apply(RouteUpdate update)
-    {
-        foreach (var key in _rows.Keys.Except(update.Retained ?? [.. _rows.Keys]).ToList()) _rows.Remove(key);
-        foreach (var (key, json) in update.Rows)
-        {
-            _rows.Remove(key);
-            if (json is null) continue;
-
-            _rows[key] = JsonSerializer.Deserialize(json, RoutingJson.Default.RouteEntry)!;
-            Check(_rows[key]);
-        }
-    }
-
-    private void Check(RouteEntry row)
-    {
+        var row = JsonSerializer.Deserialize(json, RoutingJson.Default.RouteEntry)!;
         foreach (var route in row.Routes)
         {
             var serving = CopyPorts.Serving(route, row.Tasks);

@@ -25,7 +25,7 @@ internal sealed class ServiceAftermath(SimulatedCluster cluster, SimulatedServic
         return running.Except(listed).Select(task => $"rule 4: {task} runs, and the API does not list it")
             .Concat(listed.Except(running).Select(task => $"rule 4: the API lists {task}, which does not run"))
             .Concat(all.Select(Unplaced)).Concat(jobs.Select(Unplaced)).FirstOrDefault(problem => problem is not null)
-            ?? cluster.Maintenance?.Unsettled() ?? Unloadable(snapshot)
+            ?? cluster.Maintenance?.Unsettled() ?? services.Routes.Unsettled(scheduler.Endpoints) ?? Unloadable(snapshot)
             ?? new ProblemChecks(cluster, services).Misreported(snapshot, jobs);
     }
 
@@ -80,7 +80,7 @@ internal sealed class ServiceAftermath(SimulatedCluster cluster, SimulatedServic
     private bool HasRoom(ServiceTask copy, ServiceDefinition definition) => services.Tasks.All
         .FindLast(task => task.Machine is not null && task.Volumes.Contains(copy.VolumeIds[0]))?.Cpus >= definition.Task.Cpus;
 
-    private bool Fits(TaskTemplate task, IEnumerable<AgentMachine> machines)
+    private bool Fits(TaskTemplate task, IEnumerable<SimulatedMachine> machines)
     {
         var limit = cluster.Quota?.Stored.GetValueOrDefault(task.Role)?.Limits["cpus"] ?? double.PositiveInfinity;
         var consumed = cluster.Silos.Allocator().ReadUsage().Roles.GetValueOrDefault(task.Role)?.Consumed.GetValueOrDefault("cpus") ?? 0;

@@ -38,7 +38,7 @@ internal sealed record ServicePlan(bool HasStaticReservations, bool HasHungFrame
         };
     }
 
-    public AgentMachine NewMachine(SimulatedCluster cluster, int number)
+    public SimulatedMachine NewMachine(SimulatedCluster cluster, int number)
     {
         var role = HasStaticReservations && number % 2 == 0 ? Role : Resource.AnyRole;
         var size = Resources.Parse($"cpus:{cluster.World.Random.Next(2, 7)}.005;mem:1024;disk:1024", role);

@@ -43,7 +43,7 @@ internal sealed class ServiceTroubles(SimulatedCluster cluster, SimulatedService
                 Order(cluster.Silos.Framework(new(id)), grain => grain.Shutdown());
                 break;
             case ClusterStepKind.CrashCopy when services.Tasks.Running.Where(task => task.HasServed).ToList() is [_, ..] copies:
-                copies[cluster.World.Random.Next(copies.Count)].Change(TaskState.Failed);
+                copies[cluster.World.Random.Next(copies.Count)].End(isSuccess: false);
                 break;
             case ClusterStepKind.MaintenanceWindow or ClusterStepKind.MachineDown:
                 Schedule(machine, new(new TimeInfo(cluster.World.Now.Ticks * 100)), step.Kind == ClusterStepKind.MachineDown);
@@ -79,7 +79,7 @@ internal sealed class ServiceTroubles(SimulatedCluster cluster, SimulatedService
         };
     }
 
-    private void Schedule(AgentMachine machine, Unavailability? window, bool isDown)
+    private void Schedule(SimulatedMachine machine, Unavailability? window, bool isDown)
     {
         var notice = cluster.Records.Schedule[machine.Hostname] = new MaintenanceNotice(++_revision, window, isDown);
         foreach (var info in cluster.Records.Slaves.Select(id => cluster.Records.Registry.Slaves[id].Info))

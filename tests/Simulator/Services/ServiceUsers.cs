@@ -19,6 +19,10 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
     private static readonly PersistentVolume[] Volumes =
         [new() { ContainerPath = "log", Size = 9 }, new() { ContainerPath = "data", Size = 9 }];
 
+    /// <summary>The agent kills a sick copy after about a minute.</summary>
+    private static readonly ServiceHealthCheck HealthCheck =
+        new() { Protocol = ProbeProtocol.Command, Command = "check", DelaySeconds = 0.2, IntervalSeconds = 20, GracePeriodSeconds = 10 };
+
     private int _releases;
 
     public static int RetriesOf(string job) => Array.IndexOf(Jobs, job);
@@ -103,7 +107,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
             Ports = id == Web ? [new()] : [],
         },
         Volumes = id == Database ? [.. Volumes.Skip(cluster.Scenario.Seed % 2)] : [],
-        HealthChecks = [new() { Protocol = ProbeProtocol.Command, Command = "check" }],
+        HealthChecks = [HealthCheck],
         BackoffFactor = 2,
         MaxLaunchDelaySeconds = 20,
         Unreachable = id == Database ? null

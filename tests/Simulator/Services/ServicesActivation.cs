@@ -16,6 +16,8 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
 
     public SchedulerMachine Machine { get; private set; } = null!;
 
+    public SimulatedEndpoints Endpoints { get; } = new(cluster, silo);
+
     /// <summary>Null until the first turn is stored.</summary>
     public ServiceSnapshot? Snapshot { get; private set; }
 
@@ -60,7 +62,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
 
     private void Finish(Turn turn)
     {
-        services.Routes.Follow(this);
+        ExportRoutes();
         Machine.Decide(turn);
         if (Machine.Session.MustSubscribe(turn.Now))
             Machine.Session.PrepareSubscription(Machine.Session.FrameworkId ?? services.NewFramework().Value, turn);
@@ -74,7 +76,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
     {
         WhenStored.Clear();
         Snapshot = Machine.Services.Publish(World.GetUtcNow()).Snapshot;
-        services.Routes.Follow(this);
+        ExportRoutes();
         if (Machine.Session.Send(_driver, turn) is { } framework)
         {
             _driver?.End();
@@ -87,6 +89,12 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
         SetAlarm();
         _isInTurn = false;
         NextTurn();
+    }
+
+    private void ExportRoutes()
+    {
+        if (services.Scheduler == this && Machine.Services.Routes is { } export)
+            Endpoints.Follow(export);
     }
 
     private void Handle(SimulatedDriver driver, SchedulerEvent happening, Turn turn)

@@ -14,7 +14,7 @@ internal sealed class SimulatedServices : IServiceAccess
     private readonly SpreadChecks _spread;
     private int _frameworks;
 
-    public SimulatedServices(SimulatedCluster cluster, IReadOnlyList<AgentMachine> machines)
+    public SimulatedServices(SimulatedCluster cluster, IReadOnlyList<SimulatedMachine> machines)
     {
         (_cluster, Machines, Store) = (cluster, machines, new(cluster.Machinery));
         (Tasks, Users, Troubles) = (new(cluster, this), new(cluster, this), new(cluster, this));
@@ -27,7 +27,7 @@ internal sealed class SimulatedServices : IServiceAccess
             cluster.World.After(cluster.World.Between(5_000, 100_000), StartHungFramework);
     }
 
-    public IReadOnlyList<AgentMachine> Machines { get; }
+    public IReadOnlyList<SimulatedMachine> Machines { get; }
 
     public StoredServices Store { get; }
 

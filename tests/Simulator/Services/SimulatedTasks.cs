@@ -25,10 +25,10 @@ internal sealed class SimulatedTask(LaunchModel launch, TaskInfo info)
     public string? ConfigVersion =>
         info.Labels.FirstOrDefault(label => label.Key == Services.ServiceTaskBuilder.VersionLabel)?.Value?.Split('/')[^1];
 
-    public bool HasCheck => info.HealthCheck is not null;
-
     /// <summary>Null until it has started.</summary>
-    public AgentMachine? Machine { get; set; }
+    public SimulatedMachine? Machine { get; set; }
+
+    public SimulatedContainer? Container { get; set; }
 
     public bool HasServed { get; set; }
 
@@ -39,7 +39,7 @@ internal sealed class SimulatedTask(LaunchModel launch, TaskInfo info)
 
     public string? Variable(string name) => info.Command!.Environment.FirstOrDefault(variable => variable.Name == name)?.Value;
 
-    public void Change(TaskState state, bool? isHealthy = null) => Machine!.Change(launch.Framework, launch.Task, launch, state, isHealthy);
+    public void End(bool isSuccess) => Container!.EndTask(launch, isSuccess);
 }
 
 /// <summary>Runs the scheduler's tasks, and remembers all that it has launched.</summary>
@@ -57,36 +57,19 @@ internal sealed class SimulatedTasks(SimulatedCluster cluster, SimulatedServices
         return info with { Name = $"{task.Launch.Number}" };
     }
 
-    public void Start(LaunchModel launch, AgentMachine machine)
+    public void Start(LaunchModel launch, SimulatedMachine machine, SimulatedContainer container)
     {
         var task = All[launch.Number];
         task.Machine = machine;
+        task.Container = container;
         services.Volumes.Started(task);
         services.Runs.Started(task);
         services.Copies.Started(task);
-        cluster.World.After(cluster.World.Between(10, cluster.Chance(20) ? 8_000 : 1_000), () => Run(task));
-    }
-
-    private void Run(SimulatedTask task)
-    {
-        if (!task.Launch.Runs)
-            return;
-
-        // An agent that comes back reports what has happened meanwhile.
-        if (task.Machine!.Agent is null)
-        {
-            cluster.World.After(TimeSpan.FromSeconds(1), () => Run(task));
-            return;
-        }
-
         var kind = SimulatedTask.KindOf(task.Command);
         task.HasServed = kind == SimulatedTask.Serves;
-        task.Change(TaskState.Running, task.HasCheck && kind != SimulatedTask.Crashes ? task.HasServed : null);
         if (kind == SimulatedTask.Crashes)
-            cluster.World.After(cluster.World.Between(10, 1_500), () => task.Change(TaskState.Failed));
+            cluster.World.After(cluster.World.Between(10, 1_500), () => task.End(isSuccess: false));
         if (kind == SimulatedTask.Works)
-            cluster.World.After(cluster.World.Between(10, 20_000), () => task.Change(Outcome()));
-
-        TaskState Outcome() => cluster.Chance(60) ? TaskState.Finished : TaskState.Failed;
+            cluster.World.After(cluster.World.Between(10, 20_000), () => task.End(isSuccess: cluster.Chance(60)));
     }
 }

@@ -21,7 +21,7 @@ internal sealed class VolumeChecks(SimulatedCluster cluster, SimulatedServices s
     /// <summary>Volumes that were made while an older one could not be found, and those older ones.</summary>
     private readonly HashSet<string> _rivals = [];
 
-    public AgentMachine? MachineOf(string volume) => services.Machines.FirstOrDefault(machine =>
+    public SimulatedMachine? MachineOf(string volume) => services.Machines.FirstOrDefault(machine =>
         machine.Disk.Checkpoint.Converted.Volumes.List.Any(entry => entry.Disk!.Persistence!.Id == volume));
 
     /// <summary>The copy's machine was installed anew, or a person destroyed its volumes before a restore.</summary>
@@ -73,7 +73,7 @@ internal sealed class VolumeChecks(SimulatedCluster cluster, SimulatedServices s
             cluster.Model.Violate("rule 1", $"the scheduler destroys {volume}, and no deletion or wipe stands");
     }
 
-    public void Reimaged(AgentMachine machine)
+    public void Reimaged(SimulatedMachine machine)
     {
         if (_used.Keys.FirstOrDefault(volume => IsPrecious(volume) && MachineOf(volume) == machine) is { } lost)
             cluster.Model.Violate("rule 1", $"repair reimages {machine.Name}, which has {lost}");

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Reservations;
@@ -8,11 +8,15 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>What <see cref="AgentSession"/> does, around the real ledger.</summary>
-internal sealed class AgentProcess : IAgentWork
+internal sealed class AgentProcess
 {
     private readonly SimulatedCluster _cluster;
-    private readonly AgentMachine _machine;
+    private readonly SimulatedMachine _machine;
     private readonly AgentLedger _ledger;
+
+    /// <summary>The newest launch under each task ID.</summary>
+    private readonly Dictionary<(FrameworkId, TaskId), LaunchModel> _launches = [];
+
     private readonly Guid _registrationId;
     private readonly bool _isRecovered;
     private SlaveInfo _info;
@@ -22,18 +26,22 @@ internal sealed class AgentProcess : IAgentWork
     private long _number;
     private long? _firstNumber;
     private bool _isAfterReboot;
+    private bool _hasRegistered;
     private bool _opening;
     private bool _confirming;
 
-    public AgentProcess(SimulatedCluster cluster, AgentMachine machine, SlaveInfo info, AgentRegistration? kept, int start)
+    public AgentProcess(SimulatedCluster cluster, SimulatedMachine machine, SlaveInfo info, AgentRegistration? kept, int start)
     {
-        (_cluster, _machine, _info, Start) = (cluster, machine, info, start);
+        (_cluster, _machine, _info) = (cluster, machine, info);
         Process = new SimulatedProcess(cluster.World, $"agent {start} of {machine.Name}");
         (_registrationId, _isRecovered) = (cluster.World.Draw(), kept is not null);
         _isAfterReboot = kept is { IsAfterReboot: true };
         _ledger = new AgentLedger(cluster.Machinery.AgentTotal(info.Resources), cluster.Machinery.UpdateWindow);
         if (kept is not null)
             _ledger.Restore(kept);
+        foreach (var launch in Launches)
+            _launches[(launch.Framework, launch.Task)] = launch;
+        Work = new SimulatedAgentWork(cluster, machine, this);
         _ledger.Open(new AgentOperations(cluster.Machinery.AgentTotal(info.Resources), machine.Disk, cluster.World));
         foreach (var pending in machine.Disk.Checkpoint.Pending)
             Complete(pending);
@@ -46,7 +54,9 @@ internal sealed class AgentProcess : IAgentWork
 
     public SimulatedProcess Process { get; }
 
-    public int Start { get; }
+    public SimulatedAgentWork Work { get; }
+
+    public SlaveInfo Info => _info;
 
     public SlaveId? Id => _info.Id;
 
@@ -58,17 +68,17 @@ internal sealed class AgentProcess : IAgentWork
     /// <summary>Tasks that it has not forgotten.</summary>
     public int Count => _ledger.Count;
 
+    public IEnumerable<LaunchModel> Launches => Snapshot().Tasks.Select(task => _cluster.Model.Of(task.Name));
+
     public bool HasTold => _session is null || _session.Facts.Count == 0;
 
     public AgentRegistration Snapshot() => _ledger.Snapshot(_info);
-
-    public bool Knows(FrameworkId framework, TaskId task) => _ledger.Runs(framework, task);
 
     /// <summary>At that time it had begun another session than this one, and has it still.</summary>
     public bool HasLeft(Epoch epoch, TimeSpan at) => _session?.Epoch != epoch && _openedAt < at;
 
     /// <summary>The agent's machine, if the agent lives and this is its session.</summary>
-    public AgentMachine? MachineIn(Epoch epoch) => Process.Alive && _session?.Epoch == epoch ? _machine : null;
+    public SimulatedMachine? MachineIn(Epoch epoch) => Process.Alive && _session?.Epoch == epoch ? _machine : null;
 
     public void End()
     {
@@ -130,37 +140,22 @@ internal sealed class AgentProcess : IAgentWork
         return Receipt.Taken;
     }
 
-    public void Tell(FrameworkId framework, TaskId task, LaunchModel launch, TaskState state, bool? isHealthy = null)
+    public void Report(StatusUpdate update)
     {
-        var status = new TaskStatus { TaskId = task, State = state, SlaveId = _info.Id, Healthy = isHealthy };
-        status = _cluster.Services is null ? status : status with { Timestamp = _cluster.Now };
-        if (_ledger.Update(framework, status, _cluster.World.Draw()) is not { } update)
+        if (!_ledger.Update(update))
             return;
-        _cluster.Model.Made(launch, update);
+        RecordMade(update);
         TellDue();
     }
 
-    public void ExecutorEnded(FrameworkId framework, ExecutorId executor)
+    /// <summary>The update is on disk or in the ledger, so its framework must hear it.</summary>
+    public void RecordMade(StatusUpdate update) => _cluster.Model.Made(_launches[(update.FrameworkId, update.Status.TaskId)], update);
+
+    public void ReportExit(AgentAction.Exited exit)
     {
-        if (_ledger.ExecutorExited(framework, executor))
-            _session?.Facts.Add(new AgentFact.ExecutorExited(framework, executor, 0));
+        if (_ledger.ExecutorExited(exit.Framework, exit.Executor))
+            _session?.Facts.Add(new AgentFact.ExecutorExited(exit.Framework, exit.Executor, exit.Status));
     }
-
-    void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others)
-    {
-        foreach (var member in others.Prepend(task))
-        {
-            var launch = _cluster.Model.Of(member.Name);
-            _cluster.Model.Starts(launch, _info.Id!.Value);
-            _machine.Launch(framework, member, launch);
-        }
-    }
-
-    void IAgentWork.Kill(FrameworkId framework, TaskId task, KillPolicy? policy) => _machine.Kill(framework, task);
-
-    void IAgentWork.Forget(FrameworkId framework, TaskId task) => _machine.End(framework, task);
-
-    void IAgentWork.ShutdownFramework(FrameworkId framework) => _machine.EndFramework(framework);
 
     private void TellDue()
     {
@@ -211,6 +206,13 @@ internal sealed class AgentProcess : IAgentWork
     {
         _opening = false;
         _heardAt = _cluster.World.Now;
+        if (receipt == Receipt.Taken && !_hasRegistered)
+        {
+            _hasRegistered = true;
+            if (_info.Checkpoint)
+                Work.CheckpointSlave();
+        }
+
         if (session.IsBroken || receipt != Receipt.Taken)
             Register();
     }
@@ -271,13 +273,26 @@ internal sealed class AgentProcess : IAgentWork
         _cluster.Trace?.Invoke($"{Process.Name} shuts down: {reason}");
         (IsShutDown, _opening) = (true, false);
         _session?.Facts.Close();
-        Process.Kill();
-        _machine.ShutDown();
+        Work.ShutdownAll();
+        Process.Every(TimeSpan.FromMilliseconds(500), () =>
+        {
+            if (!Work.HasContainers)
+                _machine.ReplaceSlave();
+            return Process.Alive;
+        });
     }
 
     private void Carry(AgentCommand command)
     {
-        switch (AgentSessionRules.Apply(command, _ledger, this))
+        var count = _ledger.Count;
+        var result = AgentSessionRules.Apply(command, _ledger, Work);
+        if (command is AgentCommand.Launch launch && _ledger.Count > count)
+        {
+            foreach (var task in launch.Others.Prepend(launch.Task))
+                _launches[(launch.Framework.Id!.Value, task.TaskId)] = _cluster.Model.Of(task.Name);
+        }
+
+        switch (result)
         {
             case AgentCommandResult.Acknowledged:
                 TellDue();
@@ -289,11 +304,17 @@ internal sealed class AgentProcess : IAgentWork
                 break;
             case AgentCommandResult.LaunchRefused refused:
                 foreach (var task in refused.Tasks)
-                    Tell(refused.Framework, task.TaskId, _cluster.Model.Of(task.Name), TaskState.Lost);
+                    ReportLost(refused.Framework, task.TaskId, refused.Message);
                 if (refused.Exit is { } exit)
                     _session?.Facts.Add(exit);
                 break;
         }
+    }
+
+    private void ReportLost(FrameworkId framework, TaskId task, string message)
+    {
+        var status = new TaskStatus { TaskId = task, State = TaskState.Lost, Message = message, SlaveId = Id, Timestamp = _cluster.Now };
+        Report(new StatusUpdate { FrameworkId = framework, SlaveId = Id, Status = status, Uuid = _cluster.World.Draw() });
     }
 
     private void Complete(OperationRecord record)
