@@ -35,7 +35,8 @@ public sealed class ProgramClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_tool_need_not_read_its_input() => Assert.Equal("done\n", (await Capture("echo done", new string('i', Much))).Output);
+    public async Task A_tool_need_not_read_its_input() =>
+        Assert.Equal("done\n", (await Capture("echo done", new string('i', Much))).Output);
 
     [Fact]
     public async Task A_child_that_keeps_the_output_open_is_killed_and_delays_nothing()
