@@ -7,6 +7,7 @@ using MesosOrleans.AgentHost.Recovery;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 
@@ -47,7 +48,9 @@ internal static class AgentCoreHosting
             })
             .AddSingleton(new CheckpointStore(new CheckpointLayout(workDirectory), bootId))
             .AddSingleton(new RegistrationNumberStore(new CheckpointLayout(workDirectory)))
-            .AddSingleton(new SecretVault(flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path"))
+            .AddSingleton(given => new SecretVault(
+                flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path",
+                given.GetRequiredService<FailureInstruments>()))
             .AddSingleton<SecretFiles>()
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()

@@ -1,10 +1,12 @@
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Connection;
 
 namespace MesosOrleans.AgentHost.Joining;
 
 /// <summary>Keeps a joined agent's certificate and CAs current, and ends the agent when its node is removed.</summary>
 internal sealed partial class RenewalService(
-    AgentEnrollment enrollment, AgentMaster master, AgentEnd end, TimeProvider time, ILogger<RenewalService> log) : BackgroundService
+    AgentEnrollment enrollment, AgentMaster master, AgentEnd end, FailureInstruments failures, TimeProvider time,
+    ILogger<RenewalService> log) : BackgroundService
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3), MaxRetryPause = TimeSpan.FromSeconds(30);
 
@@ -36,6 +38,8 @@ internal sealed partial class RenewalService(
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
+                failures.CheckIns.Add(1);
+
                 // A new token does not help in an outage. A silo with an unknown CA fails later, in the handshake.
                 var isOutage = e is MasterUnreachableException
                 {

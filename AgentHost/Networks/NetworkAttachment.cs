@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.External;
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 
@@ -15,8 +16,8 @@ namespace MesosOrleans.AgentHost.Networks;
 /// </summary>
 internal sealed partial class NetworkAttachment(
     FlagValues flags, ContainerizerPlan plan, NetworkStore store, NetworkSetup setup, NetworkTable table, BuiltInBridge bridge,
-    NetworkRepair repair, TimeProvider time, ILogger<NetworkAttachment> log, ExternalSettings? external = null)
-    : IContainerAttachment, IDisposable
+    NetworkRepair repair, FailureInstruments failures, TimeProvider time, ILogger<NetworkAttachment> log,
+    ExternalSettings? external = null) : IContainerAttachment, IDisposable
 {
     /// <summary>A plugin that has never completed an <c>ADD</c> for the container gets this many calls of <c>DEL</c>.</summary>
     private const int BrokenPluginAttempts = 3;
@@ -34,22 +35,15 @@ internal sealed partial class NetworkAttachment(
 
     public async Task<ContainerSpec> Attach(ContainerSpec spec, CancellationToken cancel)
     {
-        if (!HasNetwork(spec))
+        try
         {
-            await _ports.AwaitUnmapped(spec.Resources.RangesOf("ports"), flags.Get(NetworkFlags.Timeout), cancel);
-            return spec;
+            return await Connect(spec, cancel);
         }
-
-        var network = spec.Parent is { } parent ? Share(spec, parent) : await Join(spec, cancel);
-
-        // The agent's address does not exist in the container, so libmesos could not listen on it.
-        const string ListenVariable = "LIBPROCESS_IP", Any = "0.0.0.0";
-        return spec with
+        catch (Exception) when (!cancel.IsCancellationRequested)
         {
-            Network = network,
-            Environment = new Dictionary<string, string>(spec.Environment) { [ListenVariable] = Any },
-            External = spec.External is { } call ? call with { Environment = call.Environment.SetItem(ListenVariable, Any) } : null,
-        };
+            failures.NetworkAttachments.Add(1);
+            throw;
+        }
     }
 
     public async Task Detach(ContainerId container)
@@ -86,6 +80,26 @@ internal sealed partial class NetworkAttachment(
 
     // The source stays usable, because containers may still end while the agent stops.
     public void Dispose() => _closing.Cancel();
+
+    private async Task<ContainerSpec> Connect(ContainerSpec spec, CancellationToken cancel)
+    {
+        if (!HasNetwork(spec))
+        {
+            await _ports.AwaitUnmapped(spec.Resources.RangesOf("ports"), flags.Get(NetworkFlags.Timeout), cancel);
+            return spec;
+        }
+
+        var network = spec.Parent is { } parent ? Share(spec, parent) : await Join(spec, cancel);
+
+        // The agent's address does not exist in the container, so libmesos could not listen on it.
+        const string ListenVariable = "LIBPROCESS_IP", Any = "0.0.0.0";
+        return spec with
+        {
+            Network = network,
+            Environment = new Dictionary<string, string>(spec.Environment) { [ListenVariable] = Any },
+            External = spec.External is { } call ? call with { Environment = call.Environment.SetItem(ListenVariable, Any) } : null,
+        };
+    }
 
     private bool HasNetwork(ContainerSpec spec) => spec.Parent is { } parent ? table.Find(parent) is not null : !RequestsOf(spec).IsEmpty;
 
@@ -138,7 +152,7 @@ internal sealed partial class NetworkAttachment(
         }
         catch (JsonException e)
         {
-            LogNotReleased(log, container.Value, $"its record is damaged, so free its addresses by hand: {e.Message}");
+            ReportNotReleased(container, $"its record is damaged, so free its addresses by hand: {e.Message}");
         }
 
         return new(container.Value, "", []);
@@ -158,16 +172,22 @@ internal sealed partial class NetworkAttachment(
         try
         {
             var (isDone, failure) = await setup.Leave(container, record, insists: attempt < BrokenPluginAttempts);
-            if (failure is not null) LogNotReleased(log, container.Value, failure);
+            if (failure is not null) ReportNotReleased(container, failure);
             if (isDone) _ports.Release(container);
             return isDone;
         }
         catch (Exception e)
         {
             // The container's end must be reported whatever happens here.
-            LogNotReleased(log, container.Value, e.Message);
+            ReportNotReleased(container, e.Message);
             return false;
         }
+    }
+
+    private void ReportNotReleased(ContainerId container, string problem)
+    {
+        failures.NetworkReleases.Add(1);
+        LogNotReleased(log, container.Value, problem);
     }
 
     [LoggerMessage(7600, LogLevel.Warning, "The network of container {Container} could not be released: {Problem}")]

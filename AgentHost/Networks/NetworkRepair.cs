@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Networks;
@@ -9,7 +10,7 @@ namespace MesosOrleans.AgentHost.Networks;
 /// </summary>
 internal sealed partial class NetworkRepair(
     NetworkStore store, CniRuntime cni, BuiltInBridge bridge, LoopbackGuard loopback, EngineNetworks engine, Iptables iptables,
-    TimeProvider time, ILogger<NetworkRepair> log) : BackgroundService
+    FailureInstruments failures, TimeProvider time, ILogger<NetworkRepair> log) : BackgroundService
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
 
@@ -77,6 +78,7 @@ internal sealed partial class NetworkRepair(
         }
         catch (Exception e)
         {
+            failures.NetworkRepairs.Add(1);
             LogNotRepaired(log, what, e.Message);
         }
     }

@@ -1,3 +1,4 @@
+using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.FileTrees;
 using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
@@ -8,7 +9,7 @@ namespace MesosOrleans.AgentHost.Secrets;
 /// Keeps the secrets of live tasks on a file system in memory, where a restarted agent finds them again for checks and exec. Its directory
 /// has a folder for each delivery and each container, and exists only while it has one.
 /// </summary>
-internal sealed class SecretVault(string parent, string pointerFile)
+internal sealed class SecretVault(string parent, string pointerFile, FailureInstruments? instruments = null)
 {
     public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     public const UnixFileMode Passable = Private | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
@@ -31,6 +32,7 @@ internal sealed class SecretVault(string parent, string pointerFile)
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             lock (_gate) _failures[$"{delivery.Id}"] = e.Message;
+            instruments?.SecretDeliveries.Add(1);
         }
 
         return task with { Secrets = delivery with { Items = [.. delivery.Items.Select(item => item with { Value = null })] } };

@@ -18,10 +18,16 @@ internal static class AgentTelemetryHosting
             var agent = given.GetRequiredService<AgentService>();
             return given.GetRequiredService<ExecutorService>().Read(machine => read(machine, agent.Standing));
         }, given.GetRequiredService<LaterAgentMetrics>));
+        services.AddSingleton(given =>
+        {
+            // The provider must exist first, or it misses the counters' zeros.
+            given.GetRequiredService<MeterProvider>();
+            return new FailureInstruments(given.GetRequiredService<IMeterFactory>());
+        });
         services.AddSingleton(_ => new SnapshotReader((instrument, _) => AgentInstruments.KeyOf(instrument), AgentInstruments.MeterName));
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
             .AddMeter(AgentInstruments.MeterName, LimitInstruments.MeterName, TlsInstruments.MeterName, "System.Runtime")
-            .AddMeter(Routes.RouterInstruments.MeterName)
+            .AddMeter(Routes.RouterInstruments.MeterName, FailureInstruments.MeterName)
             .LimitSeries(unlimited: Routes.RouterInstruments.MeterName)
             .AddPrometheusExporter());
         return services;

@@ -367,6 +367,11 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         _channels.Send(untilOffered);
         _instruments.Operations.CountEnded(Effects.EndedOperations);
         _operators?.Complete(Effects.EndedOperations);
+        if (Effects.RefusedForSecrets > 0)
+        {
+            ServiceProvider.GetRequiredService<SecurityInstruments>().RefusedLaunches.Add(Effects.RefusedForSecrets);
+        }
+
         Effects.Clear();
         if (Machine is null)
         {

@@ -19,8 +19,12 @@ public sealed class SlaveEffects
     /// <summary>Operations that are no longer pending, for the metrics and for operators who wait.</summary>
     public List<OperationRecord> EndedOperations { get; } = [];
 
+    /// <summary>The number of tasks that were refused because of their secrets, for the metrics.</summary>
+    internal int RefusedForSecrets { get; set; }
+
     public void Clear()
     {
+        RefusedForSecrets = 0;
         EndedOperations.Clear();
         Commands.Clear();
         Facts.Clear();

@@ -81,7 +81,12 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             : null;
         refusal ??= slave.NestsContainers ? null : GroupValidation.RefuseNested(framework, tasks);
         refusal ??= Authorization.GatedLaunches.Admit(ref tasks, framework, slave.Grants, slave.Info, slave.Allowance);
-        refusal ??= Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, slave.TakesSecrets, newUuid);
+        if (refusal is null)
+        {
+            refusal = Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, slave.TakesSecrets, newUuid);
+            effects.RefusedForSecrets += refusal is null ? 0 : tasks.Length;
+        }
+
         if (refusal is not null)
         {
             var reason = error is not null ? TaskStatusReason.InvalidOffers

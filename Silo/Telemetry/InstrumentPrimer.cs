@@ -40,6 +40,7 @@ internal sealed class InstrumentPrimer(IServiceProvider services) : IHostedServi
         services.GetRequiredService<RegistrarInstruments>();
         services.GetRequiredService<ProcessInstruments>();
         services.GetRequiredService<LimitInstruments>();
+        services.GetRequiredService<SecurityInstruments>();
         _listener.Start();
         return Task.CompletedTask;
     }

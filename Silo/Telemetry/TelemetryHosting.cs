@@ -23,11 +23,12 @@ internal static class TelemetryHosting
             new SnapshotReader(KeyOf, MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName));
         services.AddSingleton<ClusterMetrics>();
         services.AddSingleton(Instruments);
+        services.AddSingleton<SecurityInstruments>();
         services.AddHostedService<InstrumentPrimer>();
         services.AddSingleton<MaintenanceInstruments>();
         services.AddHostedService<MaintenanceMetricsService>();
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
-            .AddMeter(TlsInstruments.MeterName, Problems.ProblemInstruments.MeterName)
+            .AddMeter(TlsInstruments.MeterName, Problems.ProblemInstruments.MeterName, SecurityInstruments.MeterName)
             .AddMeter(MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName, "System.Runtime", "Microsoft.Orleans", Requests)
             .LimitSeries(unlimited: Requests, Repetitions)
             .AddPrometheusExporter());

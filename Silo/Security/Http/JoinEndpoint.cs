@@ -5,6 +5,7 @@ using MesosOrleans.Audit;
 using MesosOrleans.Authentication;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
+using MesosOrleans.Metrics;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
 using MesosOrleans.Silo.Http.Api;
@@ -16,7 +17,8 @@ namespace MesosOrleans.Silo.Security.Http;
 /// expired.
 /// </summary>
 internal sealed partial class JoinEndpoint(
-    SiloIdentity identity, AccessStore store, FlagValues flags, AuditLog audit, TimeProvider time, ILogger<JoinEndpoint> log)
+    SiloIdentity identity, AccessStore store, FlagValues flags, AuditLog audit, SecurityInstruments instruments, TimeProvider time,
+    ILogger<JoinEndpoint> log)
 {
     private const double MaxCheckSeconds = 60, ChecksPerLifetime = 10;
 
@@ -34,8 +36,15 @@ internal sealed partial class JoinEndpoint(
         catch (ApiException e)
         {
             LogRefused(log, source, Terminal.TerminalText.Escape(e.Message));
+            instruments.CountRefusedJoin(e.Status);
             await Task.Delay(RefusalDelay, time);
             return TypedResults.Text(e.Message, statusCode: e.Status);
+        }
+        catch (Exception e) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            // The pipeline answers a body that is too large, and a registry that is unavailable.
+            instruments.CountRefusedJoin((e as BadHttpRequestException)?.StatusCode ?? StatusCodes.Status503ServiceUnavailable);
+            throw;
         }
     }
 

@@ -147,6 +147,8 @@ public sealed class CniTests
         Assert.Equal("shop", (string?)input["args"]!["org.apache.mesos"]!["network_info"]!["labels"]!["labels"]![0]!["value"]);
         Assert.EndsWith("/24", (string?)input["prevResult"]!["ips"]![0]!["address"], StringComparison.Ordinal);
         await scene.NothingIsTaken();
+        Assert.InRange(await Metric(scene, "networks_failed_attachments_total"), 3, 5);
+        Assert.NotEqual(0, await Metric(scene, "networks_failed_releases_total"));
 
         File.Delete($"{scene.Folder}/hanging");
         await framework.Launch(
@@ -181,7 +183,15 @@ public sealed class CniTests
         await scene.NothingIsTaken();
         await framework.Launch(TaskOn("third", Server, null, On(Bridge, (31000, 80))));
         Assert.Equal("third", await scene.Page(31000));
+
+        Assert.Equal(0, await Metric(scene, "networks_failed_repairs_total"));
+        ShellScript.Write(scene.Plugins, "portmap", "[ $CNI_COMMAND = ADD ] && exit 1; exec /usr/lib/cni/portmap");
+        await scene.Shell("iptables -t nat -F");
+        await Eventually.Holds("the agent counts the failed repair", async () => await Metric(scene, "networks_failed_repairs_total") > 0);
     }
+
+    private static async Task<double> Metric(NetworkScene scene, string name) =>
+        (await ScrapedMetrics.Read($"http://{scene.Machine.Address}:5051")).Value(name);
 
     /// <summary>Defines a network with masquerading and port mappings, whose last plugin is a script.</summary>
     private static void Define(NetworkScene scene, string name, string script)

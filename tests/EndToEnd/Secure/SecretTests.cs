@@ -90,9 +90,11 @@ public sealed class SecretTests(TestRegistry registry, DockerEngine engine)
         await File.WriteAllTextAsync(file, keys[0]);
         await _mesos.Start(Silo);
         await using var framework = await TestFramework.Subscribe(Master);
+        Assert.Equal(0, await Metric(_port, "secrets_refused_launches_total"));
         await framework.Launch(WithSecret("locked"), TestFramework.Command("plain", "true"));
         Assert.Contains(file, (await framework.Reaches("locked", TaskState.Lost)).Message, StringComparison.Ordinal);
         await framework.Reaches("plain", TaskState.Finished);
+        await Eventually.Holds("the silo counts the refusal", async () => await Metric(_port, "secrets_refused_launches_total") == 1);
         await _mesos.Refused("lacks the key", "secret set other", input: "x");
         await _mesos.Refused("lacks the key", "secret rotate-key");
         Assert.Equal(keys[0], await File.ReadAllTextAsync(file));
@@ -100,6 +102,12 @@ public sealed class SecretTests(TestRegistry registry, DockerEngine engine)
         await File.WriteAllLinesAsync(file, keys);
         await _mesos.Run("service stop db --destroy_volumes");
         await _mesos.Run("secret list");
+        await Eventually.Holds("the agent has erased the values", () => Directory.GetFileSystemEntries(_mesos.SecretsDir) is []);
+        Assert.Equal(0, await Metric(_agentPort, "secrets_failed_deliveries_total"));
+        Directory.Delete(_mesos.SecretsDir);
+        await framework.Launch(WithSecret("undelivered"));
+        await Eventually.Holds("the agent counts it", async () => await Metric(_agentPort, "secrets_failed_deliveries_total") == 1);
+        Directory.CreateDirectory(_mesos.SecretsDir);
         await framework.Launch(WithSecret("open"));
         await framework.Reaches("open", TaskState.Running);
         Assert.Equal("ada", await _mesos.Run("exec open -- printenv KEY"));
@@ -126,6 +134,8 @@ public sealed class SecretTests(TestRegistry registry, DockerEngine engine)
         await _mesos.Run("service run -", input: definition);
         Assert.Equal("newer", await _mesos.Run($"exec {Assert.Single(await _mesos.Tasks("db"))} -- printenv KEY"));
     }
+
+    private static async Task<double> Metric(int port, string name) => (await ScrapedMetrics.Read($"http://127.0.0.1:{port}")).Value(name);
 
     private static TaskInfo WithSecret(string id)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using MesosOrleans.Tests.Support.Postgres;
@@ -36,7 +37,8 @@ public sealed class SecureClusterTests
         var join = readme[2].Replace("TOKEN", printed.Split('=')[^1], StringComparison.Ordinal);
         Assert.Equal($"mesos {readme[1]}\nmesos {join}", printed);
         List<TestProgram> silos = [await mesos.Start(readme[1], machines[0])];
-        var agent = await mesos.Start($"{join} --work_dir=agent", machines[3]);
+        var scraper = mesos.Write("scraper", "prometheus secret");
+        var agent = await mesos.Start($"{join} --work_dir=agent --metrics_credentials={scraper}", machines[3]);
         await mesos.Run("login", "ada", await mesos.Run("user add ada --roles=shop --unix_users=daemon"));
         await mesos.Run("secret set key", "ada", "first");
         await mesos.Run("service run -", "ada", Web);
@@ -64,6 +66,9 @@ public sealed class SecureClusterTests
         await mesos.Run("user remove bob");
         await Recover("log initialize", "cluster");
         await Recover("restore backup", "cluster", "log");
+        var metrics = await ScrapedMetrics.Read(
+            $"https://{machines[3].Address}:5051", "--cacert", $"{mesos.Folder}/agent/security/ca.crt", "-u", "prometheus:secret");
+        Assert.NotEqual(0, metrics.Value("joins_failed_check_ins_total"));
         Assert.DoesNotContain("bob", await mesos.Run("user list"), StringComparison.Ordinal);
         await mesos.Run("service restart web", "ada");
         Assert.Equal("first", await mesos.Run($"exec {Assert.Single(await mesos.Tasks("web"))} -- printenv KEY", "ada"));
@@ -125,6 +130,12 @@ public sealed class SecureClusterTests
         await Refused("of the kind 'agent'", $"silo --join={token}");
         await Refused("is for agents, and not for silos", $"silo --join=mesos-silo{token["mesos-agent".Length..]}");
         await Refused("belongs to a silo", $"agent --join={token} --hostname={center.Address}");
+        var login = JsonNode.Parse(await File.ReadAllTextAsync($"{mesos.Folder}/admin/mesos/login/credential"))!;
+        var metrics = await ScrapedMetrics.Read(
+            $"https://{center.Address}:5050", "--cacert", $"{mesos.Folder}/silo/security/ca.crt", "-u", $"admin:{login["secret"]}");
+        Assert.Equal(3, metrics.Value("joins_refused_total", "reason=\"forbidden\""));
+        Assert.Equal(1, metrics.Value("joins_refused_total", "reason=\"conflict\""));
+        Assert.Equal(0, metrics.Value("joins_refused_total", "reason=\"removed\""));
         await mesos.Refused("get_endpoints", "state --credential=agent/security/credential");
 
         await mesos.Run("login", "ada", await mesos.Run("user add ada --roles=shop --unix_users=daemon"));

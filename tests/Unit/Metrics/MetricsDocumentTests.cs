@@ -94,6 +94,7 @@ public sealed class MetricsDocumentTests
         _ = new RegistrarInstruments(meters, masters, TimeProvider.System);
         _ = new ProcessInstruments(meters, () => TimeSpan.Zero, () => false);
         _ = new LimitInstruments(meters);
+        _ = new SecurityInstruments(meters);
         TlsInstruments.Publish(meters, null, TimeProvider.System);
         _ = new MesosOrleans.Silo.Services.ServiceInstruments(meters);
         _ = new MesosOrleans.Silo.Problems.ProblemInstruments(meters, () => throw new TimeoutException(), TimeProvider.System);
@@ -103,6 +104,7 @@ public sealed class MetricsDocumentTests
     private static List<Instrument> Agent() => Published(() =>
     {
         _ = Meters.Agent();
+        _ = new MesosOrleans.AgentHost.Telemetry.FailureInstruments(Meters.Factory());
         new MesosOrleans.AgentHost.Routes.RouterInstruments(Meters.Factory()).Show([new("/web", 0, 0, 0, 0, 0, [])]);
         _ = new LimitInstruments(Meters.Factory());
         TlsInstruments.Publish(Meters.Factory(), null, TimeProvider.System);

@@ -6,6 +6,7 @@ using MesosOrleans.AgentHost.Networks;
 using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
+using MesosOrleans.Tests.Unit.Metrics;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -129,8 +130,8 @@ public sealed class CniRulesTests
     {
         var (flags, table) = (Flags("--containerizers=docker,mesos"), new NetworkTable());
         table.Add(new("parent"), new("parent"), new("/n", "pod", [Mapped], null, HasOwnResolver: false));
-        using var networks =
-            new NetworkAttachment(flags, ContainerizerPlan.Of(flags), null!, null!, table, null!, null!, TimeProvider.System, null!);
+        using var networks = new NetworkAttachment(
+            flags, ContainerizerPlan.Of(flags), null!, null!, table, null!, null!, new(Meters.Factory()), TimeProvider.System, null!);
         var nested = new ContainerSpec
         {
             Id = new("child"),
