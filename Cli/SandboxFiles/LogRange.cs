@@ -67,19 +67,26 @@ internal sealed record LogRange(int? Lines, DateTimeOffset? Since)
             if (await FindEnd(log, age, cancel) is not { } end) return floor;
             if (lines == 0) return end;
 
-            var isFloor = end.File == floor.File;
-            var least = isFloor ? floor.Offset : 0;
-            for (var at = end.Offset; at > least; at -= PageSize)
-            {
-                var from = Math.Max(least, at - PageSize);
-                var page = await log.Read(end with { Offset = from }, (int)(at - from), cancel);
-                if (page.File != end.File || page.Data.Length < at - from) return floor;
-
-                if (counter.FindStart(page.ToBytes()) is { } found) return end with { Offset = from + found };
-            }
-
-            if (isFloor) return floor;
+            if (await SearchFile(log, end, floor, counter, cancel) is { } start) return start;
+            if (end.File == floor.File) return floor;
         }
+    }
+
+    /// <summary>Returns null if the lines begin in an older file, and the floor if this one changes during the search.</summary>
+    private static async Task<LogPosition?> SearchFile(
+        AgentLog log, LogPosition end, LogPosition floor, LineCounter counter, CancellationToken cancel)
+    {
+        var least = end.File == floor.File ? floor.Offset : 0;
+        for (var at = end.Offset; at > least; at -= PageSize)
+        {
+            var from = Math.Max(least, at - PageSize);
+            var page = await log.Read(end with { Offset = from }, (int)(at - from), cancel);
+            if (page.File != end.File || page.Data.Length < at - from) return floor;
+
+            if (counter.FindStart(page.ToBytes()) is { } found) return end with { Offset = from + found };
+        }
+
+        return null;
     }
 
     private static async Task<LogPosition?> FindEnd(AgentLog log, int age, CancellationToken cancel)

@@ -59,8 +59,6 @@ internal sealed partial class PathHandle : IDisposable
     /// </summary>
     public PathHandle Resolve(string path, MissingPath missing = MissingPath.Fail)
     {
-        if (path.Contains('\0', StringComparison.Ordinal)) throw new IOException("a path cannot have a NUL character");
-
         var names = new Stack<string>();
         Push(names, path);
         var current = OpenDirectory(path.StartsWith('/') ? "/" : ProcPath);
@@ -101,6 +99,8 @@ internal sealed partial class PathHandle : IDisposable
 
     private static void Push(Stack<string> names, string path)
     {
+        if (path.Contains('\0', StringComparison.Ordinal)) throw new IOException("a path cannot have a NUL character");
+
         var parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         for (var i = parts.Length - 1; i >= 0; i--) names.Push(parts[i]);
     }
