@@ -6,7 +6,6 @@ using System.Security.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Storage;
 using MesosOrleans.Tests.Support;
-using MesosOrleans.Tests.Unit.AgentHost.Fetcher;
 using MesosOrleans.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,6 +1,6 @@
 using System.Text;
 using MesosOrleans.Cli.Doctor;
-using MesosOrleans.Tests.Unit.AgentHost.Fetcher;
+using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Cli.Doctor;

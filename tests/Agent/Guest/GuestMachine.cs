@@ -1,0 +1,52 @@
+using System.Diagnostics;
+using MesosOrleans.Tests.Support;
+
+namespace MesosOrleans.Tests.Agent.Guest;
+
+/// <summary>Runs tests in User-mode Linux, which needs no KVM. The guest has only cgroups v2, and sees this machine read-only.</summary>
+internal static class GuestMachine
+{
+    public const string Booted = "guest: cgroup2fs";
+
+    /// <summary>Returns all that the guest printed.</summary>
+    public static async Task<string> Run(string suite, string arguments)
+    {
+        using var folder = new TemporaryFolder();
+        var dotnet = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
+
+        // The guest's own /tmp and /run would hide a checkout or a runtime that lies there, so it opens both first and mounts them
+        // again. The checkout keeps its path, because tests find files by the paths of their sources. AVX is not reliable in the guest.
+        var init = folder.File("init", $"""
+            #!/bin/sh
+            export PATH=/run/dotnet:/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DOTNET_ROOT=/run/dotnet TESTINGPLATFORM_TELEMETRY_OPTOUT=1
+            export DOTNET_EnableAVX=0 DOTNET_GCHeapHardLimit=20000000 DOTNET_gcServer=0 DOTNET_EnableWriteXorExecute=0
+            export DOTNET_TC_CallCountThreshold=2000 GLIBC_TUNABLES=glibc.cpu.hwcaps=-AVX,-AVX2,-AVX512F,-AVX512VL,-AVX_Fast_Unaligned_Load
+            exec 3< "{dotnet}" 4< "{Repository.Root}"
+            mount -t proc proc /proc; mount -t sysfs sysfs /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run
+            mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /var/tmp
+            mkdir -p /run/dotnet "{Repository.Root}" /dev/pts /dev/shm; mount -t devpts devpts /dev/pts; ip link set lo up
+            mount --no-canonicalize --bind /proc/self/fd/3 /run/dotnet; mount --no-canonicalize --bind /proc/self/fd/4 "{Repository.Root}"
+            exec 3<&- 4<&-
+            busybox insmod /usr/lib/uml/modules/*/kernel/fs/overlayfs/overlay.ko
+            echo "guest: $(stat -fc %T /sys/fs/cgroup)"
+            set -f; cd /tmp
+            dotnet exec "{Repository.Root}/artifacts/bin/{suite}/release/MesosOrleans.Tests.{suite}.dll" \
+                --progress off --no-ansi --results-directory /tmp {arguments}
+            echo "guest: the tests ended with $?"
+            echo o > /proc/sysrq-trigger
+            sleep 60
+
+            """);
+        File.SetUnixFileMode(init, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        string[] words =
+        [
+            "--kill-after=10", "2400", "linux.uml", "mem=3G", "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro", "quiet",
+            "con=null", "con0=null,fd:1", $"uml_dir={folder.Path}", $"init={init}",
+        ];
+        var start = new ProcessStartInfo("timeout", words) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var machine = Process.Start(start)!;
+        var output = await Task.WhenAll(machine.StandardOutput.ReadToEndAsync(), machine.StandardError.ReadToEndAsync());
+        await machine.WaitForExitAsync();
+        return string.Concat(output).Replace("\r", "", StringComparison.Ordinal);
+    }
+}
