@@ -40,8 +40,10 @@ public sealed class RightsTable(JsonObject acls)
            select new RightsRow(section.Split('\n')[0], request, cells[2].Split(", ")),
     ];
 
-    /// <summary>The example of the manual, and then those of both releases.</summary>
-    public static IEnumerable<(string Name, JsonObject Acls)> Examples =>
+    /// <summary>The example of the manual, and then those of the releases that differ from it.</summary>
+    public static IEnumerable<(string Name, JsonObject Acls)> Examples => AllExamples.DistinctBy(one => one.Acls.ToJsonString());
+
+    private static IEnumerable<(string Name, JsonObject Acls)> AllExamples =>
         Directory.GetFiles(Path.Combine(Repository.Root, "tests/Cluster/Teams/released-acls")).Order()
             .Select(file => (Path.GetFileName(file), JsonNode.Parse(File.ReadAllText(file))!.AsObject()))
             .Prepend(("teams.md", TeamCluster.DocumentedAcls));

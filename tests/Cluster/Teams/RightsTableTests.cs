@@ -9,7 +9,7 @@ using Xunit;
 namespace MesosOrleans.Tests.Cluster.Teams;
 
 /// <summary>
-/// Walks <c>docs/operating/rights.md</c> as six callers, under the ACL examples of the manual and of both releases (invariant 12).
+/// Walks <c>docs/operating/rights.md</c> as six callers, under the ACL examples of the manual and of the releases (invariant 12).
 /// </summary>
 [Collection(nameof(RightsTableTests)), CollectionDefinition(nameof(RightsTableTests))]
 public sealed partial class RightsTableTests : IAsyncDisposable

@@ -186,7 +186,7 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
         using var folder = new TemporaryFolder();
         var credentials = folder.File("credentials", "ops secret-of-ops\nviewer secret-of-viewer\n");
         await using var cluster = await TestCluster.Start(
-            0, $"--credentials={credentials}", $"--acls={Repository.Root}/tests/Cluster/Teams/released-acls/49c517d-1.json");
+            0, $"--credentials={credentials}", $"--acls={Repository.Root}/tests/Cluster/Teams/released-acls/0.1.0-1.json");
         const string Call = """{"type": "UPDATE_WEIGHTS", "update_weights": {"weight_infos": [{"role": "a", "weight": 2}]}}""";
 
         await cluster.Silo.Says("apply only to requests that need a login");

@@ -58,7 +58,8 @@ public sealed class KillTests : IDisposable
         Assert.Equal(401, (int)(await http.PostAsync($"http://{cluster.Master}/{Unknown}", null)).StatusCode);
     }
 
-    [Theory, InlineData(ReleasedPrograms.Format1), InlineData(ReleasedPrograms.Format2), Trait("Category", "Long")]
+    [Theory, Trait("Category", "Long")]
+    [InlineData(ReleasedPrograms.Format1), InlineData(ReleasedPrograms.Format2), InlineData(ReleasedPrograms.Format3)]
     public async Task Both_commands_work_with_a_released_silo(string commit)
     {
         var released = await ReleasedPrograms.Build(commit);

@@ -14,24 +14,24 @@ public sealed class DebUpgradeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact, Trait("Category", "Long")]
-    public async Task An_upgrade_raises_the_version_and_keeps_settings_and_data_without_asking()
+    [Theory, Trait("Category", "Long")]
+    [InlineData(ReleasedPrograms.Format2, "0.1.0"), InlineData(ReleasedPrograms.Format3, "0.2.0")]
+    public async Task An_upgrade_raises_the_version_and_keeps_settings_and_data_without_asking(string commit, string formerVersion)
     {
-        var released = await ReleasedPrograms.Build(ReleasedPrograms.Format2);
-        await Run(
-            $"mkdir sources; git -C \"$2\" archive {ReleasedPrograms.Format2} deploy LICENSE Directory.Build.props | tar -xC sources");
+        var released = await ReleasedPrograms.Build(commit);
+        await Run($"mkdir sources; git -C \"$2\" archive {commit} deploy LICENSE Directory.Build.props | tar -xC sources");
         await Pack("old", "sources", $"{released}/$program");
         await Pack("new", "$2", "$2/artifacts/bin/$program/release");
 
         await Run($"mkdir -p root/var/lib/dpkg; {Dpkg} -i old/*.deb; echo MESOS_CLUSTER=kept >> root/etc/mesos-orleans/silo");
         var settings = await Run("cat root/etc/mesos-orleans/*");
-        Assert.Equal(new Version(0, 1, 0), await InstalledVersion());
+        Assert.Equal(new Version(formerVersion), await InstalledVersion());
         await RunOnSilo("job run --name=report --command=date --cron='0 0 1 1 *'");
 
         await Run($"{Dpkg} --refuse-downgrade --skip-same-version -i new/*.deb < /dev/null");
 
         var version = await InstalledVersion();
-        Assert.True(version > new Version(0, 1, 0), $"the installed version is {version}");
+        Assert.True(version > new Version(formerVersion), $"the installed version is {version}");
         Assert.StartsWith($"mesos-orleans {version} ", await Run($"{Installed} version"), StringComparison.Ordinal);
         Assert.Equal(settings, await Run("cat root/etc/mesos-orleans/*"));
         Assert.Contains("report", await RunOnSilo("job list"), StringComparison.Ordinal);

@@ -4,17 +4,17 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
-/// <summary>The examples of the release work with today's SDK package, as source and as binaries.</summary>
+/// <summary>The examples of the releases work with today's SDK package, as source and as binaries.</summary>
 [Collection(SharedLocalCluster.Name)]
 public sealed class ReleasedExamplesTests(LocalCluster cluster)
 {
-    [Fact]
+    [Theory, InlineData(ReleasedPrograms.Format1), InlineData(ReleasedPrograms.Format3)]
     [Trait("Category", "Long")]
-    public async Task The_released_examples_run_when_recompiled_against_the_package_and_as_they_were_built()
+    public async Task The_released_examples_run_when_recompiled_against_the_package_and_as_they_were_built(string commit)
     {
         using var folder = new TemporaryFolder();
         var script = Path.Combine(Repository.Root, "tests/EndToEnd/Deployment/build-released-examples.sh");
-        await using var build = TestProgram.StartCommand([script, ReleasedPrograms.Format1, folder.Path]);
+        await using var build = TestProgram.StartCommand([script, commit, folder.Path]);
         Assert.True(await build.Exit(TimeSpan.FromMinutes(30)) == 0, build.Output);
 
         await RunExamples($"{folder.Path}/recompiled");

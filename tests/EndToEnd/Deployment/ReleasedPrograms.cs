@@ -6,8 +6,14 @@ namespace MesosOrleans.Tests.EndToEnd.Deployment;
 /// <summary>The silo, agent and command line of the released commits.</summary>
 internal static class ReleasedPrograms
 {
+    /// <summary>Release 0.1.0.</summary>
     public const string Format1 = "49c517d";
+
+    /// <summary>Release 0.1.1, which prints 0.1.0 as its version.</summary>
     public const string Format2 = "bb894e16";
+
+    /// <summary>Release 0.2.0.</summary>
+    public const string Format3 = "78d60893";
 
     private const int HistoryIsMissing = 77;
 

@@ -5,22 +5,15 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
-/// <summary>Upgrades a working cluster from each released commit to this build, as <c>docs/operating/upgrading.md</c> describes.</summary>
+/// <summary>Upgrades a working cluster from each release to this build, as <c>docs/operating/upgrading.md</c> describes.</summary>
 [Collection(CompilingTests.Name)]
 public sealed class RollingUpgradeTests
 {
     [Fact, Trait("Promise", "rolling upgrade")]
-    public async Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs()
-    {
-        await using var workload = new UpgradeWorkload();
-        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format2));
-        await cluster.Start();
-        await workload.Start(cluster);
+    public Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format3);
 
-        await UpgradeWithFramework(cluster, workload.AssertUnchanged);
-
-        await workload.AssertUsable();
-    }
+    [Fact, Trait("Category", "Long")]
+    public Task An_upgrade_from_0_1_1_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format2);
 
     [Fact, Trait("Category", "Long")]
     public async Task Silos_and_agents_are_replaced_one_after_the_other_and_no_task_notices()
@@ -28,6 +21,18 @@ public sealed class RollingUpgradeTests
         await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format1));
         await cluster.Start();
         await UpgradeWithFramework(cluster, () => Task.CompletedTask);
+    }
+
+    private static async Task UpgradeWithWorkload(string commit)
+    {
+        await using var workload = new UpgradeWorkload();
+        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(commit));
+        await cluster.Start();
+        await workload.Start(cluster);
+
+        await UpgradeWithFramework(cluster, workload.AssertUnchanged);
+
+        await workload.AssertUsable();
     }
 
     private static async Task UpgradeWithFramework(MixedCluster cluster, Func<Task> afterEachStep)

@@ -29,7 +29,8 @@ pack libraries/Hosting -o "$folder/feed"
 pack libraries/ZooKeeper -o "$folder/feed"
 baseline=("$folder"/baseline/*.nupkg)
 pack Grains.Interfaces -o "$folder/feed" -p:EnablePackageValidation=true "-p:PackageValidationBaselinePath=${baseline[0]}" \
-    "-p:CompatibilitySuppressionFilePath=$PWD/tests/EndToEnd/Deployment/generated-codecs.xml"
+    "-p:CompatibilitySuppressionFilePath=$PWD/tests/EndToEnd/Deployment/generated-codecs.xml" \
+    -p:ApiCompatPermitUnnecessarySuppressions=true
 
 unpack "$folder/new"
 rm -r "$folder/new/Grains.Interfaces"

@@ -19,6 +19,9 @@ internal sealed class Operator : IAsyncDisposable
 
     public string SecretsDir => _memory;
 
+    /// <summary>The assembly of the <c>mesos</c> command, which also starts silos and agents.</summary>
+    public string CommandLine { get; set; } = TestProgram.PathOf("Cli");
+
     /// <summary>All that the commands and programs have printed.</summary>
     public string Transcript => _transcript + string.Concat(_programs.Select(program => program.Output));
 
@@ -121,7 +124,7 @@ internal sealed class Operator : IAsyncDisposable
         return TestProgram.StartCommand(
         [
             .. wrapper, "env", $"--chdir={Folder}", $"XDG_CONFIG_HOME={Folder}/{user}", .. settings,
-            "sh", "-c", $"umask 077; exec dotnet {TestProgram.PathOf("Cli")} {line}",
+            "sh", "-c", $"umask 077; exec dotnet {CommandLine} {line}",
         ]);
     }
 }
