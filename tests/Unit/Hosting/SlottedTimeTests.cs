@@ -1,5 +1,6 @@
 using CsCheck;
 using MesosOrleans.Silo;
+using MesosOrleans.Tests.Unit.Sessions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
