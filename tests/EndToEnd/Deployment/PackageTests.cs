@@ -22,7 +22,7 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
 
         const string Mesos = "root/opt/mesos-orleans/bin/mesos";
         var commit = await Run("sed -n 's/^commit //p' unpacked/VERSION");
-        Assert.StartsWith($"mesos-orleans 0.2.0 (commit {commit[..12]})", await Run($"{Mesos} version"), StringComparison.Ordinal);
+        Assert.StartsWith($"mesos-orleans 0.3.0 (commit {commit[..12]})", await Run($"{Mesos} version"), StringComparison.Ordinal);
         Assert.Equal("ELFELFELFELF", await Run(
             "cd unpacked; head -qc4 Cli/mesos AgentHost/*/mesos-{launcher,executor} libexec/mesos-external-containerizer | tr -dc A-Z"));
         Assert.Contains("MESOS_MASTER=", await Run("cat root/etc/mesos-orleans/agent"), StringComparison.Ordinal);
