@@ -7,6 +7,9 @@ public sealed class FailoverSimulationTests
 {
     private const int Seeds = 200;
 
+    /// <summary>A search ends at its first finding, and some faults need a rare race.</summary>
+    private const int SearchSeeds = 3_000;
+
     public static TheoryData<string> Faults => [.. PlantedClusterFault.OfFailover.Keys];
 
     [Fact, Trait("Invariant", "5 no lost word"), Trait("Invariant", "7 no silent loss of input")]
@@ -18,5 +21,6 @@ public sealed class FailoverSimulationTests
 
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault) =>
-        Assert.NotNull(ClusterSimulationCommand.Search(1, Seeds, ClusterScenario.Failovers, PlantedClusterFault.OfFailover[fault], out _));
+        Assert.NotNull(
+            ClusterSimulationCommand.Search(1, SearchSeeds, ClusterScenario.Failovers, PlantedClusterFault.OfFailover[fault], out _));
 }
