@@ -57,7 +57,7 @@ internal static class ExplainEndpoint
         bool Shows(TaskTemplate task) => access.Shows(http.Principal(), task);
     }
 
-    private static Demand ReadDemand(IQueryCollection query, MasterSettings settings)
+    private static ResourceDemand ReadDemand(IQueryCollection query, MasterSettings settings)
     {
         foreach (var (name, values) in query)
         {
