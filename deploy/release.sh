@@ -35,6 +35,11 @@ if [ -z "$target" ]; then
 fi
 
 cp artifacts/bin/ExternalContainerizer/release/native/mesos-external-containerizer "$folder/libexec"
+# The program also runs inside images, which may have no C library. Without a static one the build falls back to dynamic linking.
+if ldd "$folder/libexec/mesos-external-containerizer" > /dev/null 2>&1; then
+    echo "release: the containerizer is linked dynamically; install the static C library (libc6-dev or glibc-static)" >&2
+    exit 1
+fi
 dotnet publish Cli/Cli.csproj "${with[@]}" -p:IsNativeBuild=true -p:BuildProjectReferences=false -o "$folder/native"
 mv "$folder/native/MesosOrleans.Cli" "$folder/Cli/mesos"
 rm -r "$folder/native"

@@ -46,8 +46,8 @@ internal sealed class FrameworkAdmissions
     private readonly int _completedLimit;
     private readonly Queue<FrameworkView> _completed = new();
 
-    /// <summary>The admitted IDs whose write has not ended, with their principals.</summary>
-    private readonly Dictionary<FrameworkId, string?> _writing = [];
+    /// <summary>The admitted IDs whose writes have not all ended.</summary>
+    private readonly Dictionary<FrameworkId, PendingWrites> _writing = [];
 
     /// <summary>Since when the registrar waits for each ID's first subscription. Only the framework's grain knows if that came.</summary>
     private readonly Dictionary<FrameworkId, DateTimeOffset> _awaitedSince = [];
@@ -128,17 +128,30 @@ internal sealed class FrameworkAdmissions
         }
 
         // A claim that has timed out comes again while its write still waits for the database.
-        if (_writing.TryGetValue(framework, out var claimant))
+        if (!_writing.TryGetValue(framework, out var writes))
         {
-            return claimant == principal ? new FrameworkAdmission.Admitted(framework) : RefuseForeign(framework);
+            return Admit(framework, principal, now);
         }
 
-        return Admit(framework, principal, now);
+        if (writes.Principal != principal)
+        {
+            return RefuseForeign(framework);
+        }
+
+        writes.Count++;
+        return new FrameworkAdmission.Admitted(framework);
     }
 
     /// <summary>The write of an admitted ID has succeeded or failed. The list shows which.</summary>
     public void EndWrite(FrameworkId framework)
     {
+        var writes = _writing[framework];
+        writes.Count--;
+        if (writes.Count > 0)
+        {
+            return;
+        }
+
         _writing.Remove(framework);
         if (!_list.Frameworks.Contains(framework))
         {
@@ -181,8 +194,15 @@ internal sealed class FrameworkAdmissions
             return new FrameworkAdmission.Refused(refusal);
         }
 
-        _writing.Add(framework, principal);
+        _writing.Add(framework, new PendingWrites(principal));
         _awaitedSince[framework] = now;
         return new FrameworkAdmission.Admitted(framework);
+    }
+
+    private sealed class PendingWrites(string? principal)
+    {
+        public string? Principal => principal;
+
+        public int Count { get; set; } = 1;
     }
 }

@@ -88,6 +88,10 @@ internal sealed record ServiceStatus
     /// <summary>The last copy that ended without being healthy. A failover forgets it.</summary>
     [Id(13)]
     public ServiceTask? LastUnhealthy { get; init; }
+
+    /// <summary>The instance IDs of the copies in <see cref="Reserved"/> that have never run, so that their volumes hold no data.</summary>
+    [Id(14)]
+    public ImmutableArray<string> NeverRun { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>One copy of a service.</summary>

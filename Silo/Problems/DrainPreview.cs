@@ -29,7 +29,7 @@ internal sealed class DrainPreview(
         var isSchedulerUsed = await scheduler.IsUsed();
         var view = isSchedulerUsed ? await grains.Services().ReadAll() : new();
         var jobs = isSchedulerUsed ? await grains.Jobs().ReadAll() : [];
-        var room = new ClusterRoom(supply, view.FrameworkId, viewer, time.GetUtcNow()) { Drained = agents };
+        var room = new ClusterRoom(supply, view.FrameworkId, viewer, time.GetUtcNow()).Without(agents);
         var moves = new MoveForecast(room, Random.Shared);
 
         List<DrainEffect> effects = [];

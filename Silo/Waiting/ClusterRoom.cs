@@ -18,18 +18,14 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
     private Supply _supply = supply;
     private HashSet<string>? _leaving;
 
-    /// <summary>The agents that a preview treats as drained.</summary>
-    public IReadOnlySet<string> Drained
-    {
-        get;
-        init
-        {
-            field = value;
-            _supply = _supply with { Orders = _supply.Orders.WithCordons([.. _supply.Orders.Cordons, .. value]) };
-        }
-    } = new HashSet<string>();
-
     public static string IdOf(SlaveView agent) => agent.Info.Id!.Value.Value;
+
+    /// <summary>The room as it would be once these agents are drained.</summary>
+    public ClusterRoom Without(IEnumerable<string> agents)
+    {
+        var orders = _supply.Orders.WithCordons([.. _supply.Orders.Cordons, .. agents]);
+        return new(_supply with { Orders = orders }, frameworkId, viewer, now);
+    }
 
     public WaitExplanation Explain(ServiceStatus service) => Explain(WaitingWork.Of(service, IsLeaving));
 
@@ -37,7 +33,7 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
 
     public string ExplainShortage(WaitingWork work)
     {
-        var isAnyLeft = _supply.Agents.Any(agent => !Drained.Contains(IdOf(agent)));
+        var isAnyLeft = _supply.Agents.Any(agent => !_supply.IsDrained(agent));
         return isAnyLeft ? Explain(work).Summary : "there is no other agent";
     }
 

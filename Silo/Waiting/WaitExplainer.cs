@@ -21,18 +21,22 @@ internal sealed class WaitExplainer(IGrainFactory grains, SupplyReader supply, T
     public async Task<WaitExplanation?> OfService(string id, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
     {
         var view = await grains.Services().Read("/" + id.Trim('/')).WaitAsync(cancel);
-        return view.Services is [var service] && shows(service.Definition.Task)
-            ? ServiceWaits.WithoutAgents(service, time.GetUtcNow()) ?? (await ReadRoom(view, viewer, cancel)).Explain(service)
-            : null;
+        if (view.Services is not [var service] || !shows(service.Definition.Task)) return null;
+        if (ServiceWaits.WithoutAgents(service, time.GetUtcNow()) is { } explanation) return explanation;
+
+        var room = await ReadRoom(view, viewer, cancel);
+        return room.Explain(service);
     }
 
     public async Task<WaitExplanation?> OfJob(string name, Func<TaskTemplate, bool> shows, ViewFilter viewer, CancellationToken cancel)
     {
         if (await grains.Jobs().ReadJobs(name.Trim('/')).WaitAsync(cancel) is not [var job] || !shows(job.Definition.Task)) return null;
+        if (ServiceWaits.WithoutAgents(job) is { } explanation) return explanation;
 
         // No service is named "/", so this reads only the framework's ID.
-        return ServiceWaits.WithoutAgents(job)
-            ?? (await ReadRoom(await grains.Services().Read("/").WaitAsync(cancel), viewer, cancel)).Explain(job);
+        var view = await grains.Services().Read("/").WaitAsync(cancel);
+        var room = await ReadRoom(view, viewer, cancel);
+        return room.Explain(job);
     }
 
     private async Task<ClusterRoom> ReadRoom(ServicesView scheduler, ViewFilter viewer, CancellationToken cancel) =>

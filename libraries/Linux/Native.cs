@@ -7,7 +7,7 @@ internal static unsafe partial class Native
 {
     public const int Interrupted = 4, WouldBlock = 11;
     public const int SigKill = 9, SigTerm = 15, SigChld = 17, SigStop = 19;
-    public const int WriteOnly = 1, Create = 0x40, Truncate = 0x200, Append = 0x400, CloseOnExec = 0x80000, NonBlocking = 0x800;
+    public const int WriteOnly = 1, Create = 0x40, Append = 0x400, CloseOnExec = 0x80000, NonBlocking = 0x800;
     public const int Exclusive = 0x80;
     public const int DoNotWait = 0x40, NoSignal = 0x4000;
     public const int NoHang = 1;

@@ -34,11 +34,11 @@ public sealed class NativeCodeTests
         Assert.Equal([Library + home], FilesWith(pattern));
 
     [Fact]
-    public void The_agent_and_its_helpers_start_no_process_through_the_runtime()
+    public void Only_two_files_of_the_agent_and_the_libraries_start_a_process_through_the_runtime()
     {
-        var starters = FilesWith(@"(?<!\w)Process\.Start\(");
+        var starters = FilesWith(@"(?<!\w)Process\.Start\(").Where(file => file.Split('/')[0] is not ("Cli" or "Silo"));
 
-        Assert.Equal([], starters.Where(file => file.Split('/')[0] is "AgentHost" or "ExternalContainerizer" or "native" or "Router"));
+        Assert.Equal(["libraries/Hosting/Flags/Values/IpDiscovery.cs", "libraries/Machines/ActionRunner.cs"], starters.Order());
     }
 
     private static string[] FilesWith(string pattern) =>

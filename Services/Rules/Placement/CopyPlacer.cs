@@ -24,7 +24,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
     {
         var task = demand.Definition.Task;
         var byAgent = demand.NeedRoom.ToLookup(copy => copy.Task.AgentId);
-        foreach (var pool in pools.Where(pool => pool.Offer.Role == task.Role && !agents.IsDeactivated(pool.AgentId)))
+        foreach (var pool in pools.Where(pool => pool.IsFor(task) && !agents.IsDeactivated(pool.AgentId)))
         {
             var predecessor = byAgent[pool.AgentId].FirstOrDefault();
             if (HasRoomForReplacement(demand, pool, predecessor))
@@ -181,8 +181,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
     private LaunchAttempt TryReturn(LaunchDemand demand, OfferPool pool, CopyState former)
     {
         var instance = former.Task.InstanceId;
-        var hasNeverRun = former.Record is { HasReachedAgent: false, Task.StartedAt: null };
-        var needs = WorkNeeds.OfReturningCopy(demand.Definition, instance, hasNeverRun && !pool.Offer.IsOfMesosAgent);
+        var needs = WorkNeeds.OfReturningCopy(demand.Definition, instance, former.HasNeverRun && !pool.Offer.IsOfMesosAgent);
         if (FindObjection(demand, pool, needs) is { } objection)
         {
             return new LaunchAttempt.Refused(objection.Mismatch);

@@ -29,7 +29,7 @@ internal static class OfferMatcher
 
     public static Misfit? FindObjection(WorkNeeds needs, OfferPool pool, AgentProfile agent)
     {
-        if (pool.Offer.Role != needs.Task.Role)
+        if (!pool.IsFor(needs.Task))
         {
             return new Misfit.OtherRole();
         }

@@ -45,6 +45,8 @@ internal sealed class OfferPool(Offer offer, Random random)
     /// <summary>By instance ID: the part of the role's own reservation that is kept for a copy whose volume is in this offer.</summary>
     public Dictionary<string, Resources> Withheld { get; } = [];
 
+    public bool IsFor(TaskTemplate task) => offer.Role == task.Role;
+
     public Resources UsableBy(TaskTemplate task) => Left.Where(entry => WorkNeeds.MayUse(task, entry));
 
     public void Withhold(string instance, Resources resources) => Left -= Withheld[instance] = resources;

@@ -28,7 +28,7 @@ internal sealed class OfferShortlist(IEnumerable<OfferPool> pools)
 
     private static OfferMismatch? FindMismatch(TaskTemplate task, OfferPool pool)
     {
-        if (pool.Offer.Role != task.Role)
+        if (!pool.IsFor(task))
         {
             return OfferMismatch.UnfulfilledRole;
         }

@@ -28,7 +28,8 @@ internal sealed class WaitingWork
         var work = new WaitingWork(WorkNeeds.OfNewCopy(definition, new Peers(peers)));
         foreach (var copy in service.Reserved)
         {
-            work._returning.TryAdd(copy.AgentId, WorkNeeds.OfReturningCopy(definition, copy.InstanceId, copy.StartedAt is null));
+            var hasNeverRun = service.NeverRun.Contains(copy.InstanceId);
+            work._returning.TryAdd(copy.AgentId, WorkNeeds.OfReturningCopy(definition, copy.InstanceId, hasNeverRun));
         }
 
         if (definition.EveryAgent)

@@ -84,6 +84,8 @@ internal sealed class ServiceState(string id)
             Tasks = [.. copies.Where(copy => copy.IsLive).Select(copy => copy.Shown)],
             Stopping = [.. copies.Where(copy => copy.Record.IsStopping).Select(copy => copy.Shown)],
             Reserved = [.. copies.Where(copy => copy.HasEnded && copy.HasVolumes).Select(copy => copy.Shown)],
+            NeverRun = [.. copies.Where(copy => copy is { HasEnded: true, HasVolumes: true, HasNeverRun: true })
+                .Select(copy => copy.Task.InstanceId)],
             DeploymentId = Lock?.Deployment.Record.Id,
             LastFailure = Record.LastFailure,
             Queue = Queue,
@@ -115,6 +117,8 @@ internal sealed class CopyState(ServiceState service, CopyRecord record)
     public int Number => Task.Index ?? 0;
 
     public bool HasVolumes => !Task.VolumeIds.IsEmpty;
+
+    public bool HasNeverRun => Record is { HasReachedAgent: false, Task.StartedAt: null };
 
     /// <summary>What the copy's end makes available on its agent.</summary>
     public Resources Resources => Record.Resources.IsEmpty ? TaskAmounts.Of(Definition.Task, [.. Task.Ports]) : Record.Resources;

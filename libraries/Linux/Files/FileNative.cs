@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
 using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.FileTrees;
@@ -6,18 +7,17 @@ namespace MesosOrleans.FileTrees;
 /// <summary>open(2), for where it matters what a path leads to: .NET follows links, and waits for who is at the other end of a pipe.</summary>
 internal static partial class FileNative
 {
-    public const int ReadOnly = 0, WriteOnly = 1, Create = 0x40, Append = 0x400, NonBlocking = 0x800, CloseOnExec = 0x80000;
+    public const int ReadOnly = 0, WriteOnly = Native.WriteOnly, Create = Native.Create, Append = Native.Append;
+    public const int NonBlocking = Native.NonBlocking, CloseOnExec = Native.CloseOnExec;
 
     /// <summary>Holds the file without opening it for reading or writing.</summary>
-    public const int PathOnly = 0x200000;
+    public const int PathOnly = Descriptors.PathOnly;
 
     /// <summary>Fails if the last name is a link. The number depends on the processor.</summary>
-    public static int NoFollow { get; } = IsArm ? 0x8000 : 0x20000;
+    public static int NoFollow => Native.NoFollow;
 
-    /// <summary>Fails if it is no directory.</summary>
-    public static int Directory { get; } = IsArm ? 0x4000 : 0x10000;
-
-    private static bool IsArm => RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
+    /// <summary>Fails if it is no directory. On every processor this is the bit below <see cref="NoFollow"/>.</summary>
+    public static int Directory => NoFollow >> 1;
 
     /// <summary>The path of an open file, whatever has become of its name; what follows it is looked for in that directory.</summary>
     public static string PathOf(SafeFileHandle handle) => $"/proc/self/fd/{handle.DangerousGetHandle()}";

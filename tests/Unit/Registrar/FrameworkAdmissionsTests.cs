@@ -69,6 +69,21 @@ public sealed class FrameworkAdmissionsTests
     }
 
     [Fact]
+    public void A_repeated_claim_keeps_its_id_and_its_count_when_the_first_write_fails()
+    {
+        var admissions = Activate(limit: 1);
+        admissions.Claim(Chosen, "ada", RecordTable.Empty, Now);
+        admissions.Claim(Chosen, "ada", RecordTable.Empty, Now);
+
+        admissions.EndWrite(Chosen);
+        Assert.IsType<FrameworkAdmission.Refused>(admissions.Claim(Chosen, "bob", RecordTable.Empty, Now));
+
+        _list.Add(Chosen, "ada");
+        admissions.EndWrite(Chosen);
+        Assert.IsType<FrameworkAdmission.Refused>(admissions.Draw("ada", Now));
+    }
+
+    [Fact]
     public void A_chosen_id_that_has_ended_cannot_be_claimed_again()
     {
         var records = Subscribed(RecordTable.Empty, Chosen);

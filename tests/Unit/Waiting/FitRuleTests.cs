@@ -90,7 +90,7 @@ public sealed class FitRuleTests
         Assert.Matches("maintenance window$", Room(supply).Explain(service).Summary);
         Assert.Matches("maintenance window$", Room(supply).Explain(Job(retries: 0)).Summary);
         Assert.Matches(HasRoom, Room(supply).Explain(onEveryAgent).Summary);
-        Assert.Matches(HasRoom, Room(supply).Explain(Resident(service) with { Reserved = [Copy("a")] }).Summary);
+        Assert.Matches(HasRoom, Room(supply).Explain(Resident(service) with { Reserved = [Copy("a")], NeverRun = ["i-a"] }).Summary);
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class FitRuleTests
     [Fact]
     public void A_volume_counts_as_missing_only_on_an_agent_that_is_connected()
     {
-        var service = Resident(Service(new())) with { Reserved = [Copy("a") with { StartedAt = Now }] };
+        var service = Resident(Service(new())) with { Reserved = [Copy("a")] };
         Assert.Matches("has no volume 'i-a#0'$", Explain(service, Agent("a")));
         Assert.Matches("is disconnected$", Explain(service, Agent("a") with { Connected = false }));
     }
@@ -209,6 +209,5 @@ public sealed class FitRuleTests
 
     private static string Explain(ServiceStatus service, SlaveView agent) => Room(new([agent])).Explain(service).Summary;
 
-    private static MoveForecast Forecast(Supply supply) =>
-        new(new ClusterRoom(supply, null, ViewFilter.None, Now) { Drained = OnlyA }, new Random(1));
+    private static MoveForecast Forecast(Supply supply) => new(Room(supply).Without(OnlyA), new Random(1));
 }
