@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
@@ -20,6 +21,9 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView v
     /// <summary>Both outputs may go to one terminal.</summary>
     private static readonly Lock Gate = new();
 
+    /// <summary>Where the reader of each task has ended. A task that is listed again is read on from there.</summary>
+    private readonly ConcurrentDictionary<string, LogPosition> _ends = [];
+
     private volatile HashSet<string> _live = [];
 
     /// <summary>Returns false if a copy's log could not be read.</summary>
@@ -33,34 +37,35 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView v
     /// <summary>Ends when the service is removed, or if asked, when a copy ends for another reason than a change of the service.</summary>
     public async Task Follow(string name, bool endsWithCopy, CancellationToken cancel)
     {
-        Dictionary<string, Task> readers = [];
+        var readers = new CopyReaders();
         var (version, watched) = ((string?)null, (string?)null);
         for (var isFirst = true; await Find(master, name, cancel) is { } service; isFirst = false)
         {
             _live = [.. service.Tasks.Select(task => task.Id)];
+            readers.Observe(_live);
             if (service.Version != version) (version, watched) = (service.Version, null);
             if (endsWithCopy && (service is { Wanted: 0, Tasks: [] } || (watched is not null && !_live.Contains(watched)))) break;
             if (service is { Deployments: [], Tasks: [var only] }) watched = only.Id;
 
             // A copy can start and crash between two looks.
             var wanted = _live.Append(service.LastTaskFailure?.TaskId).OfType<string>().Select(TaskNames.CopyOf).ToHashSet();
-            foreach (var old in isFirst ? wanted.Except(_live) : []) readers[old] = Task.CompletedTask;
+            foreach (var old in isFirst ? wanted.Except(_live) : []) readers.Add(old, Task.CompletedTask);
 
             // A copy that starts later is printed from its first line.
             var range = isFirst ? view.Range : LogRange.Whole;
-            if (!wanted.All(readers.ContainsKey)
+            if (!wanted.All(readers.Has)
                 && await Task.WhenAny(master.State(cancel)) is { IsCompletedSuccessfully: true, Result: var state })
             {
                 foreach (var copy in TaskFinder.All(state, null)
-                    .Where(one => wanted.Contains(one.Task.Id) && !readers.ContainsKey(one.Task.Id)))
-                    readers[copy.Task.Id] = Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, range, cancel)));
+                    .Where(one => wanted.Contains(one.Task.Id) && !readers.Has(one.Task.Id)))
+                    readers.Add(copy.Task.Id, Task.WhenAll(Chosen(state, copy).Select(one => Copy(state, one, range, cancel))));
             }
 
             await Task.Delay(Pause * 2, cancel);
         }
 
         _live = [];
-        await Task.WhenAll(readers.Values);
+        await readers.WhenAll();
     }
 
     /// <summary>Follows all containers of one copy of a pod until it has ended.</summary>
@@ -102,7 +107,7 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView v
             try
             {
                 var log = SandboxTarget.Of(state, copy, view.File).LogAt(slaves);
-                reader ??= new(log) { Position = await range.FindStart(log, cancel) };
+                reader ??= new(log) { Position = _ends.TryGetValue(copy.Task.Id, out var end) ? end : await range.FindStart(log, cancel) };
                 while (await reader.NextWithWarning(cancel) is { } chunk)
                 {
                     Write(isPrefixed ? Prefix(name, splitter.Append(chunk)) : chunk.Bytes);
@@ -122,6 +127,7 @@ internal sealed class ServiceLogs(MasterHttp master, SlaveHttp slaves, LogView v
             }
         }
 
+        if (reader is not null) _ends[copy.Task.Id] = reader.Position;
         Write(Prefix(name, splitter.Flush()));
         return !hasFailed;
     }
