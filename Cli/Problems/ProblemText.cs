@@ -26,7 +26,8 @@ internal static class ProblemText
     public static string Plan(DrainEffect[] effects)
     {
         var table = new TerminalTable("EFFECT", "WORK", "TASKS", "WHY");
-        foreach (var one in effects) table.Add(one.IsOutage ? "goes down" : one.Effect, one.Name, $"{one.Tasks}", one.Reason);
+        foreach (var one in effects)
+            table.Add(one.IsOutage ? "goes down" : one.Effect, one.Name, one.Tasks == 0 ? "-" : $"{one.Tasks}", one.Reason);
         return effects is [] ? "No task runs there.\n" : table.Render();
     }
 

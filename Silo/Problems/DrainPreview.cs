@@ -1,5 +1,6 @@
 using MesosOrleans.Api;
 using MesosOrleans.Authorization;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
@@ -32,17 +33,9 @@ internal sealed class DrainPreview(
         var room = new ClusterRoom(supply, view.FrameworkId, viewer, time.GetUtcNow()).Without(agents);
         var moves = new MoveForecast(room, Random.Shared);
 
-        List<DrainEffect> effects = [];
-        foreach (var service in view.Services.Where(service => service.Tasks.Any(copy => agents.Contains(copy.AgentId))))
-        {
-            if (access.Shows(principal, service.Definition))
-            {
-                effects.Add(DrainForecast.Of(service, agents, moves.Move(service, agents), force));
-            }
-        }
-
+        // A drain kills runs at once, so they usually ask for room first. Work that the caller may not see takes room too.
         Dictionary<string, string> sequels = [];
-        foreach (var job in jobs.Where(job => access.Shows(principal, job.Definition.Task)))
+        foreach (var job in jobs)
         {
             foreach (var (taskId, sequel) in moves.Move(job, agents))
             {
@@ -50,8 +43,22 @@ internal sealed class DrainPreview(
             }
         }
 
+        List<DrainEffect> effects = [.. DrainForecast.Of(named, await grains.Machines().Read(brief: true))];
+        foreach (var service in view.Services.Where(service => service.Tasks.Any(copy => agents.Contains(copy.AgentId))))
+        {
+            var effect = DrainForecast.Of(service, agents, moves.Move(service, agents), force);
+            if (access.Shows(principal, service.Definition))
+            {
+                effects.Add(effect);
+            }
+        }
+
         var copies = view.Services.SelectMany(one => one.Tasks.Concat(one.Stopping)).SelectMany(copy => copy.UnfinishedIds());
         effects.AddRange(await ReadOtherTasks(named, [.. copies], sequels, viewer, cancel));
+        if (moves.IsContested)
+        {
+            effects.Add(DrainForecast.Contest);
+        }
 
         return [.. effects.GroupBy(one => one with { Tasks = 0 }, (one, all) => one with { Tasks = all.Sum(its => its.Tasks) })
             .OrderBy(one => !one.IsOutage)];

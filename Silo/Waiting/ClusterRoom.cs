@@ -1,3 +1,4 @@
+using MesosOrleans.Allocation;
 using MesosOrleans.Authorization;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
@@ -15,7 +16,6 @@ namespace MesosOrleans.Silo.Waiting;
 /// <param name="now">The time against which maintenance windows are judged.</param>
 internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter viewer, DateTimeOffset now) : IClusterRoom
 {
-    private Supply _supply = supply;
     private HashSet<string>? _leaving;
 
     public static string IdOf(SlaveView agent) => agent.Info.Id!.Value.Value;
@@ -23,8 +23,8 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
     /// <summary>The room as it would be once these agents are drained.</summary>
     public ClusterRoom Without(IEnumerable<string> agents)
     {
-        var orders = _supply.Orders.WithCordons([.. _supply.Orders.Cordons, .. agents]);
-        return new(_supply with { Orders = orders }, frameworkId, viewer, now);
+        var orders = supply.Orders.WithCordons([.. supply.Orders.Cordons, .. agents]);
+        return new(supply with { Orders = orders }, frameworkId, viewer, now);
     }
 
     public WaitExplanation Explain(ServiceStatus service) => Explain(WaitingWork.Of(service, IsLeaving));
@@ -33,14 +33,14 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
 
     public string ExplainShortage(WaitingWork work)
     {
-        var isAnyLeft = _supply.Agents.Any(agent => !_supply.IsDrained(agent));
+        var isAnyLeft = supply.Agents.Any(agent => !supply.IsDrained(agent));
         return isAnyLeft ? Explain(work).Summary : "there is no other agent";
     }
 
     public IEnumerable<Vacancy> FindVacancies(WaitingWork work)
     {
         var demand = DemandOf(work);
-        foreach (var agent in WaitAnalysis.FindFitting(demand, _supply))
+        foreach (var agent in WaitAnalysis.FindFitting(demand, supply))
         {
             yield return new(IdOf(agent), ProfileOf(agent), WaitAnalysis.FreeFor(demand.Role, agent));
         }
@@ -48,28 +48,49 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
 
     public bool IsLeaving(ServiceTask copy)
     {
-        _leaving ??= [.. _supply.Agents.Where(agent => _supply.IsDrained(agent) || IsInMaintenance(agent)).Select(IdOf)];
+        _leaving ??= [.. supply.Agents.Where(agent => supply.IsDrained(agent) || IsInMaintenance(agent)).Select(IdOf)];
         return _leaving.Contains(copy.AgentId);
     }
 
-    public void Take(string agentId, Resources resources)
+    public IClusterRoom Take(string agentId, string role, Resources resources) => With(agentId, agent => agent with
     {
-        var agents = _supply.Agents.Select(agent => IdOf(agent) == agentId ? agent with { Used = agent.Used + resources } : agent);
-        _supply = _supply with { Agents = [.. agents] };
+        Used = agent.Used + resources,
+        HeldShares = agent.HeldShares.Add(new(HolderOf(role), resources)),
+    });
+
+    public IClusterRoom Release(string agentId, string role, Resources amounts) => With(agentId, agent =>
+    {
+        var holder = HolderOf(role);
+        var share = agent.HeldShares.FirstOrDefault(one => one.Holder == holder);
+        if (share.Resources.Find(amounts, role) is not { IsEmpty: false } freed)
+        {
+            return agent;
+        }
+
+        var shares = agent.HeldShares.Replace(share, share with { Resources = share.Resources - freed });
+        return agent with { Used = agent.Used - freed, HeldShares = shares };
+    });
+
+    private FrameworkRole HolderOf(string role) => new(new FrameworkId(frameworkId ?? ""), role);
+
+    private ClusterRoom With(string agentId, Func<SlaveView, SlaveView> change)
+    {
+        var agents = supply.Agents.Select(agent => IdOf(agent) == agentId ? change(agent) : agent);
+        return new(supply with { Agents = [.. agents] }, frameworkId, viewer, now);
     }
 
-    private WaitExplanation Explain(WaitingWork work) => WaitAnalysis.Explain(DemandOf(work), _supply, viewer);
+    private WaitExplanation Explain(WaitingWork work) => WaitAnalysis.Explain(DemandOf(work), supply, viewer);
 
     private WorkDemand DemandOf(WaitingWork work) =>
         new(work, ProfileOf) { Framework = frameworkId is null ? null : new FrameworkId(frameworkId) };
 
-    private bool IsInMaintenance(SlaveView agent) => AgentDirectory.IsNear(_supply.WindowOf(agent), now);
+    private bool IsInMaintenance(SlaveView agent) => AgentDirectory.IsNear(supply.WindowOf(agent), now);
 
     private AgentProfile ProfileOf(SlaveView agent) => new(AgentPlace.Of(agent.Info))
     {
-        IsLeaving = _supply.IsDrained(agent),
+        IsLeaving = supply.IsDrained(agent),
         IsInMaintenance = IsInMaintenance(agent),
-        IsKeptWhole = _supply.KeptWhole.Contains(IdOf(agent)),
+        IsKeptWhole = supply.KeptWhole.Contains(IdOf(agent)),
         IsRunByMesos = agent.Info.MesosVersion is not null,
     };
 }

@@ -36,8 +36,9 @@ internal sealed partial class MachineButtons(
         try
         {
             var effects = await preview.Read([machine], force: false, viewer.Principal, default);
-            return [.. effects.Select(
-                one => ($"{one.Name} {(one.IsOutage ? "goes down" : one.Effect)}", $"{one.Tasks} here; {one.Reason}"))];
+            return [.. effects.Select(one => (
+                $"{one.Name} {(one.IsOutage ? "goes down" : one.Effect)}",
+                one.Tasks == 0 ? one.Reason : $"{one.Tasks} here; {one.Reason}"))];
         }
         catch (Exception e) when (ApiEndpoints.IsOutage(e))
         {

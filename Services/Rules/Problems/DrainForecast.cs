@@ -1,6 +1,7 @@
 using MesosOrleans.Api;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
 using MesosOrleans.Tasks;
 
 namespace MesosOrleans.Services;
@@ -8,14 +9,22 @@ namespace MesosOrleans.Services;
 /// <summary>Says what a drain would do to each service and task, by the rules of <see cref="DrainPolicy"/>.</summary>
 internal static class DrainForecast
 {
+    public static DrainEffect Contest { get; } =
+        new("unknown", "the order", 0, "there is not room for all; the work that asks first gets it, and any other may be left to wait");
+
     /// <param name="service">The service.</param>
     /// <param name="agents">The agents to drain.</param>
-    /// <param name="obstacle">Why no other agent has room for its copies, or null.</param>
+    /// <param name="moves">What room the other agents have for its copies.</param>
     /// <param name="force">Whether the drain kills what remains at its deadline.</param>
-    public static DrainEffect Of(ServiceStatus service, IReadOnlySet<string> agents, string? obstacle, bool force)
+    public static DrainEffect Of(ServiceStatus service, IReadOnlySet<string> agents, Moves moves, bool force)
     {
         var (definition, leaving) = (service.Definition, service.Tasks.Count(copy => agents.Contains(copy.AgentId)));
-        var staying = service.Tasks.Count(copy => !agents.Contains(copy.AgentId) && WorkProblems.IsReady(service, copy));
+        var unmoved = service.Tasks.Count(copy => !agents.Contains(copy.AgentId) && WorkProblems.IsReady(service, copy));
+
+        // A copy that moves first is up again before the next one must stop.
+        var isPartial = service.Failure is null && moves.Obstacle is not null;
+        var staying = isPartial ? unmoved + moves.Placed : unmoved;
+        var obstacle = isPartial && moves.Placed > 0 ? $"only {moves.Placed} can move; for the rest, {moves.Obstacle}" : moves.Obstacle;
         var budget = DrainPolicy.Budget(definition, service.Wanted) ?? 0;
         var stuck = service.Failure ?? (definition.Volumes.IsEmpty ? obstacle : "its data is on this machine, so it cannot move");
         var (effect, reason) = definition switch
@@ -26,9 +35,29 @@ internal static class DrainForecast
             _ when service.Failure is null && service.Wanted - staying <= budget => ("stops", stuck ?? "it has enough other copies"),
             _ when force => ("stops", $"it is killed at the deadline; {stuck ?? "its budget allows no earlier stop"}"),
             _ => ("waits", $"{(budget == 0 ? "none" : $"only {budget}")} of its copies may be down"
-                + (stuck is null ? "" : $", and {stuck}")),
+                + (stuck is null ? "" : $"; {stuck}")),
         };
         return new(effect, definition.Id[1..], leaving, reason, IsOutage: effect == "stops" && staying == 0);
+    }
+
+    /// <summary>What holds up the drain itself, whatever runs on the machines.</summary>
+    /// <param name="named">The agents to drain.</param>
+    /// <param name="machines">The machines and their budget.</param>
+    public static IEnumerable<DrainEffect> Of(IReadOnlyList<SlaveView> named, MachinesView machines)
+    {
+        var hosts = named.Select(agent => agent.Info.Hostname.ToLowerInvariant());
+        var going = hosts.Except(machines.Machines.Where(machine => machine.IsOut).Select(machine => machine.Name)).Count();
+        if (going > 0 && machines.MachinesOut + going > machines.MaxMachinesOut)
+        {
+            var reason = $"--max_machines_out allows {machines.MaxMachinesOut}, and this would make {machines.MachinesOut + going}";
+            yield return new("waits", "the drain", 0, reason);
+        }
+
+        foreach (var agent in named.Where(agent => !agent.Connected))
+        {
+            var name = $"the agent on {agent.Info.Hostname}";
+            yield return new("waits", name, 0, "it is not connected, so it may run tasks that are not listed");
+        }
     }
 
     /// <summary>The effect on a task that is no copy of a service.</summary>

@@ -1,5 +1,6 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Authorization;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
@@ -118,8 +119,47 @@ public sealed class FitRuleTests
         var moves = Forecast(new([Agent("a"), Agent("b", other)]));
         var service = Service(task) with { Tasks = [Copy("a")] };
 
-        Assert.Null(moves.Move(service, OnlyA));
-        Assert.Matches(expected, moves.Move(service, OnlyA));
+        Assert.Null(moves.Move(service, OnlyA).Obstacle);
+        Assert.False(moves.IsContested);
+        Assert.Matches(expected, moves.Move(service, OnlyA).Obstacle);
+        Assert.True(moves.IsContested);
+    }
+
+    [Fact]
+    public void A_service_with_room_for_some_copies_loses_the_others_within_its_budget()
+    {
+        var service = Service(new() { Cpus = 3 }) with { Wanted = 2, Tasks = [Copy("a"), Copy("a")] };
+        var forecast = Forecast(new([Agent("a"), Agent("b")]));
+
+        var effect = DrainForecast.Of(service, OnlyA, forecast.Move(service, OnlyA), force: false);
+
+        Assert.Equal(("stops", false), (effect.Effect, effect.IsOutage));
+        Assert.StartsWith("only 1 can move; for the rest, no agent fits", effect.Reason, StringComparison.Ordinal);
+        Assert.False(forecast.IsContested);
+    }
+
+    [Fact]
+    public void Only_a_task_that_stops_first_makes_room_in_its_quota()
+    {
+        var used = Resources.Parse("cpus:3;mem:128");
+        var leaving = Agent("a") with { Used = used, HeldShares = [new(new(new("services"), "ads"), used)] };
+        Supply supply = new([leaving, Agent("b")]) { Quotas = [new("ads", new() { Limits = [new("cpus", 4)] })] };
+        TaskTemplate task = new() { Role = "ads", Cpus = 3, Mem = 128 };
+        var job = Job(retries: 1, Run("first"));
+        job = job with { Definition = job.Definition with { Task = task } };
+
+        Assert.Matches("quota leaves", Forecast(supply).Move(Service(task) with { Tasks = [Copy("a")] }, OnlyA).Obstacle);
+        Assert.Equal("starts again on another agent", Forecast(supply).Move(job, OnlyA)["first"]);
+    }
+
+    [Fact]
+    public void A_drain_waits_for_the_machine_budget_and_for_an_agent_that_is_away()
+    {
+        MachinesView machines = new() { Machines = [new() { Name = "b", IsOut = true }], MachinesOut = 1, MaxMachinesOut = 1 };
+
+        Assert.Matches("allows 1, and this would make 2", Assert.Single(DrainForecast.Of([Agent("a")], machines)).Reason);
+        Assert.Empty(DrainForecast.Of([Agent("b")], machines));
+        Assert.Matches("not connected", Assert.Single(DrainForecast.Of([Agent("b") with { Connected = false }], machines)).Reason);
     }
 
     [Fact]
@@ -129,10 +169,10 @@ public sealed class FitRuleTests
         Supply oneRack = new([Agent("a"), Agent("b"), Agent("c")]);
         Supply twoRacks = new([Agent("a"), Agent("b"), Agent("c", rack: "r1")]);
 
-        Assert.Matches("rack:UNIQUE", Forecast(oneRack).Move(service, OnlyA));
-        Assert.Null(Forecast(twoRacks).Move(service, OnlyA));
-        Assert.Matches("maintenance window", Forecast(InWindow("c", [.. twoRacks.Agents])).Move(service, OnlyA));
-        Assert.Equal("there is no other agent", Forecast(new([Agent("a")])).Move(service, OnlyA));
+        Assert.Matches("rack:UNIQUE", Forecast(oneRack).Move(service, OnlyA).Obstacle);
+        Assert.Equal(new Moves(2, null), Forecast(twoRacks).Move(service, OnlyA));
+        Assert.Matches("maintenance window", Forecast(InWindow("c", [.. twoRacks.Agents])).Move(service, OnlyA).Obstacle);
+        Assert.Equal("there is no other agent", Forecast(new([Agent("a")])).Move(service, OnlyA).Obstacle);
     }
 
     [Fact]
@@ -205,7 +245,7 @@ public sealed class FitRuleTests
     private static Job Job(int retries, params JobRun[] runs) =>
         new() { Definition = new() { Id = "report", Task = new() { Cpus = 3 }, Retries = retries }, Active = [.. runs] };
 
-    private static ClusterRoom Room(Supply supply) => new(supply, null, ViewFilter.None, Now);
+    private static ClusterRoom Room(Supply supply) => new(supply, "services", ViewFilter.None, Now);
 
     private static string Explain(ServiceStatus service, SlaveView agent) => Room(new([agent])).Explain(service).Summary;
 

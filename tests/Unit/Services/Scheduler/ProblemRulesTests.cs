@@ -123,7 +123,7 @@ public sealed class ProblemRulesTests
         _world.Deploy(ServiceWorld.App("v1", copies, effect == "waits" ? pinned : unique));
         _world.Draining.Add(_world.Running[0].SlaveId.Value);
 
-        Assert.Equal(effect, DrainForecast.Of(_world.Web, _world.Draining, obstacle, force: false).Effect);
+        Assert.Equal(effect, DrainForecast.Of(_world.Web, _world.Draining, new Moves(0, obstacle), force: false).Effect);
         _world.Pass(90);
         Assert.Equal(
             (left, effect == "waits"), (_world.Running.Count, _world.Running.Exists(one => _world.Draining.Contains(one.SlaveId.Value))));
