@@ -46,7 +46,8 @@ internal static class Constraints
         return constraint.Operator switch
         {
             ConstraintOperator.Unique => !peers.CountBy(field).ContainsKey(value),
-            ConstraintOperator.Cluster when string.IsNullOrEmpty(constraint.Value) => peers.CountBy(field).Keys.FirstOrDefault(value) == value,
+            ConstraintOperator.Cluster when string.IsNullOrEmpty(constraint.Value) =>
+                peers.CountBy(field).Keys.FirstOrDefault(value) == value,
             ConstraintOperator.Cluster or ConstraintOperator.Is =>
                 value == constraint.Value || (ScalarText.TryParse(constraint.Value, out var milli) && value == ScalarText.Format(milli)),
             ConstraintOperator.Like => ConstraintPattern.Of(constraint.Value ?? "").Matches(value) == true,
