@@ -13,7 +13,7 @@ namespace MesosOrleans.Machines;
 internal sealed partial class MachinesGrain(
     MachineSettings settings, ClusterSurveyor surveyor, ActionRunner actions, RegistryRecordsClient registry, RecordCodec codec,
     MasterDowntime downtime, PartitionSupport upgrade, TimeProvider time, ILogger<MachinesGrain> log)
-    : Grain, IMachinesGrain, IRetirementGrain
+    : Grain, IMachinesGrain, IRetirementGrain, IDrainOutlookGrain
 {
     /// <summary>A round calls every slave grain, so the pause after it grows by this much with each agent.</summary>
     private static readonly TimeSpan BusyPausePerAgent = TimeSpan.FromMilliseconds(0.2), PausePerAgent = TimeSpan.FromMilliseconds(1);
@@ -60,6 +60,15 @@ internal sealed partial class MachinesGrain(
     }
 
     public Task<MachineRefusal?> Drain(DrainRequest request, string by) => Change(planner => planner.Drain(request, by));
+
+    public async Task<DrainOutlook> PreviewDrain(ImmutableArray<string> targets)
+    {
+        DrainOutlook? outlook = null;
+        await Enqueue(new(time.GetTimestamp(), NeedsAgents: true) { AfterStore = Preview });
+        return outlook!;
+
+        void Preview(MachinePlanner planner) => outlook = planner.PreviewDrain(targets);
+    }
 
     public Task<MachineRefusal?> Undrain(UndrainRequest request, string by) => Change(planner => planner.Undrain(request, by));
 

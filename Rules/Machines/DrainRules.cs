@@ -41,6 +41,31 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
         return null;
     }
 
+    /// <summary>Says what <see cref="Drain"/> would do, and changes nothing.</summary>
+    public DrainOutlook Preview(ImmutableArray<string> targets)
+    {
+        var waits = ImmutableDictionary<string, string>.Empty;
+        if (Validate(targets, takesFromRoll: false) is { } refusal)
+        {
+            return new(refusal.Message, waits);
+        }
+
+        var budget = new MachineBudget(table, settings);
+        foreach (var machine in Group(targets).Select(named => named.Key))
+        {
+            if (budget.Obstacle(machine) is { } obstacle)
+            {
+                waits = waits.Add(machine, obstacle);
+            }
+            else
+            {
+                budget.Take(machine);
+            }
+        }
+
+        return new(null, waits);
+    }
+
     /// <summary>Adds to <paramref name="reactivated"/> the agents whose DRAIN_AGENT or DEACTIVATE_AGENT must be called off.</summary>
     public MachineRefusal? Undrain(UndrainRequest request, string by, List<SlaveId> reactivated)
     {

@@ -94,6 +94,8 @@ internal sealed class MachinePlanner
 
     public MachineRefusal? Drain(DrainRequest request, string by) => _drains.Drain(request, by);
 
+    public DrainOutlook PreviewDrain(ImmutableArray<string> targets) => _drains.Preview(targets);
+
     public MachineRefusal? Undrain(UndrainRequest request, string by) => _drains.Undrain(request, by, _reactivated);
 
     public void Retire(SlaveInfo agent, string by) => _drains.Retire(agent, by);

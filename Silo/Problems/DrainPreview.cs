@@ -43,7 +43,7 @@ internal sealed class DrainPreview(
             }
         }
 
-        List<DrainEffect> effects = [.. DrainForecast.Of(named, await grains.Machines().Read(brief: true))];
+        List<DrainEffect> effects = [.. DrainForecast.Of(named, await ReadOutlook(targets))];
         foreach (var service in view.Services.Where(service => service.Tasks.Any(copy => agents.Contains(copy.AgentId))))
         {
             var effect = DrainForecast.Of(service, agents, moves.Move(service, agents), force);
@@ -66,6 +66,19 @@ internal sealed class DrainPreview(
 
     private static bool IsNamed(SlaveView agent, IReadOnlyList<string> targets) =>
         targets.Intersect([agent.Info.Hostname, ClusterRoom.IdOf(agent)], StringComparer.OrdinalIgnoreCase).Any();
+
+    private async Task<DrainOutlook?> ReadOutlook(IReadOnlyList<string> targets)
+    {
+        try
+        {
+            return await grains.Machines().AsReference<IDrainOutlookGrain>().PreviewDrain([.. targets]);
+        }
+        catch (Exception)
+        {
+            // The grain may be on a silo of an earlier release. The preview says that this part is unknown.
+            return null;
+        }
+    }
 
     private async Task<List<DrainEffect>> ReadOtherTasks(
         List<SlaveView> named, HashSet<string> copies, Dictionary<string, string> sequels, ViewFilter viewer, CancellationToken cancel)

@@ -37,20 +37,35 @@ internal static class DrainForecast
             _ => ("waits", $"{(budget == 0 ? "none" : $"only {budget}")} of its copies may be down"
                 + (stuck is null ? "" : $"; {stuck}")),
         };
-        return new(effect, definition.Id[1..], leaving, reason, IsOutage: effect == "stops" && staying == 0);
+        var isOutage = effect == "stops" && staying == 0;
+        if (!isOutage && DependsOnUpdate(service, agents))
+        {
+            effect = "unknown";
+            reason = "an update is under way, so the drain depends on which version becomes ready elsewhere";
+        }
+
+        return new(effect, definition.Id[1..], leaving, reason, isOutage);
     }
 
     /// <summary>What holds up the drain itself, whatever runs on the machines.</summary>
     /// <param name="named">The agents to drain.</param>
-    /// <param name="machines">The machines and their budget.</param>
-    public static IEnumerable<DrainEffect> Of(IReadOnlyList<SlaveView> named, MachinesView machines)
+    /// <param name="outlook">The planner's answer, or null if it gave none.</param>
+    public static IEnumerable<DrainEffect> Of(IReadOnlyList<SlaveView> named, DrainOutlook? outlook)
     {
-        var hosts = named.Select(agent => agent.Info.Hostname.ToLowerInvariant());
-        var going = hosts.Except(machines.Machines.Where(machine => machine.IsOut).Select(machine => machine.Name)).Count();
-        if (going > 0 && machines.MachinesOut + going > machines.MaxMachinesOut)
+        if (outlook is null)
         {
-            var reason = $"--max_machines_out allows {machines.MaxMachinesOut}, and this would make {machines.MachinesOut + going}";
-            yield return new("waits", "the drain", 0, reason);
+            yield return new("unknown", "the drain", 0, "the masters did not say whether the machine budget allows it");
+        }
+        else if (outlook.Refusal is { } refusal)
+        {
+            yield return new("fails", "the drain", 0, refusal);
+        }
+        else
+        {
+            foreach (var (machine, reason) in outlook.Waits.OrderBy(wait => wait.Key, StringComparer.Ordinal))
+            {
+                yield return new("waits", $"the drain of {machine}", 0, reason);
+            }
         }
 
         foreach (var agent in named.Where(agent => !agent.Connected))
@@ -70,4 +85,9 @@ internal static class DrainForecast
             ? new("waits", name, 1, "it is killed when its disruption budget allows")
             : new("stops", name, 1, $"it is killed, and {sequel ?? "its scheduler decides whether it runs again"}");
     }
+
+    /// <summary>The new version may fail or find no room, and the scheduler then starts the old one, with other needs.</summary>
+    private static bool DependsOnUpdate(ServiceStatus service, IReadOnlySet<string> agents) =>
+        service.Definition is { EveryAgent: false, Volumes.IsEmpty: true } definition
+        && service.Tasks.Any(copy => agents.Contains(copy.AgentId) && copy.ConfigVersion != definition.ConfigVersion);
 }

@@ -51,5 +51,8 @@ internal sealed record ProblemList([property: JsonRequired] Problem[] Problems, 
     public Problem[]? Starting { get; init; }
 }
 
-/// <summary>What a drain does to some tasks: "moves", "waits" or "stops". An outage leaves a service without any copy.</summary>
+/// <summary>
+/// What a drain does to some tasks: "moves", "waits", "stops" or "unknown". The drain itself "waits" or "fails". An outage leaves a service
+/// without any copy.
+/// </summary>
 internal sealed record DrainEffect(string Effect, string Name, int Tasks, string Reason, bool IsOutage = false);

@@ -57,6 +57,9 @@ public sealed class BrokenShopTests : IAsyncDisposable
         await mesos.Start(agentLine, home);
 
         Assert.Matches("(?s)goes down +shop/db +1 +its data.*moves +shop/web", await mesos.Run($"drain --dry_run {home.Address}"));
+        Assert.Matches(
+            $"waits +the drain of {small.Address} .*--max_machines_out allows 1",
+            await mesos.Run($"drain --dry_run {home.Address} {small.Address}"));
         var database = Assert.Single(await mesos.Tasks("shop/db"));
         await mesos.Run($"drain --no-wait {home.Address}");
         await IsExplained("shop/db", "shop/db is down\n  cause:  no agent fits: [^\n]*out for maintenance");

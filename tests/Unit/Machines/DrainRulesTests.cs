@@ -74,6 +74,32 @@ public sealed class DrainRulesTests
     }
 
     [Fact]
+    public void A_preview_names_the_machines_that_the_drain_then_makes_wait()
+    {
+        var fleet = new AFleet(Roomy with { MaxOutPer = ImmutableDictionary<string, CountOrPercent>.Empty.Add("rack", new(1)) });
+        ImmutableArray<string> targets = ["a", "S-b", "d", "e"];
+
+        var outlook = fleet.Planner.PreviewDrain(targets);
+
+        Assert.Null(outlook.Refusal);
+        Assert.Equal(["b", "e"], outlook.Waits.Keys.Order());
+        Assert.Empty(fleet.Pass().Cordoned);
+        fleet.Drain(targets);
+        Assert.All(outlook.Waits, wait => Assert.Equal(wait.Value, fleet[wait.Key].Detail));
+    }
+
+    [Fact]
+    public void A_preview_gives_the_refusal_that_the_drain_would_get()
+    {
+        var fleet = new AFleet();
+
+        var outlook = fleet.Planner.PreviewDrain(["a", "typo"]);
+
+        Assert.Contains("typo", outlook.Refusal);
+        Assert.Equal(fleet.Planner.Drain(new() { Machines = ["a", "typo"] }, "ada")?.Message, outlook.Refusal);
+    }
+
+    [Fact]
     public void The_history_outlives_the_agent_ID()
     {
         var fleet = new AFleet().Drain("S-a").Change("a", agent => agent with { Info = agent.Info with { Id = new("S-new") } });

@@ -139,6 +139,17 @@ public sealed class FitRuleTests
     }
 
     [Fact]
+    public void A_preview_promises_nothing_of_a_copy_that_is_being_updated()
+    {
+        var settled = Service(new()) with { Tasks = [Copy("a")] };
+        var updating = settled with { Definition = settled.Definition with { ConfigVersion = DateTimeOffset.UnixEpoch } };
+
+        Assert.Equal("moves", DrainForecast.Of(settled, OnlyA, new(1, null), force: false).Effect);
+        Assert.Equal("unknown", DrainForecast.Of(updating, OnlyA, new(1, null), force: false).Effect);
+        Assert.True(DrainForecast.Of(updating, OnlyA, new(0, "no room"), force: true).IsOutage);
+    }
+
+    [Fact]
     public void Only_a_task_that_stops_first_makes_room_in_its_quota()
     {
         var used = Resources.Parse("cpus:3;mem:128");
@@ -155,11 +166,21 @@ public sealed class FitRuleTests
     [Fact]
     public void A_drain_waits_for_the_machine_budget_and_for_an_agent_that_is_away()
     {
-        MachinesView machines = new() { Machines = [new() { Name = "b", IsOut = true }], MachinesOut = 1, MaxMachinesOut = 1 };
+        DrainOutlook free = new(null, []);
+        var full = free with { Waits = free.Waits.Add("a", "b is out") };
 
-        Assert.Matches("allows 1, and this would make 2", Assert.Single(DrainForecast.Of([Agent("a")], machines)).Reason);
-        Assert.Empty(DrainForecast.Of([Agent("b")], machines));
-        Assert.Matches("not connected", Assert.Single(DrainForecast.Of([Agent("b") with { Connected = false }], machines)).Reason);
+        Assert.Equal(new("waits", "the drain of a", 0, "b is out"), Assert.Single(DrainForecast.Of([Agent("a")], full)));
+        Assert.Empty(DrainForecast.Of([Agent("b")], free));
+        Assert.Matches("not connected", Assert.Single(DrainForecast.Of([Agent("b") with { Connected = false }], free)).Reason);
+    }
+
+    [Fact]
+    public void A_preview_says_when_the_planner_would_refuse_the_drain_or_gave_no_answer()
+    {
+        DrainOutlook refused = new("no such machine", []);
+
+        Assert.Equal(new("fails", "the drain", 0, "no such machine"), Assert.Single(DrainForecast.Of([], refused)));
+        Assert.Equal("unknown", Assert.Single(DrainForecast.Of([Agent("a")], outlook: null)).Effect);
     }
 
     [Fact]
