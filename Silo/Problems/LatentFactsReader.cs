@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MesosOrleans.Authorization;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
@@ -11,7 +12,10 @@ internal sealed partial class LatentFactsReader(
     IGrainFactory grains, SecretStore secrets, RoleGrantStore grants, ServiceAccess access, TimeProvider time,
     ILogger<LatentFactsReader> log)
 {
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(6);
+
+    /// <summary>A reading that has waited in vain for another part reports the outage already, and must not take twice as long.</summary>
+    private static readonly TimeSpan OutageTimeout = TimeSpan.FromSeconds(2);
 
     /// <param name="facts">The services and jobs that the reader may see.</param>
     /// <param name="isWhole">False if they are only one service or job.</param>
@@ -19,11 +23,16 @@ internal sealed partial class LatentFactsReader(
     public async Task<ProblemFacts> AddTo(ProblemFacts facts, bool isWhole, Func<TaskTemplate, bool> shows)
     {
         var services = facts.Services.Services.Select(one => one.Definition).ToList();
-        var failing = OrEmpty(ReadFailingClients(services));
-        var known = OrEmpty(isWhole ? Task.FromResult(services) : ReadUsed(facts, shows));
-        var errors = OrEmpty(ReadLaunchErrors(services, facts));
+        var isOutage = facts.Unread.Count > 0;
+        var timeout = isOutage ? OutageTimeout : ReadTimeout;
+        ConcurrentQueue<(string, string)> late = [];
+        var failing = OrEmpty("the services' clients", ReadFailingClients(services), timeout, late);
+        var known = OrEmpty("used services", isWhole ? Task.FromResult(services) : ReadUsed(facts, shows), timeout, late);
+        var errors = OrEmpty("grants and secrets", ReadLaunchErrors(services, facts), timeout, late);
+        await Task.WhenAll(failing, known, errors);
         return facts with
         {
+            Unread = isOutage ? facts.Unread : [.. late],
             FailingClients = await failing,
             Suspended = [.. (await known).Where(one => one.Instances == 0).Select(one => one.Id)],
             LaunchErrors = await errors,
@@ -64,16 +73,21 @@ internal sealed partial class LatentFactsReader(
         return errors;
     }
 
-    /// <summary>The other parts of a reading report an outage, and a silo of an earlier release knows nothing of failing clients.</summary>
-    private async Task<T> OrEmpty<T>(Task<T> reading)
+    private async Task<T> OrEmpty<T>(string part, Task<T> reading, TimeSpan timeout, ConcurrentQueue<(string, string)> late)
         where T : new()
     {
         try
         {
-            return await reading.WaitAsync(ReadTimeout, time);
+            return await reading.WaitAsync(timeout, time);
+        }
+        catch (TimeoutException)
+        {
+            late.Enqueue((part, "the registry or a silo does not answer"));
+            return new();
         }
         catch (Exception e)
         {
+            // A silo of an earlier release knows nothing of failing clients.
             LogNotRead(log, e);
             return new();
         }
