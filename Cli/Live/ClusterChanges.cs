@@ -68,8 +68,8 @@ internal static class ClusterChanges
         }
     }
 
-    private static ItemsById<string, FoundTask> TasksOf(StateDocument state) =>
+    public static ItemsById<string, FoundTask> TasksOf(StateDocument state) =>
         new(TaskFinder.All(state, null), IdOf, hasEnded: task => !task.IsLive);
 
-    private static string IdOf(FoundTask task) => $"{task.Framework.Id}/{task.Task.Id}";
+    public static string IdOf(FoundTask task) => $"{task.Framework.Id}/{task.Task.Id}";
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Listings;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
@@ -30,6 +31,7 @@ internal static class EventsCommand
         var known = await master.State(interrupt.Token);
         await Console.Error.WriteLineAsync(
             $"following {StateTables.AddressOf(known.Pid)}: {known.Slaves.Length} agents, {known.Frameworks.Length} frameworks");
+        var watch = new ClusterWatch(known);
         var isAway = false;
         while (true)
         {
@@ -37,12 +39,13 @@ internal static class EventsCommand
             try
             {
                 var now = await master.State(interrupt.Token);
-                foreach (var one in ClusterChanges.Between(known, now, TimeProvider.System.GetUtcNow()))
+                var members = watch.LacksAgents(now) ? await ReadMembers(master, interrupt.Token) : [];
+                foreach (var one in watch.Advance(now, members, TimeProvider.System.GetUtcNow()))
                 {
                     await Console.Out.WriteLineAsync(values.Get(ClusterFlags.Json) ? JsonSerializer.Serialize(one, EventJson.Default.ClusterEvent) : Line(one));
                 }
 
-                (known, isAway) = (now, false);
+                isAway = false;
             }
             catch (MasterUnreachableException problem)
             {
@@ -54,6 +57,22 @@ internal static class EventsCommand
 
                 isAway = true;
             }
+        }
+    }
+
+    /// <summary>The agents that are registered, or that the masters await after a failover.</summary>
+    private static async Task<HashSet<string>> ReadMembers(MasterHttp master, CancellationToken cancel)
+    {
+        try
+        {
+            var document = await master.Json("master/slaves", cancel);
+            var agents = Cells.Items(document, "slaves").Concat(Cells.Items(document, "recovered_slaves"));
+            return [.. agents.Select(agent => Cells.Of(agent, "id"))];
+        }
+        catch (CliException)
+        {
+            // The command must still work for a principal who may read only the state.
+            return [];
         }
     }
 

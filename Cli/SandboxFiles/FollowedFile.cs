@@ -1,4 +1,5 @@
 using MesosOrleans.Following;
+using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.SandboxFiles;
 
@@ -14,6 +15,8 @@ internal sealed class FollowedFile(AgentLog log, Stream output)
     private const int QuietPagesMax = 6;
 
     private readonly LogReader _reader = new(log);
+    private bool _hasAnswered;
+    private bool _isAway;
 
     /// <summary>Prints the last lines, all if there are fewer.</summary>
     public async Task Last(int lines, CancellationToken cancel)
@@ -105,11 +108,25 @@ internal sealed class FollowedFile(AgentLog log, Stream output)
     {
         try
         {
-            return await _reader.NextWithWarning(cancel);
+            var chunk = await _reader.NextWithWarning(cancel);
+            _hasAnswered = true;
+            _isAway = false;
+            return chunk;
         }
         catch (FileNotFoundException) when (!isLast)
         {
             // The task is still starting, or its log is being replaced.
+            return null;
+        }
+        catch (IOException problem) when (!isLast && _hasAnswered)
+        {
+            // A task outlives its agent's restart. A failure of the first read is more likely a wrong address or right.
+            if (!_isAway)
+            {
+                await Console.Error.WriteLineAsync($"mesos: {TerminalText.Escape(problem.Message)}; waiting for it");
+            }
+
+            _isAway = true;
             return null;
         }
     }

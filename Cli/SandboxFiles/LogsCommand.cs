@@ -81,8 +81,8 @@ internal static class LogsCommand
                 throw new FlagException($"'{task}' is a group; name one of its services or jobs for --previous and --container");
 
             return view => values.Get(Follow)
-                ? Whole(group.Follow(() => new(master, slaves, view, isPrefixed: true, container: null), cancel))
-                : new ServiceLogs(master, slaves, view, isPrefixed: true, container: null).Print(state, group.Tasks, cancel);
+                ? Whole(group.Follow(() => new(master, slaves, state, view, isPrefixed: true, container: null), cancel))
+                : new ServiceLogs(master, slaves, state, view, isPrefixed: true, container: null).Print(group.Tasks, cancel);
         }
 
         await ForgottenTasks.AddTo(state, master, task, cancel);
@@ -102,22 +102,22 @@ internal static class LogsCommand
             var endsWithCopy = Console.IsOutputRedirected && service.Wanted <= 1 && !task.Contains('/');
             return view => values.Get(Follow)
                 ? Whole(LogsOf(view, isPrefixed).Follow(service.Id[1..], endsWithCopy, cancel))
-                : LogsOf(view, isPrefixed).Print(state, ordered.Where(one => one.IsLive), cancel);
+                : LogsOf(view, isPrefixed).Print(ordered.Where(one => one.IsLive), cancel);
         }
 
         var found = values.Get(Previous) ? FindFailed() : FindLatest();
         if (merges && !values.Get(Previous) && PodTasks.IsInPod(found))
         {
             return view => values.Get(Follow)
-                ? Whole(LogsOf(view, isPrefixed: true).FollowCopy(state, found, cancel))
-                : LogsOf(view, isPrefixed: true).Print(state, [found], cancel);
+                ? Whole(LogsOf(view, isPrefixed: true).FollowCopy(found, cancel))
+                : LogsOf(view, isPrefixed: true).Print([found], cancel);
         }
 
         var sandbox = SandboxTarget.Of(state, container is null ? found : PodTasks.Of(state, found, container)[0], "");
         var directory = await FindDirectory(slaves, sandbox, cancel);
         return view => Whole(PrintOne(sandbox with { Path = $"{directory}/{view.File}" }, view));
 
-        ServiceLogs LogsOf(LogView view, bool isPrefixed) => new(master, slaves, view, isPrefixed, container);
+        ServiceLogs LogsOf(LogView view, bool isPrefixed) => new(master, slaves, state, view, isPrefixed, container);
 
         FoundTask FindFailed()
         {

@@ -23,6 +23,8 @@ public sealed class CommandFailoverTests(LocalCluster shared) : IDisposable
         Assert.Equal(0, (await Mesos.Run("service", "run", master, file)).Code);
         await using var logs = TestProgram.Start("Cli", "logs", "-f", master, "slow");
         await logs.Says("first");
+        await using var events = TestProgram.Start("Cli", "events", master, "--interval=50ms");
+        await events.Says("following");
         await using var kill = TestProgram.Start("Cli", "kill", master, "--wait=5mins", "slow");
         await logs.Says("asked");
 
@@ -33,6 +35,54 @@ public sealed class CommandFailoverTests(LocalCluster shared) : IDisposable
 
         Assert.Equal((0, 0), (await logs.Exit(), await kill.Exit()));
         Assert.Contains("last", logs.Output, StringComparison.Ordinal);
+        await events.Says("  task  ");
+        Assert.DoesNotMatch(" slave +\\S+ +(removed|added)", events.Output);
+    }
+
+    [Fact]
+    public async Task Following_a_service_prints_each_copy_of_a_crash_loop()
+    {
+        var master = $"--master={shared.Master}";
+        var name = $"loop-{Guid.NewGuid():N}";
+        var starts = _folder.File("starts", "");
+        var script = $"echo $MESOS_TASK_ID; echo $MESOS_TASK_ID >> {starts}; {UntilReleased}; test -e {_folder.Path}/stay && sleep 600";
+        var file = _folder.File(name, $$"""{id: {{name}}, instances: 3, cpus: 0.01, mem: 32, backoffFactor: 1, cmd: "{{script}}"}""");
+        Assert.Equal(0, (await Mesos.Run("service", "run", master, file)).Code);
+        await using var logs = TestProgram.Start("Cli", "logs", "-f", master, name);
+        await logs.Says("#2 | ");
+
+        _folder.File("go", "");
+        await Eventually.Holds("the copies crash several times", () => File.ReadAllLines(starts).Length >= 12);
+        _folder.File("stay", "");
+
+        await Task.WhenAll(File.ReadAllLines(starts).Select(logs.Says));
+        Assert.Equal(0, (await Mesos.Run("service", "stop", master, name)).Code);
+        Assert.Equal(0, await logs.Exit());
+        Assert.Distinct(logs.Printed.Split('\n'));
+    }
+
+    [Fact]
+    public async Task Following_a_service_prints_what_a_replaced_copy_wrote_while_its_agent_was_away()
+    {
+        await using var cluster = await TestCluster.Start(agents: 2, "--slave_ping_timeout=2secs", "--max_slave_ping_timeouts=3");
+        var master = $"--master={cluster.Master}";
+        var script = $"me=$MESOS_TASK_ID; echo first $me; {UntilReleased}; echo later $me; touch {_folder.Path}/$me; sleep 600";
+        var file = _folder.File("pair", $$"""
+            {id: pair, instances: 2, cpus: 5, cmd: "{{script}}", unreachableStrategy: {inactiveAfterSeconds: 0, expungeAfterSeconds: 0} }
+            """);
+        Assert.Equal(0, (await Mesos.Run("service", "run", master, file)).Code);
+        await using var logs = TestProgram.Start("Cli", "logs", "-f", master, "pair");
+        string[] copies = [await logs.Line("pair#0 | first "), await logs.Line("pair#1 | first ")];
+
+        await cluster.Agents[0].Kill9();
+        await Eventually.Holds(
+            "the service has dropped the copy", async () => (await cluster.Get("/v2/services/pair"))["tasks"]!.AsArray().Count == 1);
+        _folder.File("go", "");
+        await Eventually.Holds("both copies have written", () => Array.TrueForAll(copies, id => File.Exists($"{_folder.Path}/{id}")));
+        await cluster.RestartAgent(0);
+
+        await Task.WhenAll(copies.Select(id => logs.Says($"later {id}")));
+        Assert.Single(logs.Printed.Split('\n'), line => line.EndsWith($"first {copies[0]}", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -32,13 +32,18 @@ public abstract class ServedLog : IAsyncLifetime
     /// <summary>The newest file of the latest run.</summary>
     protected string Stdout => $"{_work.Path}{Runs}/latest/stdout";
 
+    protected bool IsAgentAway { get; set; }
+
     private protected AgentLog Log { get; private set; } = null!;
 
     public async ValueTask InitializeAsync()
     {
         await _app.StartAsync(Cancel);
         var agents = new AgentHttpClient(_http, "http", "no such file");
-        Log = new(agents, new Uri(_app.Urls.Single()).Authority, $"{Runs}/latest/stdout", _ => Task.FromResult<string?>(null));
+        Log = new(agents, new Uri(_app.Urls.Single()).Authority, $"{Runs}/latest/stdout", FindPass);
+
+        Task<string?> FindPass(CancellationToken cancel) =>
+            IsAgentAway ? throw new IOException("the agent does not answer") : Task.FromResult<string?>(null);
     }
 
     public async ValueTask DisposeAsync()
