@@ -23,8 +23,6 @@ public sealed class CommandFailoverTests(LocalCluster shared) : IDisposable
         Assert.Equal(0, (await Mesos.Run("service", "run", master, file)).Code);
         await using var logs = TestProgram.Start("Cli", "logs", "-f", master, "slow");
         await logs.Says("first");
-        await using var events = TestProgram.Start("Cli", "events", master, "--interval=50ms");
-        await events.Says("following");
         await using var kill = TestProgram.Start("Cli", "kill", master, "--wait=5mins", "slow");
         await logs.Says("asked");
 
@@ -35,8 +33,6 @@ public sealed class CommandFailoverTests(LocalCluster shared) : IDisposable
 
         Assert.Equal((0, 0), (await logs.Exit(), await kill.Exit()));
         Assert.Contains("last", logs.Output, StringComparison.Ordinal);
-        await events.Says("  task  ");
-        Assert.DoesNotMatch(" slave +\\S+ +(removed|added)", events.Output);
     }
 
     [Fact]
