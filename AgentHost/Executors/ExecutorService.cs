@@ -18,8 +18,6 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
     private static readonly TimeSpan LongestRest = TimeSpan.FromDays(1);
 
     private static readonly TimeSpan BacklogRetryInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
-
     private static readonly TimeSpan DetachTimeout = TimeSpan.FromSeconds(15);
 
     private readonly AgentRules _rules;
@@ -217,10 +215,10 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
             _containers.Kill(container, TimeSpan.Zero);
         }
 
-        await AwaitEnds(KillTimeout);
-
-        // A network that is half made or half released would stay taken until the next start.
-        for (var began = _time.GetTimestamp(); _containers.IsAttaching && _time.GetElapsedTime(began) < DetachTimeout;)
+        // A network would stay taken until the next start if it is half made or half released, or if its container is slow to die.
+        var killedAt = _time.GetTimestamp();
+        await AwaitEnds(DetachTimeout);
+        while (_containers.IsAttaching && _time.GetElapsedTime(killedAt) < DetachTimeout)
         {
             await Task.Delay(Look, _time);
         }
