@@ -191,7 +191,7 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
             """;
         System.IO.File.SetUnixFileMode(Mesos.Write("order", ""), (UnixFileMode)0b110_110_110);
         await _shop.Ada("deploy --no-wait -", file);
-        await _shop.Says("status", "fix/db");
+        await _shop.Says("status", "fix/db keeps crashing");
         Mesos.Write("fix.yaml", file.Replace("exit 1", $"echo db >> {Mesos.Folder}/order; exec sleep 999", StringComparison.Ordinal));
         await Mesos.Refused("--force", "deploy fix.yaml", "ada");
 

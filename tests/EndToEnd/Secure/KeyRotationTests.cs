@@ -49,7 +49,13 @@ public sealed class KeyRotationTests
         Assert.Equal(process, await mesos.Run("logs web"));
         await mesos.Refused("refused authentication", "whoami", "thief");
         await mesos.Refused("refused authentication", "whoami", "ada");
-        await mesos.Refused("delete its file security/credential", Agent("missed"));
+
+        // The agent exits while its short certificate is valid. After that it only keeps trying to renew, and names the same cure.
+        await using (var missed = mesos.Begin(Agent("missed"), "admin"))
+        {
+            await missed.Says("delete its file security/credential");
+        }
+
         File.Delete($"{mesos.Folder}/missed/security/credential");
 
         // The first token names only the silo that has stopped.
