@@ -12,7 +12,7 @@ public sealed class RollingUpgradeTests
     [Fact, Trait("Promise", "rolling upgrade")]
     public Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format3);
 
-    [Fact, Trait("Category", "Long")]
+    [Fact]
     public Task An_upgrade_from_0_1_1_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format2);
 
     [Fact, Trait("Category", "Long")]
