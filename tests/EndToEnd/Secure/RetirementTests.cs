@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Networks;
 using Xunit;
@@ -37,9 +38,12 @@ public sealed class RetirementTests : IAsyncDisposable
 
         var ahead = await _mesos.StartThrough([.. second.Enter, .. SlowClock.Shifted("+600")], $"agent --join={token} --work_dir=second");
         _shiftedPid = ahead.Pid;
-        await Eventually.Holds("the offset is measured", async () => (await Node(second))?["clockOffsetSeconds"] is not null);
-        Assert.Matches($@"agent +{second.Address} +\S+ +active +\S+Z +\d\S+ +\+(59\d|60\d)\.\ds", await _mesos.Run("node list"));
-        Assert.Contains($"the clock of {second.Address} is 10mins ahead", (await _mesos.Try("status")).Printed, StringComparison.Ordinal);
+
+        // With these short pings a busy machine's agent can count as absent for a moment.
+        var listed = $@"agent +{second.Address} +\S+ +active +\S+Z +\d\S+ +\+(59\d|60\d)\.\ds";
+        await Eventually.Holds($"the node list matches {listed}", async () => Regex.IsMatch(await _mesos.Run("node list"), listed));
+        await Eventually.Holds("the status names the clock", async () =>
+            (await _mesos.Try("status")).Printed.Contains($"the clock of {second.Address} is 10mins ahead", StringComparison.Ordinal));
 
         await _mesos.Refused("has the volume", $"node retire {first.Address}");
         await _mesos.Run("service stop db --destroy_volumes");
