@@ -34,7 +34,7 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
     public string ExplainShortage(WaitingWork work)
     {
         var isAnyLeft = supply.Agents.Any(agent => !supply.IsDrained(agent));
-        return isAnyLeft ? Explain(work).Summary : "there is no other agent";
+        return isAnyLeft ? Explain(work).Summary : Moves.NoOtherAgent;
     }
 
     public IEnumerable<Vacancy> FindVacancies(WaitingWork work)

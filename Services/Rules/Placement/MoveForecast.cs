@@ -7,7 +7,11 @@ namespace MesosOrleans.Services;
 internal sealed record Vacancy(string AgentId, AgentProfile Agent, Resources Free);
 
 /// <summary>How many of a service's leaving copies would find room, and why the next one would not.</summary>
-internal sealed record Moves(int Placed, string? Obstacle);
+internal sealed record Moves(int Placed, string? Obstacle)
+{
+    /// <summary>The only obstacle that is the same for all work, whatever it needs.</summary>
+    public const string NoOtherAgent = "there is no other agent";
+}
 
 /// <summary>The room on the agents that a drain leaves in use.</summary>
 internal interface IClusterRoom

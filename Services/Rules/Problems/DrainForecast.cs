@@ -38,7 +38,8 @@ internal static class DrainForecast
                 + (stuck is null ? "" : $"; {stuck}")),
         };
         var isOutage = effect == "stops" && staying == 0;
-        if (!isOutage && DependsOnUpdate(service, agents))
+        var hasNowhereToGo = moves.Obstacle == Moves.NoOtherAgent;
+        if (!isOutage && !hasNowhereToGo && DependsOnUpdate(service, agents))
         {
             effect = "unknown";
             reason = "an update is under way, so the drain depends on which version becomes ready elsewhere";

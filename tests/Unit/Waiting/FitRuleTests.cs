@@ -150,6 +150,16 @@ public sealed class FitRuleTests
     }
 
     [Fact]
+    public void A_copy_that_is_being_updated_waits_if_there_is_no_other_agent()
+    {
+        var settled = Service(new()) with { Tasks = [Copy("a")] };
+        var updating = settled with { Definition = settled.Definition with { ConfigVersion = DateTimeOffset.UnixEpoch } };
+        var moves = Forecast(new([Agent("a")])).Move(updating, OnlyA);
+
+        Assert.Equal("waits", DrainForecast.Of(updating, OnlyA, moves, force: false).Effect);
+    }
+
+    [Fact]
     public void Only_a_task_that_stops_first_makes_room_in_its_quota()
     {
         var used = Resources.Parse("cpus:3;mem:128");
