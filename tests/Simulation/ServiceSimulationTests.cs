@@ -77,6 +77,9 @@ public sealed class ServiceSimulationTests(ITestOutputHelper output)
     [Fact]
     public void A_service_that_waits_for_its_deletion_gets_no_new_volume() => Search(249, 1);
 
+    [Fact]
+    public void A_copy_may_start_late_on_an_agent_that_was_given_up() => Search(1_454, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {

@@ -91,7 +91,8 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
     private void NoteOutages()
     {
         var admitted = cluster.Records.Registry.Slaves;
-        foreach (var task in services.Tasks.Running)
+        // An agent can be given up while it still prepares a task, which then starts when the agent returns.
+        foreach (var task in services.Tasks.All)
         {
             task.WasGivenUp |= cluster.Model.IsOut(task.Launch.Slave) || cluster.Model.HasEnded(task.Launch.Framework)
                 || !admitted.ContainsKey(task.Launch.Slave);
