@@ -1,6 +1,7 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Links;
 
 namespace MesosOrleans.AgentHost;
 
@@ -9,7 +10,7 @@ namespace MesosOrleans.AgentHost;
 /// <param name="Backoff">The agent registers a random part of this after it has found the masters.</param>
 /// <param name="Credential">As whom it comes; null: as nobody.</param>
 /// <param name="Tls">Null: in the clear.</param>
-internal sealed record AgentMaster(Lazy<Task<MasterConnection>> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls)
+internal sealed record AgentMaster(Lazy<Task<AgentLink>> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls)
 {
     /// <summary>Begins to connect, beside the rest of the agent's start, so that the random wait runs meanwhile. A connection alone tells the masters nothing of the slave.</summary>
     /// <exception cref="CredentialsException">The file of <c>--credential</c> cannot be read.</exception>
@@ -19,8 +20,8 @@ internal sealed record AgentMaster(Lazy<Task<MasterConnection>> Connection, Time
             ? CredentialsStore.WatchOne(path, TimeProvider.System, logging.CreateLogger<CredentialsStore>())
             : null;
         var address = AgentMasterKind.TextOf(flags.Get(AgentFlags.Master));
-        var options = new MasterConnectionOptions { Wait = true, Logging = logging, CurrentCredential = credential, Tls = tls };
-        var connection = new Lazy<Task<MasterConnection>>(() => Task.Run(() => MasterConnection.Connect(address, options)));
+        var options = new MasterConnectionOptions { Logging = logging, CurrentCredential = credential, Tls = tls };
+        var connection = new Lazy<Task<AgentLink>>(() => Task.Run(() => Connect(address, options)));
         // A clean-up needs no master, and should not say that it waits for one.
         if (flags.Get(AgentFlags.Recover) != "cleanup")
         {
@@ -28,5 +29,12 @@ internal sealed record AgentMaster(Lazy<Task<MasterConnection>> Connection, Time
         }
 
         return new AgentMaster(connection, flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls);
+    }
+
+    private static async Task<AgentLink> Connect(string address, MasterConnectionOptions options)
+    {
+        var link = new AgentLink(address, options, TimeProvider.System);
+        await link.Start(CancellationToken.None);
+        return link;
     }
 }

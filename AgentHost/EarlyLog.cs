@@ -1,6 +1,6 @@
 namespace MesosOrleans.AgentHost;
 
-/// <summary>The log of what starts before the host that has the real one: it keeps warnings and errors until <see cref="PassTo"/>, and from then on is that log. Safe for many threads.</summary>
+/// <summary>The log of what starts before the host that has the real one: it keeps all but debug messages until <see cref="PassTo"/>, and from then on is that log. Safe for many threads.</summary>
 internal sealed class EarlyLog : ILoggerFactory
 {
     private readonly Lock _gate = new();
@@ -59,7 +59,7 @@ internal sealed class EarlyLog : ILoggerFactory
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => _real?.BeginScope(state);
 
-        public bool IsEnabled(LogLevel logLevel) => _real?.IsEnabled(logLevel) ?? logLevel >= LogLevel.Warning;
+        public bool IsEnabled(LogLevel logLevel) => _real?.IsEnabled(logLevel) ?? logLevel >= LogLevel.Information;
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {

@@ -13,6 +13,7 @@ using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Gateway;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Libprocess;
+using MesosOrleans.Silo.Links;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.Migration;
 using MesosOrleans.Silo.ReplicatedLog;
@@ -102,6 +103,7 @@ try
     builder.Services.AddSiloFacts(flags, addresses, cluster, started);
     builder.Services.AddClusterReaders(tls);
     builder.Services.AddMesosEndpoints();
+    builder.Services.AddLinks(tls);
     builder.Services.AddLibprocess(flags, tls);
     builder.Services.AddMesosTelemetry();
     builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.AdvertisedHttp}");
@@ -112,6 +114,7 @@ try
 
     await using var app = builder.Build();
     app.MapMesosEndpoints(new AttachedFiles("/master/log", ProcessLog.FileOf(flags, "silo")), flags.Get(ProcessFlags.MaxOpenPerClient));
+    app.MapLinks();
     // What cannot be read is told before anything is served.
     _ = app.Services.GetRequiredService<CredentialsSource>();
     TlsFlags.CheckKey(flags, app.Logger);

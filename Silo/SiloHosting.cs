@@ -39,6 +39,11 @@ internal static class SiloHosting
         services.AddSingleton<Failover.MembershipFence>();
         services.AddSingleton<Failover.ReplyRoute>();
         services.AddGrainService<Failover.DirectoryCacheService>();
+        services.AddSingleton(new SlaveChangeLog());
+        services.AddGrainService<SlaveChangeService>();
+        services.AddSingleton<SlaveChangeClient>();
+        services.AddTransient<SlaveChangeFollower>();
+        services.AddSingleton<RegistryViewClient>();
         services.AddSingleton(new Turnstile(static () => ThreadPool.PendingWorkItemCount, SlottedTime.Shared));
         services.AddSingleton<ConnectionAdmission>();
         services.AddSingleton<MasterInstruments>();

@@ -21,7 +21,7 @@ internal static class BenchFlags
         "secure", false, "Enables all authentication, ACL checks and TLS.").FromCommandLineOnly();
 
     public static readonly Flag<bool> OwnConnections = Flag.Bool(
-        "own_connections", false, "Gives each emulated agent its own connections and login, as a real agent has.").FromCommandLineOnly();
+        "own_connections", false, "Gives each emulated agent its own link and login, as a real agent has.").FromCommandLineOnly();
 
     public static readonly Flag<string> Kind = Flag.Choice(
         "kind", "noop",
@@ -195,9 +195,12 @@ internal static class BenchFlags
     public static readonly Flag<int> IdleSeconds = Flag.Integer(
         "idle", 0, "Seconds for which the silos' CPU is measured once all agents are registered.", max: 3600).FromCommandLineOnly();
 
+    public static readonly Flag<bool> Followed = Flag.Bool(
+        "followed", false, "Measures --idle again while an event stream is open and an agent serves DNS.").FromCommandLineOnly();
+
     public static readonly FlagSet Slaves = new(
         "mesos bench slaves", "Times the simultaneous registration of emulated agents.",
-        [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves, Silos, OwnConnections, Secure, IdleSeconds, Restart]);
+        [AgentCount, Replicas, WaitingFrameworks, FloorOfSlaves, Silos, OwnConnections, Secure, IdleSeconds, Followed, Restart]);
 
     public static readonly FlagSet Memory =
         new("mesos bench memory", "Measures silo memory per idle agent, running task and ended task.", [StateSlaves, StateTasks]);

@@ -1,6 +1,5 @@
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
-using Orleans.Serialization;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
 
@@ -9,13 +8,10 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// </summary>
 internal static class CheckpointCodecStore
 {
-    private static readonly Lazy<Serializer> Serializer =
-        new(() => TravellingTypes.Services().BuildServiceProvider().GetRequiredService<Serializer>());
-
     /// <summary>Loads every type that can travel on another thread: that is a quarter of an agent's start, and its connection needs them too. A failure is thrown at the first use.</summary>
-    public static void Prepare() => _ = Task.Run(() => Serializer.Value);
+    public static void Prepare() => _ = Task.Run(() => TravellingTypes.Serializer);
 
-    public static byte[] Frame<T>(CheckpointKind kind, T message) => CheckpointFrame.Of(kind, Serializer.Value.SerializeToArray(message));
+    public static byte[] Frame<T>(CheckpointKind kind, T message) => CheckpointFrame.Of(kind, TravellingTypes.Serializer.SerializeToArray(message));
 
     public static byte[] Frame(Guid acknowledged) => CheckpointFrame.Of(CheckpointKind.Acknowledgement, acknowledged.ToByteArray());
 
@@ -23,7 +19,7 @@ internal static class CheckpointCodecStore
     public static T Message<T>(ReadOnlyMemory<byte> payload)
     {
         // If there can be none, that is no fault of the file.
-        var serializer = Serializer.Value;
+        var serializer = TravellingTypes.Serializer;
         try
         {
             return serializer.Deserialize<T>(payload) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");

@@ -103,9 +103,7 @@ internal sealed partial class ExecAuthorizer(
         try
         {
             // Masters that take machine reports also know this call.
-            return agent.Session?.MachineLine is var (grain, _)
-                ? await grain.AsReference<IExecAccessGrain>().AuthorizeExec(question)
-                : null;
+            return agent.Session?.MachineLine is var (masters, slave, _) ? await masters.AuthorizeExec(slave, question) : null;
         }
         catch (Exception e) when (e is OrleansException or TimeoutException or IOException or NotAuthenticatedException)
         {

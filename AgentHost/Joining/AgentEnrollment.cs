@@ -6,6 +6,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
+using MesosOrleans.Links;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MesosOrleans.AgentHost.Joining;
@@ -55,7 +56,7 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         await Console.Error.WriteLineAsync($"mesos agent: this agent was {former}, and is now {string.Join(", ", Names.Distinct())}");
         try
         {
-            await CheckIn(tls, CancellationToken.None);
+            await CheckIn(tls, link: null, CancellationToken.None);
         }
         catch (Exception e) when (e is MasterUnreachableException or JoinException)
         {
@@ -64,14 +65,15 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
     }
 
     /// <summary>The silo decides whether a new certificate is due. Returns when to ask again.</summary>
-    public async Task<TimeSpan> CheckIn(TlsIdentity tls, CancellationToken cancel)
+    public async Task<TimeSpan> CheckIn(TlsIdentity tls, SiloLink? link, CancellationToken cancel)
     {
         var current = tls.Files.Reload();
         var request = new JoinRequest(
             JoinToken.Agent, CredentialsStore.ReadOne(folder.Credential, NullLogger.Instance), JoinClient.SigningRequest(folder), Names,
             current.Own?.ExportCertificatePem(), [.. current.Authorities.Select(Certificates.Fingerprint)]);
         var masters = $"{folder.ReadSettings().GetValueOrDefault("master")},{flags.GivenText("master")}".Split(',').Distinct();
-        var answer = await JoinClient.Send(string.Join(',', masters), tls, request, cancel);
+        var answer = await JoinClient.TrySend(link, request, cancel)
+            ?? await JoinClient.Send(string.Join(',', masters), tls, request, cancel);
         Save(answer);
         // A change of the CA waits until each agent has reported what it now uses.
         return TimeSpan.FromSeconds(ReferenceEquals(tls.Files.Reload(), current) ? answer.CheckSeconds : 1);
@@ -92,7 +94,7 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
         try
         {
             using var tls = new TlsIdentity(new(await File.ReadAllTextAsync(folder.Authority)));
-            await CheckIn(tls, CancellationToken.None);
+            await CheckIn(tls, link: null, CancellationToken.None);
         }
         catch (MasterUnreachableException e)
         {

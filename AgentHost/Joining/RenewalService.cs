@@ -10,15 +10,19 @@ internal sealed partial class RenewalService(
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3), MaxRetryPause = TimeSpan.FromSeconds(30);
 
+    /// <summary>The first check-in waits so long for the link, which saves it a handshake.</summary>
+    private static readonly TimeSpan LinkWait = TimeSpan.FromSeconds(2);
+
     private volatile TaskCompletionSource _lost = new();
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // The silos close all connections of a removed node. If every change of the silos caused a check-in, all agents
+        // The silos turn a removed node away. If every change of the silos caused a check-in, all agents
         // would shake hands with the survivors in the middle of a failover.
         _ = master.Connection.Value.ContinueWith(
-            connected => connected.Result.Lost += () => _lost.TrySetResult(), stoppingToken,
+            connected => connected.Result.Refused += () => _lost.TrySetResult(), stoppingToken,
             TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+        await Task.WhenAny(master.Connection.Value, Task.Delay(LinkWait, time, stoppingToken));
         var (backoff, problem) = (RetryPause, (string?)null);
         while (!stoppingToken.IsCancellationRequested)
         {
@@ -26,7 +30,8 @@ internal sealed partial class RenewalService(
             var pause = backoff;
             try
             {
-                (pause, backoff, problem) = (await enrollment.CheckIn(master.Tls!, stoppingToken), RetryPause, null);
+                var link = master.Connection.Value.IsCompletedSuccessfully ? master.Connection.Value.Result.Link : null;
+                (pause, backoff, problem) = (await enrollment.CheckIn(master.Tls!, link, stoppingToken), RetryPause, null);
             }
             catch (JoinException e) when (e.IsRemoved)
             {

@@ -85,7 +85,7 @@ internal sealed partial class MachineReporter(
 
     private async Task Report()
     {
-        if (_report is null || agent.Session?.MachineLine is not var (grain, epoch) || !IsDue(epoch, _report))
+        if (_report is null || agent.Session?.MachineLine is not var (masters, slave, epoch) || !IsDue(epoch, _report))
         {
             return;
         }
@@ -100,7 +100,7 @@ internal sealed partial class MachineReporter(
             Version = ProgramFlags.Version,
         };
         var askedAt = time.GetTimestamp();
-        var answer = await grain.ReportMachine(epoch, report);
+        var answer = await masters.ReportMachine(slave, epoch, report);
         if (answer?.SiloTime is { } siloTime) clock.Record(siloTime, askedAt);
 
         _watch = answer is { IsOnlyTime: true } ? null : answer;

@@ -17,7 +17,7 @@ internal sealed partial class RouteFollower(
         TimeSpan.FromSeconds(30);
 
     private volatile TaskCompletionSource _due = new();
-    private IRouteObserver? _self;
+    private bool _followsSilos;
     private RouteCursor _cursor;
 
     public Task Notify()
@@ -83,10 +83,10 @@ internal sealed partial class RouteFollower(
 
     private async Task<RouteUpdate?> Pull()
     {
-        if (agent.Session is not { HasRouteTable: true, MachineLine: var (grain, epoch) }) return null;
+        if (agent.Session is not { HasRouteTable: true, MachineLine: var (masters, slave, epoch) }) return null;
         var connection = await master.Connection.Value;
-        if (_self is null) connection.Changed += router.PullSoon;
-        _self ??= connection.Client.CreateObjectReference<IRouteObserver>(this);
+        if (!_followsSilos) connection.Changed += router.PullSoon;
+        _followsSilos = true;
         var pull = new RoutePull(
             _cursor, leases.Uses, flags.Get(RouterFlags.Dns) is not null, router.Problems,
             flags.Get(RouterFlags.PublishIp)?.ToString() is not ("0.0.0.0" or "::") and var ip ? ip : null, router.IsNeeded,
@@ -96,8 +96,8 @@ internal sealed partial class RouteFollower(
             IsDraining = flags.Get(RouterFlags.HealthPort) is null ? null : store.IsDraining,
             Failing = FailingClients(),
         };
-        router.AgentId = grain.GetPrimaryKeyString();
-        return await grain.PullRoutes(epoch, pull, _self);
+        router.AgentId = slave.Value;
+        return await masters.PullRoutes(slave, epoch, pull, this);
     }
 
     private FailingClients[] FailingClients() =>

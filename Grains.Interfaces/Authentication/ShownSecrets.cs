@@ -17,10 +17,7 @@ public sealed class ShownSecrets(Func<string, Credential?> find, TimeProvider ti
     public TimeSpan? Check(Credential shown, IPAddress? from)
     {
         ArgumentNullException.ThrowIfNull(shown);
-        var known = find(shown.Principal);
-        // Of the same length whatever is shown, and made also for who is not known.
-        var isRight = CryptographicOperations.FixedTimeEquals(
-            SHA256.HashData(Encoding.UTF8.GetBytes(shown.Secret)), SHA256.HashData(Encoding.UTF8.GetBytes(known?.Secret ?? "")));
+        var isRight = Matches(shown, find(shown.Principal));
         var (who, now) = ($"{from} {shown.Principal}", time.GetUtcNow());
         lock (_attempts)
         {
@@ -29,7 +26,7 @@ public sealed class ShownSecrets(Func<string, Credential?> find, TimeProvider ti
                 return FailedAttempts.DelayMax;
             }
 
-            if (isRight && known is not null)
+            if (isRight)
             {
                 _attempts.Succeeded(who);
                 return null;
@@ -38,5 +35,13 @@ public sealed class ShownSecrets(Func<string, Credential?> find, TimeProvider ti
             _attempts.Failed(who, now);
             return _attempts.DelayOf(who, now);
         }
+    }
+
+    /// <summary>Takes the same time whatever is shown, also for a principal that is not known.</summary>
+    internal static bool Matches(Credential shown, Credential? known)
+    {
+        var shownHash = SHA256.HashData(Encoding.UTF8.GetBytes(shown.Secret));
+        var knownHash = SHA256.HashData(Encoding.UTF8.GetBytes(known?.Secret ?? ""));
+        return CryptographicOperations.FixedTimeEquals(shownHash, knownHash) && known is not null;
     }
 }

@@ -13,6 +13,8 @@ namespace MesosOrleans.Connection;
 /// <param name="log">Told what goes wrong.</param>
 internal sealed partial class ClientAuthentication(Func<Credential>? credential, TimeProvider time, ILogger log) : IOutgoingGrainCallFilter, IAsyncDisposable
 {
+    internal const string NoCredential = "the masters require authentication, and no credential was given: use --credential=PATH";
+
     /// <summary>
     /// The timeout of each call of an exchange (rule 19.4). A busy gateway holds each of the three calls for 2 s, so a timeout for the
     /// whole exchange would let nobody log in.
@@ -38,9 +40,7 @@ internal sealed partial class ClientAuthentication(Func<Credential>? credential,
     private Task _keeping = Task.CompletedTask;
 
     /// <summary>Why the masters do not take the caller, for good: there is no credential, or it was refused. Null: they do, or may still.</summary>
-    public string? Refusal { get; private set; } = credential is null
-        ? "the masters require authentication, and no credential was given: use --credential=PATH"
-        : null;
+    public string? Refusal { get; private set; } = credential is null ? NoCredential : null;
 
     /// <summary>Authenticates, and keeps doing so.</summary>
     /// <exception cref="NotAuthenticatedException">The masters refuse the credential.</exception>

@@ -103,6 +103,10 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
     /// <summary>The HTTP address of the silo that answered last.</summary>
     internal Uri Current => _order[0];
 
+    internal string? ClusterId => _clusterId;
+
+    internal IReadOnlyList<Uri> Masters => _order;
+
     /// <summary>More than one gateway was heard of last.</summary>
     internal bool HasSeveral => _known.Count > 1;
 
@@ -302,6 +306,6 @@ public sealed class MasterUnreachableException(IReadOnlyList<Uri> masters, Excep
     $"no master answers at {string.Join(", ", masters.Select(master => master.Authority))} ({TlsException.ReasonOf(inner)})"
     + (inner is HttpRequestException { InnerException: System.Security.Authentication.AuthenticationException or IOException }
         or HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }
-        or HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable }
+        or HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable or HttpStatusCode.Forbidden }
         ? ""
         : "; is it running? 'mesos silo' starts one, --master=HOST:PORT names another"), inner);

@@ -25,6 +25,8 @@ public sealed record MasterConnectionOptions
 
     /// <summary>After this a call counts as unanswered, its outcome unknown. An agent that registers waits longer, unless it finds its call lost.</summary>
     public TimeSpan ResponseTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    internal Func<Credential>? CredentialSource => CurrentCredential ?? (Credential is { } only ? () => only : null);
 }
 
 /// <summary>A connection to the cluster, found by the HTTP address of its silos. It heals by itself when silos come and go.</summary>
@@ -74,6 +76,11 @@ public sealed partial class MasterConnection : IAsyncDisposable
     /// <summary>As far as was heard, a grain may live in another silo than the one that a call to it goes to.</summary>
     internal bool HasSeveralSilos => _directory is { HasSeveral: true };
 
+    internal string ClusterId => _directory!.ClusterId!;
+
+    /// <summary>The HTTP addresses at which silos were last heard of.</summary>
+    internal IReadOnlyList<Uri> Masters => _directory!.Masters;
+
     /// <summary>Connects.</summary>
     /// <param name="master">See <see cref="MasterAddress"/>; or the <c>zk://</c> URL where the silos announce themselves.</param>
     /// <param name="options">Defaults if null.</param>
@@ -86,7 +93,7 @@ public sealed partial class MasterConnection : IAsyncDisposable
         options ??= new MasterConnectionOptions();
         var locator = new MasterLocator(master, options.Tls is not null);
         var directory = new GatewayDirectory(locator.Listed, options.Tls) { Locator = locator.Listed.Count == 0 ? locator : null };
-        var credential = options.CurrentCredential ?? (options.Credential is { } only ? () => only : null);
+        var credential = options.CredentialSource;
         var authentication = new ClientAuthentication(credential, TimeProvider.System, options.Logging.CreateLogger<ClientAuthentication>());
         MasterConnection? connection = null;
         GatewayDocument? document = null;

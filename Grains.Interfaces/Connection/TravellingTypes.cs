@@ -15,8 +15,12 @@ internal static class TravellingTypes
     private static readonly Assembly[] Assemblies = [typeof(TravellingTypes).Assembly, typeof(IClusterClient).Assembly, typeof(GrainId).Assembly, typeof(Serializer).Assembly];
 
     private static readonly Lazy<ServiceDescriptor[]> Serialization = new(Describe);
+    private static readonly Lazy<Serializer> Shared = new(() => Services().BuildServiceProvider().GetRequiredService<Serializer>());
     private static TypeConverter? _names;
     private static object? _namesGate;
+
+    /// <summary>For what is read and written without an Orleans client: an agent's checkpoints and its link.</summary>
+    public static Serializer Serializer => Shared.Value;
 
     /// <summary>The first services of a client: a serializer for these alone, under the names that all clients of the process share. Orleans adds no other to them.</summary>
     public static IServiceCollection Services() => new ServiceCollection().Add(Serialization.Value);

@@ -1,5 +1,5 @@
 using MesosOrleans.Authentication;
-using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Sessions;
 using Microsoft.Extensions.Logging;
@@ -13,12 +13,14 @@ public sealed partial class AgentSession
     private long? _firstNumber, _warnedAt;
 
     /// <summary>Where reports about the machine go. Null while there is no session that takes them.</summary>
-    internal (IMachineAgentGrain Grain, Epoch Epoch)? MachineLine =>
-        _session?.Standing is { } epoch && _takesMachineReports ? (Slave.AsReference<IMachineAgentGrain>(), epoch) : null;
+    internal (IMasterCalls Masters, SlaveId Slave, Epoch Epoch)? MachineLine =>
+        _session?.Standing is { } epoch && _takesMachineReports ? (Masters, Id, epoch) : null;
 
     internal bool HasRouteTable { get; private set; }
 
-    private ISlaveGrain Slave => _connection.Client.Slave(_info.Id!.Value);
+    private IMasterCalls Masters => _connection.Calls;
+
+    private SlaveId Id => _info.Id!.Value;
 
     private async Task<TimeSpan> Open(CancellationToken cancel)
     {
@@ -52,8 +54,8 @@ public sealed partial class AgentSession
         }
 
         cancel.ThrowIfCancellationRequested();
-        var slave = Slave;
-        var session = new ClientSession<AgentFact>(slave.Report, Broken, Doubt, _time);
+        var slave = Id;
+        var session = new ClientSession<AgentFact>((epoch, facts) => Masters.Report(slave, epoch, facts), Broken, Doubt, _time);
         var history = _work.History();
         AgentRegistration registration;
         lock (_gate)
@@ -81,7 +83,7 @@ public sealed partial class AgentSession
         NumberChosen?.Invoke(registration.Number);
         try
         {
-            var answer = await Answer(FirstCall.Marked(registration.IsFirst && _connection.HasSeveralSilos, slave, () => slave.Register(registration, _self)), Knock);
+            var answer = await Answer(Masters.Register(registration), Knock);
             if (answer.Shutdown is not null)
             {
                 throw new SessionEndedException(answer.Shutdown);
@@ -98,12 +100,12 @@ public sealed partial class AgentSession
                 }
             }
 
-            if (!answer.IsHeard && await Answer(slave.Confirm(answer.Epoch), Knock) != Receipt.Taken)
+            if (!answer.IsHeard && await Answer(Masters.Confirm(slave, answer.Epoch), Knock) != Receipt.Taken)
             {
                 throw new TimeoutException("the session ended before it was confirmed");
             }
 
-            LogRegistered(_log, _info.Id.Value.Value, answer.Epoch.ToString(), registration.Tasks.Length);
+            LogRegistered(_log, slave.Value, answer.Epoch.ToString(), registration.Tasks.Length);
             (_warnedAt, _isOutageLogged) = (null, false);
             _registered.TrySetResult();
             return AgentSessionRules.SilenceTimeout(answer.PingInterval);
@@ -117,7 +119,7 @@ public sealed partial class AgentSession
 
     private async Task<Receipt> Confirm()
     {
-        var receipt = _session?.Standing is { } epoch ? await Answer(Slave.Confirm(epoch), Knock) : Receipt.UnknownSession;
+        var receipt = _session?.Standing is { } epoch ? await Answer(Masters.Confirm(Id, epoch), Knock) : Receipt.UnknownSession;
         if (receipt == Receipt.Taken && _isOutageLogged)
         {
             _isOutageLogged = false;
@@ -127,10 +129,10 @@ public sealed partial class AgentSession
         return receipt;
     }
 
-    private Task<AdmitAnswer> Admit() => _connection.Client.Registrar().Admit(_registrationId, _info);
+    private Task<AdmitAnswer> Admit() => Masters.Admit(_registrationId, _info);
 
     /// <summary>Asks the slave's grain something that changes nothing.</summary>
-    private Task<Receipt> Knock() => Slave.Confirm(Epoch.None);
+    private Task<Receipt> Knock() => Masters.Confirm(Id, Epoch.None);
 
     /// <summary>Only the answer to the newest question is wanted.</summary>
     private Task<T> Answer<T>(Task<T> call, Func<Task> callBehind)

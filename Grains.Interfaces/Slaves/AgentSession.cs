@@ -21,13 +21,12 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
 
     private static readonly TimeSpan UnregisterRetryInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly MasterConnection _connection;
+    private readonly IMasterTransport _connection;
     private readonly IAgentWork _work;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly TimeSpan _backoff;
     private readonly SessionKeeper _keeper;
-    private readonly IAgentObserver _self;
     private readonly Guid _registrationId = Guid.NewGuid();
     private readonly Lock _gate = new();
     private readonly AgentLedger _ledger;
@@ -54,8 +53,21 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
         ILogger? log = null,
         TimeSpan backoff = default,
         AgentRegistration? recovered = null)
+        : this(
+            new GatewayTransport(connection ?? throw new ArgumentNullException(nameof(connection))),
+            info, work, time, log, backoff, recovered)
     {
-        ArgumentNullException.ThrowIfNull(connection);
+    }
+
+    internal AgentSession(
+        IMasterTransport connection,
+        SlaveInfo info,
+        IAgentWork work,
+        TimeProvider? time = null,
+        ILogger? log = null,
+        TimeSpan backoff = default,
+        AgentRegistration? recovered = null)
+    {
         ArgumentNullException.ThrowIfNull(info);
         _connection = connection;
         _recovered = recovered is not null;
@@ -71,9 +83,9 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
             _ledger.Restore(recovered);
         }
 
-        _self = connection.Client.CreateObjectReference<IAgentObserver>(this);
         _keeper = new SessionKeeper(Open, Confirm, Unreachable, _time);
         _retries = _time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        connection.Listen(this);
         connection.Changed += Changed;
     }
 
@@ -201,7 +213,7 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
             if (_session is { Standing: { } epoch } session)
             {
                 await session.Outgoing.Flush().WaitAsync(cancel);
-                if (await Slave.Unregister(epoch).WaitAsync(cancel) == Receipt.Taken)
+                if (await Masters.Unregister(Id, epoch).WaitAsync(cancel) == Receipt.Taken)
                 {
                     return;
                 }

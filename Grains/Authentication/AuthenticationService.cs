@@ -160,7 +160,9 @@ public sealed partial class AuthenticationService(
         return new Authenticator(credentials.Find, _scram, nonce, location.Hostname) { FindFormer = findFormer };
     }
 
-    private void Count(string principal)
+    internal void LogSuccess(string principal) => LogAuthenticated(log, principal);
+
+    internal void Count(string principal)
     {
         instruments.AuthenticationFailures.Add(1);
         // A name that is not known may be a secret in the wrong place.

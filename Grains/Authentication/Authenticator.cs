@@ -18,6 +18,7 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
     private string _signed = "";
     private string _nonce = "";
     private ScramKeys? _keys;
+    private Credential? _challenged;
 
     private enum State
     {
@@ -41,6 +42,9 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
 
     /// <summary>That second credential, if it is the one that was shown.</summary>
     internal Credential? ShownFormer { get; private set; }
+
+    /// <summary>The credential that the exchange was checked against, current or former. It counts only after a success.</summary>
+    internal Credential? ShownSecret => ShownFormer ?? _challenged;
 
     /// <summary>The other side begins.</summary>
     public AuthenticationReply Start(string mechanism, ImmutableArray<byte> data)
@@ -79,7 +83,8 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
         }
 
         Claimed = principal;
-        _keys = keys.Of(principal, find(principal));
+        _challenged = find(principal);
+        _keys = keys.Of(principal, _challenged);
         _nonce = clientNonce + nonce;
         _state = State.ScramChallenged;
         var challenge = ScramText.ServerFirst(_nonce, _keys);
@@ -121,6 +126,7 @@ public sealed class Authenticator(Func<string, Credential?> find, ScramKeyring k
         Claimed = principal;
         // An unknown principal takes as long as a known one with a wrong secret.
         var credential = find(principal);
+        _challenged = credential;
         var isRight = CramMd5.Verify(credential ?? new Credential(principal, nonce), _challenge, response);
         return isRight && credential is not null ? Complete(principal, "") : Fail();
     }

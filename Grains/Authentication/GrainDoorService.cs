@@ -24,16 +24,18 @@ public sealed partial class GrainDoorService(
     public Task Invoke(IIncomingGrainCallContext context)
     {
         // Not async, which would cost each call that waits a turn more. What is set here ends with the call all the same: Orleans's method around this one is.
-        if (!IsOutside(context))
+        var isClient = IsOutside(context);
+        var relayed = RelayedCall.Take(context, isClient);
+        if (!isClient && relayed is null)
         {
             Caller.Principal = null;
             return context.Invoke();
         }
 
-        var rule = context.InterfaceMethod is { } method ? _rules.GetOrAdd(method, RuleOf) : null;
-        var token = RequestContext.Get(SessionHeader.Name) as string;
-        var principal = authentication.PrincipalOf(token)
-            ?? (ContinuesWork(rule, context) ? authentication.PrincipalDuringRotation(token) : null);
+        // A client could name another agent's link in these calls.
+        var isOnlyForRelays = context.InterfaceMethod?.DeclaringType == typeof(Links.ILinkedSlaveGrain);
+        var rule = context.InterfaceMethod is { } method && !(isClient && isOnlyForRelays) ? _rules.GetOrAdd(method, RuleOf) : null;
+        var principal = relayed is null ? PrincipalOfClient(rule, context) : relayed.Value.Principal;
         // They are not for those whom the grain calls.
         RequestContext.Remove(FirstCall.Header);
         RequestContext.Remove(SessionHeader.Name);
@@ -65,6 +67,12 @@ public sealed partial class GrainDoorService(
     {
         ArgumentNullException.ThrowIfNull(method);
         return method.GetCustomAttribute<CallableByAttribute>()?.Callers;
+    }
+
+    private string? PrincipalOfClient(Callers? rule, IIncomingGrainCallContext call)
+    {
+        var token = RequestContext.Get(SessionHeader.Name) as string;
+        return authentication.PrincipalOf(token) ?? (ContinuesWork(rule, call) ? authentication.PrincipalDuringRotation(token) : null);
     }
 
     /// <summary>A replaced secret starts no new agent, framework or subscription.</summary>

@@ -8,7 +8,8 @@ namespace MesosOrleans.Machines;
 
 /// <summary>Gathers a <see cref="ClusterSurvey"/> from the registrar, the allocator and the slave grains.</summary>
 internal sealed partial class ClusterSurveyor(
-    IGrainFactory grains, RegistryRecordsClient records, ScheduleStore schedule, ActionRunner actions, ILogger<ClusterSurveyor> log)
+    IGrainFactory grains, RegistryRecordsClient records, RegistryViewClient registries, ScheduleStore schedule, ActionRunner actions,
+    ILogger<ClusterSurveyor> log)
 {
     /// <summary>Hides the latency between silos without crowding out their work.</summary>
     private const int CallsAtOnce = 32;
@@ -19,7 +20,7 @@ internal sealed partial class ClusterSurveyor(
     public async Task<ClusterSurvey> Survey(MachinePlanner planner, bool isWanted, Func<bool> hadDowntime)
     {
         var orders = await grains.Allocator().ReadOrders();
-        var registry = await grains.Registrar().Read();
+        var registry = await registries.Read();
         var down = await ReadDown();
         var agents = registry.Slaves.Select(info => new InspectedAgent
         {

@@ -12,6 +12,8 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
     private readonly GrainInterfaceType _drainMarker = interfaces.GetGrainInterfaceType(typeof(Machines.IDrainRecordsGrain));
     private readonly GrainInterfaceType _idsMarker = interfaces.GetGrainInterfaceType(typeof(Registrar.IChosenIdsGrain));
     private readonly GrainInterfaceType _edgeMarker = interfaces.GetGrainInterfaceType(typeof(Routing.IAccessLogGrain));
+    private readonly GrainInterfaceType _linkMarker = interfaces.GetGrainInterfaceType(typeof(Links.ILinkedSlaveGrain));
+    private readonly GrainInterfaceType _changesMarker = interfaces.GetGrainInterfaceType(typeof(Registrar.IRegistryViewGrain));
 
     public bool IsComplete => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_marker));
 
@@ -19,6 +21,12 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
 
     /// <summary>An older service scheduler would drop the newer fields of <c>publish</c>.</summary>
     internal bool HasEdgeFeatures => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_edgeMarker));
+
+    /// <summary>An older silo would take a relayed call for one of a silo, and check no rights.</summary>
+    internal bool TakesLinks => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_linkMarker));
+
+    /// <summary>An older silo does not say which slaves have changed, so readers must ask them all.</summary>
+    internal bool LogsSlaveChanges => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_changesMarker));
 
     /// <summary>An older registrar would leave no tombstone of a chosen framework ID.</summary>
     internal bool TakesChosenIds => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_idsMarker));

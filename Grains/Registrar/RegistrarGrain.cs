@@ -22,7 +22,8 @@ namespace MesosOrleans.Registrar;
 /// </summary>
 [GrainType("registrar"), Reentrant]
 public sealed partial class RegistrarGrain
-    : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRegistryPagesGrain, IRetentionGrain, ISlaveSessionsGrain, IDisposable
+    : Grain, IRegistrarGrain, IRegistryRecordsGrain, IRegistryPagesGrain, IRetentionGrain, ISlaveSessionsGrain, IRegistryViewGrain,
+    IDisposable
 {
     /// <summary>A recovery waits this long for the cluster database, and then goes on with the frameworks in the log.</summary>
     private static readonly TimeSpan IndexTimeout = TimeSpan.FromSeconds(2);
@@ -47,6 +48,7 @@ public sealed partial class RegistrarGrain
     private RetentionStore _retention = null!;
     private MasterInfo _master = null!;
     private (Registry? Of, ImmutableArray<SlaveInfo> Slaves) _view = (null, []);
+    private (ImmutableArray<SlaveInfo> Slaves, Guid Stamp) _stamped;
     private bool _hasGivenUp;
 
     public RegistrarGrain(
@@ -259,7 +261,7 @@ public sealed partial class RegistrarGrain
             await _index.Load();
         }
 
-        if (!brief && _view.Of != registry)
+        if (!brief && !ReferenceEquals(_view.Of?.Slaves, registry.Slaves))
         {
             _view = (registry, [.. registry.Slaves.Values.Select(slave => slave.Info)]);
         }
@@ -276,6 +278,19 @@ public sealed partial class RegistrarGrain
             PagesRecords = true,
             Unreachable = brief ? _retention.Unreachable.Clear() : _retention.Unreachable,
         };
+    }
+
+    async Task<StampedRegistryView> IRegistryViewGrain.ReadStamped(Guid knownStamp)
+    {
+        var view = await Read(brief: false, awaited: null);
+
+        // The arrays are compared by reference.
+        if (_stamped.Stamp == Guid.Empty || _stamped.Slaves != view.Slaves)
+        {
+            _stamped = (view.Slaves, Guid.NewGuid());
+        }
+
+        return new(_stamped.Stamp == knownStamp ? view with { Slaves = [] } : view, _stamped.Stamp);
     }
 
     public async Task<ImmutableArray<RegistryRecord>> ReadRecords(ImmutableArray<(string Kind, string? Key)> selection)

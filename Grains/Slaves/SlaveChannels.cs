@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Links;
 using MesosOrleans.Metrics;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
@@ -31,9 +32,9 @@ internal sealed class SlaveChannels(
     public void OpenAgent(Epoch epoch, IAgentObserver agent)
     {
         CloseAgent();
-        replies.Announce(grain.GrainContext);
-        Agent = new(epoch, agent, new(
-            batch => agent.Deliver(epoch, batch), _ => LogSessionEnded(log, grain.Id.Value, epoch.ToString()), time,
+        AnnounceRoute(agent);
+        Agent = new(epoch, agent, line => new(
+            batch => line.Observer.Deliver(epoch, batch), _ => LogSessionEnded(log, grain.Id.Value, epoch.ToString()), time,
             e => LogFailed(log, grain.Id.Value, "commands to the agent", e))
         { MakeRepeats = () => new RepeatedCommands() });
     }
@@ -99,7 +100,7 @@ internal sealed class SlaveChannels(
         var questions = grain.Machine!.Questions;
         try
         {
-            if (_awaitsPingReply) replies.Announce(grain.GrainContext);
+            if (_awaitsPingReply) AnnounceRoute(agent.Observer);
             _awaitsPingReply = true;
             var receipt = await agent.Observer.Ping(agent.Epoch);
             _awaitsPingReply = false;
@@ -132,6 +133,12 @@ internal sealed class SlaveChannels(
             instruments.InvalidMessages.Add(call is FrameworkCall.Message ? 1 : 0);
             instruments.InvalidAcknowledgements.Add(call is FrameworkCall.Acknowledge ? 1 : 0);
         }
+    }
+
+    /// <summary>Replies from a link come straight from its silo, and need no gateway's cache.</summary>
+    private void AnnounceRoute(IAgentObserver agent)
+    {
+        if (agent is not LinkedAgent) replies.Announce(grain.GrainContext);
     }
 
     private void SendCommands()
@@ -194,9 +201,4 @@ internal sealed class SlaveChannels(
 
         grain.CarryOut();
     }
-}
-
-internal sealed record AgentLine(Epoch Epoch, IAgentObserver Observer, Outbox<AgentCommand> Commands)
-{
-    public Inbox Facts { get; } = new();
 }

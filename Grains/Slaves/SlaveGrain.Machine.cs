@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
@@ -27,18 +28,19 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
         return Task.FromResult(watch);
     }
 
-    // Rows carry keys, and frameworks learn the epoch from offers. So the principal counts even where agents need no login.
     Task<RouteUpdate?> IMachineAgentGrain.PullRoutes(Epoch epoch, RoutePull pull, IRouteObserver observer) =>
-        _channels.Agent?.Epoch == epoch && Authentication.Caller.Principal == _owner
-            ? GrainFactory.Endpoints().Pull(Machine!.Info, pull, observer)
-            : Task.FromResult<RouteUpdate?>(null);
+        MayPullRoutes(epoch) ? GrainFactory.Endpoints().Pull(Machine!.Info, pull, observer) : Task.FromResult<RouteUpdate?>(null);
+
+    Task<RouteUpdate?> ILinkedSlaveGrain.PullRoutes(Epoch epoch, RoutePull pull, LinkAddress link) => MayPullRoutes(epoch)
+        ? GrainFactory.Endpoints().AsReference<ILinkedEndpointsGrain>().Pull(Machine!.Info, pull, link)
+        : Task.FromResult<RouteUpdate?>(null);
 
     Task<InspectedAgent?> IMachineAgentGrain.Inspect(MachineWatch? watch) => Task.FromResult(
         Machine?.Inspect(allTasks: watch is not null) is { } agent ? Mailbox.Inspect(agent, watch, _time.GetUtcNow()) : null);
 
     async Task<ImmutableArray<TaskEvent>> IMachineAgentGrain.ReadTimeline(FrameworkId framework, TaskId task) =>
         Machine is { Connected: true, TakesSecrets: true } && Machine.Foreign?.IsIsolated(framework) != true && _channels.Agent is { } agent
-            ? await agent.Observer.AsReference<ITimelineObserver>().ReadTimeline(framework, task).WaitAsync(TaskGrain.AgentTimeout, _time)
+            ? await agent.Timelines.ReadTimeline(framework, task).WaitAsync(TaskGrain.AgentTimeout, _time)
             : [];
 
     Task IMachineAgentGrain.Evict(Eviction eviction)
@@ -47,6 +49,9 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
         CarryOut();
         return Task.CompletedTask;
     }
+
+    // Rows carry keys, and frameworks learn the epoch from offers. So the principal counts even where agents need no login.
+    private bool MayPullRoutes(Epoch epoch) => _channels.Agent?.Epoch == epoch && Authentication.Caller.Principal == _owner;
 
     private void ReportFailures()
     {

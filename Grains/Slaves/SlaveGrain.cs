@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Failover;
+using MesosOrleans.Links;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Metrics;
 using MesosOrleans.Partitions;
@@ -18,7 +19,8 @@ namespace MesosOrleans.Slaves;
 /// <summary>Hosts one <see cref="SlaveMachine"/>: carries what follows from its steps to the agent, the frameworks, the allocator and the registrar.</summary>
 /// <remarks>Orleans need not watch it for idleness: it has to probe its agent however little is said.</remarks>
 [GrainType("slave"), KeepAlive]
-public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGrain, ISlaveTimeoutGrain, ISlaveCensusGrain, IOwned
+public sealed partial class SlaveGrain
+    : Grain, ISlaveGrain, ISlaveOperationsGrain, ISlaveTimeoutGrain, ISlaveCensusGrain, ILinkedSlaveGrain, IOwned
 {
     /// <summary>A silent agent delays a pass of the census by this much. A later answer counts in the next pass.</summary>
     private static readonly TimeSpan CensusPingTimeout = TimeSpan.FromSeconds(1);
@@ -40,6 +42,9 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     private string? _owner;
     private (Values.Resources Resources, DateTimeOffset Since)? _onOffer;
     private TimeSpan _downtimeSeen;
+
+    /// <summary>Only the first change after a description is logged, so a cluster that nobody follows pays nothing.</summary>
+    private bool _isDescribed = true;
 
     public SlaveGrain(
         MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterDowntime downtime, MasterInstruments instruments,
@@ -81,6 +86,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         {
             IsRateLimited = _settings.Partitions.RemovalInterval is not null,
         };
+        NoteChange();
         var period = _settings.SlavePingTimeout;
         this.RegisterGrainTimer(Probe, new GrainTimerCreationOptions(health.FirstTick(period), period));
         return Task.CompletedTask;
@@ -88,6 +94,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
+        NoteChange();
         Gauges.Clear();
         _ledger.Reports.Stop();
         _registry.Stop();
@@ -176,7 +183,29 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         return Task.FromResult(Receipt.Taken);
     }
 
-    public Task<Receipt> Confirm(Epoch epoch)
+    // An agent that has left its link for a gateway must register again, because commands would still go to the link.
+    public Task<Receipt> Confirm(Epoch epoch) =>
+        _channels.Agent?.Link is null ? ConfirmSession(epoch) : Task.FromResult(Receipt.UnknownSession);
+
+    Task<RegisterAnswer> ILinkedSlaveGrain.Register(AgentRegistration registration, LinkAddress link, long number) =>
+        Register(registration, Reach(link, number));
+
+    Task<Receipt> ILinkedSlaveGrain.Attach(Epoch epoch, LinkAddress link, long number)
+    {
+        var agent = _channels.Agent;
+        var session = agent is null ? null : new AttachedSession(agent.Epoch, _owner, agent.Link?.Number ?? 0);
+        var verdict = AttachRule.Judge(session, new(epoch, Caller.Principal, number));
+        if (verdict == AttachVerdict.Move)
+        {
+            agent!.MoveTo(Reach(link, number));
+        }
+
+        return verdict == AttachVerdict.Unknown ? Task.FromResult(Receipt.UnknownSession) : ConfirmSession(epoch);
+    }
+
+    private LinkedAgent Reach(LinkAddress link, long number) => ServiceProvider.GetRequiredService<LinkRelayClient>().Reach(link, number);
+
+    private Task<Receipt> ConfirmSession(Epoch epoch)
     {
         if (_channels.Heard(epoch) is not { } agent)
         {
@@ -317,11 +346,11 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public Task<LedgerReport> ReportLedger() => Task.FromResult(Lifecycle.ReportLedger());
 
-    public Task<SlaveView> Describe() => Task.FromResult(
+    public Task<SlaveView> Describe() => Show(
         Machine?.Describe(_registeredAt, _reregisteredAt)
         ?? new SlaveView { Info = new SlaveInfo { Hostname = "", Id = Id } });
 
-    public Task<SlaveView> Summarize() => Task.FromResult(
+    public Task<SlaveView> Summarize() => Show(
         Machine?.Summarize(_registeredAt, _reregisteredAt) is { } view
         ? view with
         {
@@ -334,6 +363,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
 
     public Task<bool> Wake(SlaveInfo info)
     {
+        NoteChange();
         var isSettled = Lifecycle.Wake(info);
         _registry.WakeMesosAgent();
         // The allocator may have heard last of an activation that another silo was lost with.
@@ -362,6 +392,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
     /// <param name="untilOffered">Facts are held until the allocator has answered, and no longer than an outbox holds anything.</param>
     internal void CarryOut(bool untilOffered = false)
     {
+        NoteChange();
         Lifecycle.AnnounceMaintenance(Effects);
         Machine?.Foreign?.Filter(Machine.Work, Effects);
         _channels.Send(untilOffered);
@@ -387,6 +418,18 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
             _registeredAt is not null && Lifecycle.RemovalMessage is null && !Lifecycle.IsUnreachable,
             Machine.Connected, Machine.OfferCount, Machine.Total, Machine.Used, Machine.Offered);
         _ledger.ReportIfDue();
+    }
+
+    private Task<SlaveView> Show(SlaveView view)
+    {
+        _isDescribed = true;
+        return Task.FromResult(view);
+    }
+
+    private void NoteChange()
+    {
+        if (_isDescribed) ServiceProvider.GetRequiredService<SlaveChangeLog>().Add(Id);
+        _isDescribed = false;
     }
 
     private Task<bool> TimeOut(RemovalOrder? order, bool wasQueued)
@@ -416,6 +459,7 @@ public sealed partial class SlaveGrain : Grain, ISlaveGrain, ISlaveOperationsGra
         // The census interleaves with other calls.
         if (Lifecycle.NeedsLookup)
         {
+            NoteChange();
             Lifecycle.RecordLookup(found);
             // Only this answer says whether the slave is unreachable.
             if (Machine is not null) _registry.Monitor.AwaitAgent();

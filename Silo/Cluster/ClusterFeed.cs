@@ -16,7 +16,8 @@ internal sealed record ClusterReading(
     ClusterView View, IReadOnlyDictionary<string, double> Weights, DateTimeOffset At, UsageReport? Usage, ServicesView? Services);
 
 /// <summary>Reads the cluster once for all who follow it on this silo: the subscribers of the operator API, and the web UI.</summary>
-internal sealed class ClusterFeed(ClusterReader cluster, ServiceHealthReader health, TimeProvider time, ILogger<ClusterFeed> log)
+internal sealed class ClusterFeed(
+    ClusterReader cluster, SlaveSummaries slaves, ServiceHealthReader health, TimeProvider time, ILogger<ClusterFeed> log)
     : Feed<ClusterReading>(time, log)
 {
     private readonly TimeProvider _time = time;
@@ -24,7 +25,8 @@ internal sealed class ClusterFeed(ClusterReader cluster, ServiceHealthReader hea
 
     protected override async Task<ClusterReading> Read(CancellationToken cancelled)
     {
-        var view = await cluster.Read(cancelled, _ends);
+        await slaves.Invalidate();
+        var view = await cluster.Read(cancelled, _ends, slaves.Summarize);
         var weights = await cluster.ReadWeights(cancelled);
         var at = _time.GetUtcNow();
         var usage = await cluster.ReadUsage(cancelled);

@@ -15,6 +15,8 @@ internal static class ClusterHosting
     public static IServiceCollection AddClusterReaders(this IServiceCollection services, TlsIdentity? tls)
     {
         services.AddSingleton(new SiloTls(tls));
+        services.AddTransient<SlaveSummaries>();
+        services.AddTransient<Routes.ClusterNames>();
         services.AddSingleton<ClusterFeed>();
         services.AddSingleton<ServiceHealthReader>();
         return services.AddAgentClient<AgentFiles>();

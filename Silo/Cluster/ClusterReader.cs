@@ -14,7 +14,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Silo.Http;
 
 /// <summary>Asks the grains of a cluster to describe themselves. Where a silo was just lost, some do not answer: what they would say is left out, as Mesos leaves out what has not come back.</summary>
-internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings settings, TimeProvider time, ILogger<ClusterReader> log)
+internal sealed partial class ClusterReader(
+    IGrainFactory grains, RegistryViewClient views, MasterSettings settings, TimeProvider time, ILogger<ClusterReader> log)
 {
     /// <summary>Enough to hide the way to other silos, few enough that a document of 50,000 slaves does not crowd out their work.</summary>
     private const int CallsAtOnce = 32;
@@ -44,12 +45,14 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     /// <summary>Everything; its size is that of the cluster.</summary>
     /// <param name="cancelled">Nobody wants it any more.</param>
     /// <param name="ends">Who follows the ends of tasks, and how far; null: nobody.</param>
+    /// <param name="summarize">Stands in for the call to each slave; null: each is asked.</param>
     /// <exception cref="TimeoutException">The registrar does not answer.</exception>
-    public async Task<ClusterView> Read(CancellationToken cancelled, EndMarks? ends = null)
+    public async Task<ClusterView> Read(
+        CancellationToken cancelled, EndMarks? ends = null, Func<ISlaveGrain, Task<SlaveView>>? summarize = null)
     {
         var registry = await (ends is null ? ReadRegistry(cancelled) : ReadUntrimmedRegistry(cancelled))
             ?? throw new TimeoutException("the registrar does not answer; the masters may be recovering");
-        var slaves = await SummarizeSlaves(registry, cancelled);
+        var slaves = await (summarize is null ? SummarizeSlaves(registry, cancelled) : Slaves(registry, summarize, cancelled));
         var asked = ends?.ToAsk(registry) ?? registry.Frameworks;
         var frameworks = new FrameworkView?[asked.Length];
         var options = new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancelled };
@@ -81,7 +84,7 @@ internal sealed partial class ClusterReader(IGrainFactory grains, MasterSettings
     {
         try
         {
-            return await grains.Registrar().Read().WaitAsync(Patience, time, cancelled);
+            return await views.Read().WaitAsync(Patience, time, cancelled);
         }
         catch (Exception e) when (!cancelled.IsCancellationRequested)
         {

@@ -2,6 +2,7 @@ using System.Net;
 using MesosOrleans.Authentication;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using MesosOrleans.Routing;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Slaves;
@@ -9,21 +10,42 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Silo.Routes;
 
 /// <summary>Reads the DNS rows that are not services: one for the silos and frameworks, and one for each agent with its tasks.</summary>
-internal static class ClusterNames
+internal sealed class ClusterNames(ClusterReader cluster, SlaveChangeFollower changes)
 {
     /// <summary>A task can take thousands of ports, and each makes several records on every DNS server.</summary>
     private const int MaxPorts = 64, MaxName = 253;
 
-    public static async Task<Dictionary<string,
-    RouteEntry?>> Read(ClusterReader cluster, IEnumerable<string> silos, CancellationToken cancel)
+    /// <summary>The rows of the agents that have not changed since they were asked.</summary>
+    private readonly Dictionary<SlaveId, RouteEntry> _rows = [];
+
+    private Dictionary<FrameworkId, FrameworkView> _frameworks = [];
+
+    public async Task<Dictionary<string, RouteEntry?>> Read(IEnumerable<string> silos, CancellationToken cancel)
     {
+        await changes.Invalidate(_rows);
         var registry = await cluster.ReadRegistry(cancel) ?? throw new TimeoutException("the registrar does not answer");
-        var frameworks =
-            (await cluster.FirstPages(registry, cancel)).Select(page => page.Framework!).ToDictionary(one => one.Info.Id!.Value);
+        var frameworks = await ReadFrameworks(registry, cancel);
         var silent = registry.Frameworks.Except(frameworks.Keys).ToHashSet();
-        var rows = (await cluster.ReadSlaves(registry, cancel)).Where(agent => agent.UnreachableSince is null).ToDictionary(
-            KeyOf, agent =>
-                agent.RegisteredAt is null || agent.Tasks.Any(task => silent.Contains(task.FrameworkId)) ? null : RowOf(agent, frameworks));
+        var reachable = registry.Slaves.Where(agent => !registry.Unreachable.ContainsKey(agent.Id!.Value)).ToList();
+        var rows = reachable.ToDictionary(KeyOf, agent => _rows.GetValueOrDefault(agent.Id!.Value));
+        var outdated = registry with { Slaves = [.. reachable.Where(agent => !_rows.ContainsKey(agent.Id!.Value))] };
+        foreach (var agent in outdated.Slaves.IsEmpty ? [] : await cluster.ReadSlaves(outdated, cancel))
+        {
+            if (agent.RegisteredAt is null || agent.Tasks.Any(task => silent.Contains(task.FrameworkId)))
+            {
+                continue;
+            }
+
+            var row = RowOf(agent, frameworks);
+            rows[row.Key] = row;
+
+            // The row lacks the tasks of a framework that is newer than this reading of the registry.
+            if (agent.Tasks.All(task => frameworks.ContainsKey(task.FrameworkId)))
+            {
+                _rows[agent.Info.Id!.Value] = row;
+            }
+        }
+
         rows[RouteEntry.ClusterKey] = new(RouteEntry.ClusterKey, [], [], [],
         [
             new("leader", registry.Master.Ip, "_leader._tcp", registry.Master.Port),
@@ -33,7 +55,23 @@ internal static class ClusterNames
         return rows;
     }
 
-    private static string KeyOf(SlaveView agent) => RouteEntry.ClusterKey + agent.Info.Id;
+    /// <summary>A framework's name is in its tasks' rows, and can change without any agent noticing.</summary>
+    private async Task<Dictionary<FrameworkId, FrameworkView>> ReadFrameworks(RegistryView registry, CancellationToken cancel)
+    {
+        var pages = await cluster.FirstPages(registry, cancel);
+        var frameworks = pages.Select(page => page.Framework!).ToDictionary(one => one.Info.Id!.Value);
+        var stored = registry.Frameworks.ToHashSet();
+        var lasting = _frameworks.Where(known => stored.Contains(known.Key));
+        if (lasting.Any(known => frameworks.GetValueOrDefault(known.Key)?.Info.Name != known.Value.Info.Name))
+        {
+            _rows.Clear();
+        }
+
+        _frameworks = frameworks;
+        return frameworks;
+    }
+
+    private static string KeyOf(SlaveInfo agent) => RouteEntry.ClusterKey + agent.Id;
 
     private static HostName[] NamesOf(FrameworkView framework, MasterInfo leader)
     {
@@ -63,7 +101,7 @@ internal static class ClusterNames
             {
                 IsAddressLocal = ContainerNetworks.IsOnBridge(task.Container),
             };
-        return new(KeyOf(agent), [.. tasks], [], [], [new("slave", ip, "_slave._tcp", agent.Info.Port)]);
+        return new(KeyOf(agent.Info), [.. tasks], [], [], [new("slave", ip, "_slave._tcp", agent.Info.Port)]);
     }
 
     private static IEnumerable<TaskPort> PortsOf(TaskSummary task)

@@ -1,3 +1,4 @@
+using MesosOrleans.Links;
 using MesosOrleans.Routing;
 using MesosOrleans.Services;
 using MesosOrleans.Silo.Http;
@@ -11,8 +12,8 @@ namespace MesosOrleans.Silo.Routes;
 /// </summary>
 [GrainType("endpoints"), Reentrant, KeepAlive]
 internal sealed partial class EndpointsGrain(
-    ClusterReader cluster, ISiloGateways silos, ISecretSource secrets, TimeProvider time, ILogger<EndpointsGrain> log)
-    : Grain, IEndpointsGrain, IAccessLogGrain, IDisposable
+    ClusterNames names, ISiloGateways silos, ISecretSource secrets, TimeProvider time, ILogger<EndpointsGrain> log)
+    : Grain, IEndpointsGrain, IAccessLogGrain, ILinkedEndpointsGrain, IDisposable
 {
     private const int MaxLogAgents = 100, MaxLogLines = 5000;
 
@@ -52,6 +53,9 @@ internal sealed partial class EndpointsGrain(
         if (pull.NeedsTable) await Wake();
         return DrainNotice.AddTo(update, pull, info, _orders);
     }
+
+    public Task<RouteUpdate?> Pull(Protocol.SlaveInfo info, RoutePull pull, LinkAddress link) =>
+        Pull(info, pull, ServiceProvider.GetRequiredService<LinkRelayClient>().Reach(link));
 
     public Task Wake()
     {
@@ -153,7 +157,7 @@ internal sealed partial class EndpointsGrain(
     private async Task<TimeSpan> ReadNames(CancellationToken stop)
     {
         var began = time.GetTimestamp();
-        if (Directory.NeedsNames) Directory.ApplyNames(await Task.Run(() => ClusterNames.Read(cluster, silos.Masters, stop), stop), Now);
+        if (Directory.NeedsNames) Directory.ApplyNames(await Task.Run(() => names.Read(silos.Masters, stop), stop), Now);
         return TimeSpan.FromSeconds(Math.Clamp(time.GetElapsedTime(began).TotalSeconds * 4, 1, 30));
     }
 

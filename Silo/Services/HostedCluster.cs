@@ -4,6 +4,7 @@ using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
+using MesosOrleans.Registrar;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Services;
 using MesosOrleans.Slaves;
@@ -11,7 +12,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Silo.Services;
 
 /// <summary>Connects the service scheduler through the silo's own client, which needs no credential or certificate.</summary>
-internal sealed class HostedCluster(IClusterClient client, MasterSettings settings, IServiceAccess access) : IServiceCluster
+internal sealed class HostedCluster(IClusterClient client, RegistryViewClient registries, MasterSettings settings, IServiceAccess access)
+    : IServiceCluster
 {
     private const int CallsAtOnce = 32;
 
@@ -42,7 +44,7 @@ internal sealed class HostedCluster(IClusterClient client, MasterSettings settin
         var views = await Inspect(query.Inspect);
         var orders = await client.Allocator().ReadOrders();
         var usage = query.ReadsQuota ? await client.Allocator().AsReference<IQuotaGrain>().ReadUsage() : null;
-        var registry = query.ListsAll ? await client.Registrar().Read() : null;
+        var registry = query.ListsAll ? await registries.Read() : null;
         return AgentFacts.Of(orders, registry?.Slaves, agent => registry!.Unreachable.ContainsKey(agent), views, usage);
     }
 

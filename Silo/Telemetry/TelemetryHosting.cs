@@ -29,6 +29,7 @@ internal static class TelemetryHosting
         services.AddHostedService<MaintenanceMetricsService>();
         services.AddOpenTelemetry().WithMetrics(static metrics => metrics
             .AddMeter(TlsInstruments.MeterName, Problems.ProblemInstruments.MeterName, SecurityInstruments.MeterName)
+            .AddMeter(Links.LinkInstruments.MeterName)
             .AddMeter(MasterInstruments.MeterName, ProcessInstruments.MeterName, LimitInstruments.MeterName, "System.Runtime", "Microsoft.Orleans", Requests)
             .LimitSeries(unlimited: Requests, Repetitions)
             .AddPrometheusExporter());

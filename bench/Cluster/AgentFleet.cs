@@ -6,12 +6,12 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Bench;
 
 /// <summary>
-/// Emulated agents that each have their own client, sockets and login, as real agents do. They run in <see cref="FleetProcess"/>es,
+/// Emulated agents that each have their own link and login, as real agents do. They run in <see cref="FleetProcess"/>es,
 /// because one process would run out of file descriptors.
 /// </summary>
 internal sealed class AgentFleet : IAsyncDisposable
 {
-    /// <summary>An agent has two sockets to each silo, and a process may have this many files on most systems.</summary>
+    /// <summary>An agent has two sockets while it moves, and a process may have this many files on most systems.</summary>
     private const int SocketsPerProcess = 12_000;
 
     private readonly List<Process> _processes = [];
@@ -31,7 +31,7 @@ internal sealed class AgentFleet : IAsyncDisposable
         var fleet = new AgentFleet();
         try
         {
-            var perProcess = SocketsPerProcess / (2 * masters.Split(',').Length);
+            var perProcess = SocketsPerProcess / 2;
             for (var first = 0; first < count; first += perProcess)
             {
                 var plan = new FleetProcess(masters, first, Math.Min(perProcess, count - first), $"{each}", security.Files);

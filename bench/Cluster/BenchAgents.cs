@@ -1,4 +1,5 @@
 using MesosOrleans.Connection;
+using MesosOrleans.Links;
 using MesosOrleans.Silo;
 using MesosOrleans.Values;
 
@@ -37,6 +38,25 @@ internal sealed class BenchAgents : IAsyncDisposable
         agents._parts.AddRange(emulated);
         agents._parts.AddRange(connections);
         await Task.WhenAll(emulated.Select(agent => agent.Registered)).WaitAsync(cancel);
+        return agents;
+    }
+
+    /// <summary>The same, each with a link of its own, as real agents have.</summary>
+    public static async Task<BenchAgents> Linked(string master, int count, Resources each, BenchSecurity security, CancellationToken cancel)
+    {
+        var agents = new BenchAgents();
+        await Parallel.ForAsync(0, count, cancel, async (number, stop) =>
+        {
+            var link = new AgentLink(master, security.Options, SlottedTime.Shared);
+            await link.Start(stop);
+            var agent = new EmulatedAgent(link, number, each, SlottedTime.Shared);
+            lock (agents._parts)
+            {
+                agents._parts.AddRange(agent, link);
+            }
+
+            await agent.Registered.WaitAsync(stop);
+        });
         return agents;
     }
 
@@ -81,8 +101,8 @@ internal sealed class BenchAgents : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // The agents before the connections that they use.
-        await Task.WhenAll(_parts.Where(part => part is not MasterConnection).Select(part => part.DisposeAsync().AsTask()));
-        await Task.WhenAll(_parts.OfType<MasterConnection>().Select(part => part.DisposeAsync().AsTask()));
+        await Task.WhenAll(_parts.Where(part => part is not (MasterConnection or AgentLink)).Select(part => part.DisposeAsync().AsTask()));
+        await Task.WhenAll(_parts.Where(part => part is MasterConnection or AgentLink).Select(part => part.DisposeAsync().AsTask()));
         _cgroups.Dispose();
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MesosOrleans.Connection;
+using MesosOrleans.Links;
 using MesosOrleans.Silo;
 using MesosOrleans.Values;
 
@@ -10,7 +11,7 @@ internal sealed record FleetProcess(string Masters, int First, int Count, string
 {
     public const string Command = "agent-fleet", Ready = "ready", Registered = "registered";
 
-    /// <summary>Building a client takes much CPU. If all were built at once, their calls would time out in this process.</summary>
+    /// <summary>Each agent needs a handshake. If all began at once, they would time out in this process.</summary>
     private const int StartsAtOnce = 50;
 
     public static async Task<int> Run(string json)
@@ -19,7 +20,6 @@ internal sealed record FleetProcess(string Masters, int First, int Count, string
         var bench = plan.Files?.LoadCredential();
         var options = Enumerable.Range(plan.First, plan.Count).Select(agent => new MasterConnectionOptions
         {
-            Wait = true,
             Credential = bench is null ? null : SecurityFiles.LoginOf(agent, bench),
             Tls = plan.Files?.LoadTls(),
         }).ToList();
@@ -47,8 +47,9 @@ internal sealed record FleetProcess(string Masters, int First, int Count, string
 
     private async Task<EmulatedAgent> Register(MasterConnectionOptions options, int index)
     {
-        var connection = await MasterConnection.Connect(Masters, options);
-        var agent = new EmulatedAgent(connection, First + index, Resources.Parse(Each), SlottedTime.Shared);
+        var link = new AgentLink(Masters, options, SlottedTime.Shared);
+        await link.Start(CancellationToken.None);
+        var agent = new EmulatedAgent(link, First + index, Resources.Parse(Each), SlottedTime.Shared);
         await agent.Registered;
         return agent;
     }

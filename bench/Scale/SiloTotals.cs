@@ -12,7 +12,7 @@ internal sealed record SiloTotals(HeapState Heap, double PausedSeconds, double C
     public static async Task<SiloTotals> After(BenchSilos silos, CancellationToken cancel) =>
         await ReadCounters(silos, cancel) with { Heap = await ReadHeap(silos, cancel) };
 
-    private static async Task<SiloTotals> ReadCounters(BenchSilos silos, CancellationToken cancel)
+    public static async Task<SiloTotals> ReadCounters(BenchSilos silos, CancellationToken cancel)
     {
         var (paused, calls) = (0.0, 0.0);
         foreach (var silo in silos.All)

@@ -70,10 +70,14 @@ internal static class SlavesBench
 
         if (flags.Get(BenchFlags.IdleSeconds) is > 0 and var idle)
         {
-            cpu = silos.CpuSeconds;
-            await silos.WhileAllLive(Task.Delay(TimeSpan.FromSeconds(idle), cancel));
-            figures["idle_silo_us_per_s"] = Math.Round(1e6 * (silos.CpuSeconds - cpu) / count / idle, 1);
+            await MeasureIdle("idle", idle);
             figures["idle_silo_rss_mb"] = silos.ResidentMegabytes;
+        }
+
+        if (flags.Get(BenchFlags.Followed))
+        {
+            await using var followers = await ClusterFollowers.Start(silos, security, cancel);
+            await MeasureIdle("followed", flags.Get(BenchFlags.IdleSeconds));
         }
 
         if (flags.Get(BenchFlags.Restart))
@@ -82,6 +86,16 @@ internal static class SlavesBench
         }
 
         return figures;
+
+        async Task MeasureIdle(string name, int duration)
+        {
+            var callsBefore = (await SiloTotals.ReadCounters(silos, cancel)).Calls;
+            var cpuBefore = silos.CpuSeconds;
+            await silos.WhileAllLive(Task.Delay(TimeSpan.FromSeconds(duration), cancel));
+            figures[$"{name}_silo_us_per_s"] = Math.Round(1e6 * (silos.CpuSeconds - cpuBefore) / count / duration, 1);
+            var callsAfter = (await SiloTotals.ReadCounters(silos, cancel)).Calls;
+            figures[$"{name}_calls_per_s"] = Math.Round((callsAfter - callsBefore) / duration, 1);
+        }
     }
 
     private static void Validate(FlagValues flags)
@@ -89,6 +103,11 @@ internal static class SlavesBench
         if (flags.Get(BenchFlags.FloorOfSlaves) && (flags.Get(BenchFlags.OwnConnections) || flags.Get(BenchFlags.Restart)))
         {
             throw new FlagException("--floor registers no agents: leave out --own_connections and --restart");
+        }
+
+        if (flags.Get(BenchFlags.Followed) && (flags.Get(BenchFlags.IdleSeconds) == 0 || flags.Get(BenchFlags.Restart)))
+        {
+            throw new FlagException("--followed needs --idle=SECONDS, and cannot be combined with --restart");
         }
 
         if (flags.Get(BenchFlags.Restart) && flags.Get(BenchFlags.WaitingFrameworks) > 0)

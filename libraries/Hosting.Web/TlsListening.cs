@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using MesosOrleans.Connection;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -16,9 +17,12 @@ internal static class TlsListening
             throw new TlsException("--tls_cert must name a server certificate, whose extended key usage has serverAuth");
 
         // Given a certificate instead of options, Kestrel would download its issuers and OCSP answers.
-        // Who asks shows who it is by a secret or a session: browsers have no certificates.
-        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(TlsSettings.Server(tls.Files.Current.Context)) });
+        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = hello => new(OptionsFor(hello.ClientHelloInfo, tls)) });
     }
+
+    /// <summary>Only an agent's link shows a certificate. Others show a secret or a session, because browsers have no certificates.</summary>
+    private static SslServerAuthenticationOptions OptionsFor(SslClientHelloInfo hello, TlsIdentity tls) =>
+        hello.ServerName == TlsIdentity.LinkServerName ? tls.ForLinks() : TlsSettings.Server(tls.Files.Current.Context);
 
     private static bool IsForServers(X509Certificate2 certificate) => certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()
         .All(extension => extension.EnhancedKeyUsages[TlsIdentity.ServerAuthentication] is not null);

@@ -30,6 +30,9 @@ public sealed class NetworkDefaultsTests
         ["ListenOptionsHttpsExtensions.UseHttps"] = ["TlsListening", "HttpFrontend"],
         ["NpgsqlDataSourceBuilder..ctor"] = ["PostgresHost"],
 
+        // It connects through a handler of HttpClients.
+        ["ClientWebSocket..ctor"] = ["LinkConnector"],
+
         // BufferedDataSource never opens its connection.
         ["NpgsqlConnection..ctor"] = ["ClusterProbe", "BufferedDataSource"],
 
@@ -38,7 +41,6 @@ public sealed class NetworkDefaultsTests
 
         ["HttpClientHandler..ctor"] = [],
         ["HttpClientFactoryServiceCollectionExtensions.AddHttpClient"] = [],
-        ["ClientWebSocket..ctor"] = [],
         ["WebClient..ctor"] = [],
         ["WebRequest.Create"] = [],
         ["WebRequest.CreateHttp"] = [],

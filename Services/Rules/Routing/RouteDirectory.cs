@@ -83,6 +83,7 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     private static readonly TimeSpan Liveness = TimeSpan.FromSeconds(35), UsualDelay = TimeSpan.FromSeconds(0.5);
 
     private readonly Dictionary<string, (string Json, RouteRow Row)> _rows = [];
+    private Dictionary<string, RouteEntry?> _appliedNames = [];
     private HashSet<string> _overBudget = [];
     private bool _isBudgetStale;
     private HashSet<string>? _awaitedServices;
@@ -117,11 +118,16 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     /// <summary>Takes all rows for DNS. A null stands for an agent that has not reported, whose last row stays.</summary>
     public void ApplyNames(Dictionary<string, RouteEntry?> rows, DateTimeOffset now)
     {
+        // Every agent has a row, so a look at every subscriber for each row would cost agents times agents.
+        List<RouteSubscriber> servers = [.. Subscribers.Values.Where(one => one.Last is { ServesDns: true })];
+
         // Routers may hold such an agent's row from an earlier activation.
-        foreach (var key in _unknownAgents?.Except(rows.Keys) ?? []) Announce(key, new(new(key, [], [], [], []), []), null, now);
+        foreach (var key in _unknownAgents?.Except(rows.Keys) ?? []) Announce(key, new(new(key, [], [], [], []), []), null, now, servers);
         _unknownAgents = [.. rows.Where(row => row.Value is null).Select(row => row.Key)];
-        foreach (var key in _rows.Keys.Where(key => !RouteEntry.IsService(key)).Except(rows.Keys).ToList()) Set(key, null, now);
-        foreach (var entry in rows.Values.OfType<RouteEntry>()) Set(entry.Key, JsonSerializer.Serialize(new RouteRow(entry, [])), now);
+        foreach (var key in _rows.Keys.Where(key => !RouteEntry.IsService(key)).Except(rows.Keys).ToList()) Set(key, null, now, servers);
+        var changed = rows.Values.OfType<RouteEntry>().Where(entry => !ReferenceEquals(entry, _appliedNames.GetValueOrDefault(entry.Key)));
+        foreach (var entry in changed) Set(entry.Key, JsonSerializer.Serialize(new RouteRow(entry, [])), now, servers);
+        _appliedNames = new(rows);
     }
 
     public void RefreshCertificates(DateTimeOffset now)
@@ -229,7 +235,7 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
     private bool MayBegin(RouteSubscriber agent) =>
         !agent.Stream.HasBegun && _awaitedServices is { Count: 0 } && (agent.Last is not { ServesDns: true } || _unknownAgents is not null);
 
-    private void Set(string key, string? json, DateTimeOffset now)
+    private void Set(string key, string? json, DateTimeOffset now, IEnumerable<RouteSubscriber>? audience = null)
     {
         var before = _rows.GetValueOrDefault(key);
         if (before.Json == json) return;
@@ -237,7 +243,7 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         if (row is null) _rows.Remove(key);
         else _rows[key] = (json!, row);
         _isBudgetStale |= !SecretsOf(before.Row).SequenceEqual(SecretsOf(row));
-        Announce(key, before.Row, row, now);
+        Announce(key, before.Row, row, now, audience);
     }
 
     private static IEnumerable<(string Role, string? Name)> SecretsOf(RouteRow? row) =>
@@ -258,9 +264,9 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         return certificate is not null && _overBudget.Contains(service) ? certificate with { Pem = null } : certificate;
     }
 
-    private void Announce(string key, RouteRow? before, RouteRow? after, DateTimeOffset now)
+    private void Announce(string key, RouteRow? before, RouteRow? after, DateTimeOffset now, IEnumerable<RouteSubscriber>? audience = null)
     {
-        foreach (var agent in Subscribers.Values.Where(one => one.Stream.HasBegun && (one.Needs(before) || one.Needs(after))))
+        foreach (var agent in (audience ?? Subscribers.Values).Where(one => one.Stream.HasBegun && (one.Needs(before) || one.Needs(after))))
             agent.Stream.Add(key, now);
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using MesosOrleans.Api;
@@ -26,12 +27,10 @@ internal sealed partial class JoinEndpoint(
 
     public async Task<IResult> Answer(HttpContext http)
     {
-        var source = AccessRules.Normalize($"{http.Connection.RemoteIpAddress}")[0];
+        var source = SourceOf(http.Connection.RemoteIpAddress);
         try
         {
-            var answer = await Join(await http.ReadBody<JoinRequest>(), source);
-            bool? enforces = flags.IsGiven(JoinFlags.AgentsEnforceLimits) ? flags.Get(JoinFlags.AgentsEnforceLimits) : null;
-            return ApiRequest.Json(answer with { EnforceLimits = enforces });
+            return ApiRequest.Json(WithSettings(await Join(await http.ReadBody<JoinRequest>(), source)));
         }
         catch (ApiException e)
         {
@@ -47,6 +46,24 @@ internal sealed partial class JoinEndpoint(
             throw;
         }
     }
+
+    /// <summary>Serves the check-in of a linked agent. After a refusal, it asks <see cref="Answer"/>, which logs and counts it.</summary>
+    public async Task<string> CheckIn(string body, string principal, IPAddress? address)
+    {
+        var request = JsonSerializer.Deserialize(body, ApiJson.Of<JoinRequest>());
+        if (request is not { Kind: JoinToken.Agent } || request.Login.Principal != principal)
+        {
+            throw new ApiException(403, "a link checks in only the agent that has logged in on it");
+        }
+
+        var answer = await Join(request, SourceOf(address));
+        return JsonSerializer.Serialize(WithSettings(answer), ApiJson.Of<JoinAnswer>());
+    }
+
+    private static string SourceOf(IPAddress? address) => AccessRules.Normalize($"{address}")[0];
+
+    private JoinAnswer WithSettings(JoinAnswer answer) =>
+        answer with { EnforceLimits = flags.IsGiven(JoinFlags.AgentsEnforceLimits) ? flags.Get(JoinFlags.AgentsEnforceLimits) : null };
 
     private Task<JoinAnswer> Join(JoinRequest request, string source)
     {

@@ -14,6 +14,9 @@ public sealed class TlsIdentity : IDisposable
 {
     internal const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
+    /// <summary>A client that names this server in its handshake is asked for a certificate. Browsers never do.</summary>
+    internal const string LinkServerName = "link.mesos.invalid";
+
     internal TlsIdentity(TlsFiles files) => Files = files;
 
     internal TlsFiles Files { get; }
@@ -38,6 +41,13 @@ public sealed class TlsIdentity : IDisposable
 
     /// <summary>An agent on a silo's machine has a certificate for the same address, and must not receive logins.</summary>
     internal SslClientAuthenticationOptions ToSilo() => HttpsOptions(refusesAgents: true);
+
+    /// <summary>For an agent's link. It checks that the server is a silo, and not its name, so a load balancer may stand between.</summary>
+    internal SslClientAuthenticationOptions ToLink() => TlsSettings.Client(Authorities, IsSiloOrRefuse, Context());
+
+    /// <summary>For the silo's side of a link.</summary>
+    internal SslServerAuthenticationOptions ForLinks() => TlsSettings.MutualServer(
+        Authorities, (_, shown, chain, errors) => IsSigned(shown, chain, errors) || RefuseForTime(shown), Context());
 
     /// <summary>Shows this side to a silo at the other end, and wants to see one.</summary>
     /// <exception cref="System.Security.Authentication.AuthenticationException">
@@ -81,6 +91,18 @@ public sealed class TlsIdentity : IDisposable
     // The callback builds its own chain, because the cluster's CA can change while a client lives.
     private SslClientAuthenticationOptions HttpsOptions(bool refusesAgents) => TlsSettings.Client(Authorities, (_, shown, sent, errors) =>
         ValidateServer(shown, sent, errors, refusesAgents) is not { } problem || Refuse($"the server's certificate {problem}"));
+
+    private bool IsSiloOrRefuse(object sender, X509Certificate? shown, X509Chain? sent, SslPolicyErrors errors)
+    {
+        var otherErrors = errors & ~SslPolicyErrors.RemoteCertificateNameMismatch;
+        var isVerified = otherErrors == SslPolicyErrors.None && IsSilo(shown);
+        if (!isVerified && ValidateServer(shown, sent, otherErrors, refusesAgents: true) is { } problem)
+        {
+            return Refuse($"the server's certificate {problem}");
+        }
+
+        return IsSilo(shown) || Refuse("the server's certificate does not name the unit 'silo'");
+    }
 
     private static bool Refuse(string reason) => throw new System.Security.Authentication.AuthenticationException(reason);
 
@@ -127,7 +149,7 @@ public sealed class TlsIdentity : IDisposable
         ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None && built is { ChainElements.Count: 2 })
         || IsSigned(shown);
 
-    private bool IsSigned(X509Certificate? shown)
+    internal bool IsSigned(X509Certificate? shown)
     {
         if (shown is not X509Certificate2 certificate)
         {

@@ -7,6 +7,7 @@ using System.Text.Json;
 using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Hosting;
+using MesosOrleans.Links;
 
 namespace MesosOrleans.Connection;
 
@@ -90,6 +91,26 @@ internal static class JoinClient
             using var response = await http.PostAsJsonAsync(new Uri(silo, "master/join"), request, ApiJson.Of<JoinRequest>(), cancel);
             return await Read<JoinAnswer>(response, cancel);
         }, cancel);
+
+    /// <summary>Checks in without a handshake. Returns null on any failure, which <see cref="Send"/> then meets and explains.</summary>
+    public static async Task<JoinAnswer?> TrySend(SiloLink? link, JoinRequest request, CancellationToken cancel)
+    {
+        if (link is null)
+        {
+            return null;
+        }
+
+        try
+        {
+            var body = JsonSerializer.Serialize(request, ApiJson.Of<JoinRequest>());
+            var answer = await link.Channel.Call(LinkProtocol.CheckIn, body).WaitAsync(cancel);
+            return JsonSerializer.Deserialize(answer, ApiJson.Of<JoinAnswer>());
+        }
+        catch (Exception e) when (e is LinkException or TimeoutException)
+        {
+            return null;
+        }
+    }
 
     private static async Task<T> AskAny<T>(
         string masters, SocketsHttpHandler handler, Func<HttpClient, Uri, Task<T>> ask, CancellationToken cancel)

@@ -1,4 +1,5 @@
 using MesosOrleans.Tests.Support;
+using MesosOrleans.Tests.Support.Networks;
 using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.CommandLine;

@@ -46,6 +46,15 @@ internal sealed class MixedCluster(string formerRelease) : IAsyncDisposable
         await StartSilo(index, isFormer: false);
     }
 
+    /// <summary>Puts the former release back in a silo's place.</summary>
+    public async Task DowngradeSilo(int index)
+    {
+        await Stop(_silos[index]!);
+        await StartSilo(index, isFormer: true);
+    }
+
+    public TestProgram Agent(int index) => _agents[index]!;
+
     /// <inheritdoc cref="UpgradeSilo"/>
     public async Task UpgradeAgent(int index)
     {

@@ -9,6 +9,8 @@ namespace MesosOrleans.Tests.EndToEnd.Deployment;
 [Collection(CompilingTests.Name)]
 public sealed class RollingUpgradeTests
 {
+    private const string OverGateway = "Connected to the silos' gateway ports";
+
     [Fact, Trait("Promise", "rolling upgrade")]
     public Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format3);
 
@@ -21,6 +23,29 @@ public sealed class RollingUpgradeTests
         await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format1));
         await cluster.Start();
         await UpgradeWithFramework(cluster, () => Task.CompletedTask);
+    }
+
+    [Fact, Trait("Category", "Long")]
+    public async Task Linked_agents_go_back_to_the_gateways_when_a_silo_of_the_last_release_returns()
+    {
+        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format3));
+        await cluster.Start();
+        await cluster.UpgradeSilo(0);
+        await cluster.UpgradeSilo(1);
+        await cluster.UpgradeAgent(0);
+        await cluster.Agent(0).Says("Linked to the silo at");
+        var slaves = await cluster.Slaves(0);
+        await using var tasks = new MarkedTasks();
+        await using var framework = await TestFramework.Subscribe(cluster.Masters, new() { Name = "lasting", FailoverTimeout = 600 });
+        string[] lasting = ["lasting-1", "lasting-2"];
+        await framework.Launch(lasting.Select(task => TestFramework.Command(task, tasks.Sleep(1000), "cpus:5;mem:32")));
+        await Task.WhenAll(lasting.Select(task => framework.Reaches(task, TaskState.Running)));
+
+        await cluster.DowngradeSilo(1);
+
+        await cluster.Agent(0).Says(OverGateway);
+        await Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, "mixed")));
+        Assert.All(lasting, task => Assert.Empty(framework.EndsOf(task)));
     }
 
     private static async Task UpgradeWithWorkload(string commit)
@@ -61,8 +86,10 @@ public sealed class RollingUpgradeTests
         await cluster.UpgradeSilo(0);
         await Works("one-silo");
         await cluster.UpgradeAgent(0);
+        await cluster.Agent(0).Says(OverGateway);
         await Works("one-silo-and-one-agent");
         await cluster.UpgradeSilo(1);
+        await cluster.Agent(0).Says("because all silos now offer links");
         await Works("all-silos");
         await cluster.UpgradeAgent(1);
         await Works("all");

@@ -19,6 +19,7 @@ internal sealed class AgentProcess
 
     private readonly Guid _registrationId;
     private readonly bool _isRecovered;
+    private readonly SimulatedLinkKeeper? _links;
     private SlaveInfo _info;
     private Session? _session;
     private TimeSpan _heardAt;
@@ -29,6 +30,7 @@ internal sealed class AgentProcess
     private bool _hasRegistered;
     private bool _opening;
     private bool _confirming;
+    private SimulatedLink? _attached;
 
     public AgentProcess(SimulatedCluster cluster, SimulatedMachine machine, SlaveInfo info, AgentRegistration? kept, int start)
     {
@@ -45,6 +47,7 @@ internal sealed class AgentProcess
         _ledger.Open(new AgentOperations(cluster.Machinery.AgentTotal(info.Resources), machine.Disk, cluster.World));
         foreach (var pending in machine.Disk.Checkpoint.Pending)
             Complete(pending);
+        _links = cluster.Scenario.HasLinks ? new SimulatedLinkKeeper(cluster, Process, ChangeLink) : null;
         Process.Every(cluster.Settings.SlavePingTimeout / 2, () =>
         {
             Look();
@@ -90,6 +93,8 @@ internal sealed class AgentProcess
     {
         if (IsShutDown || _opening)
             return;
+        if (_hasRegistered && _cluster.Scenario is { HasLinks: true, Steps.IsEmpty: true, FaultPercent: 0 })
+            _cluster.Model.Violate(5, $"{Process.Name} loses its session and the launches in flight, though only its links have failed");
         _opening = true;
         if (_info.Id is not null)
         {
@@ -99,8 +104,7 @@ internal sealed class AgentProcess
 
         // Drawn by the registrar; a repeated registration gets the first one's.
         var fresh = _info with { Id = new SlaveId($"S{_cluster.World.Random.Next()}") };
-        _cluster.Network.Call<AdmitAnswer>(
-            Process,
+        Call<AdmitAnswer>(
             () => _cluster.Silos.Registrar().Hears((RegistrarActivation registrar, Action<AdmitAnswer> reply) =>
                 registrar.Apply(new RegistryOperation.Admit(_registrationId, _registrationId, fresh), reply)),
             answer =>
@@ -172,10 +176,11 @@ internal sealed class AgentProcess
         (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _isRecovered, _cluster.World.GetUtcNow());
         var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst, IsAfterReboot = _isAfterReboot };
         registration = registration with { FirstNumber = _firstNumber ??= _number };
-        _cluster.Network.Call<RegisterAnswer>(
-            Process,
+        var link = _links?.Current;
+        _attached = link;
+        Call<RegisterAnswer>(
             () => _cluster.Silos.Slave(_info.Id!.Value).HearsLong((SlaveActivation grain, Action<RegisterAnswer> reply, Action done) =>
-                grain.Register(registration, this, reply, done)),
+                grain.Register(registration, this, link, reply, done)),
             answer => Registered(session, answer),
             Again);
     }
@@ -195,11 +200,35 @@ internal sealed class AgentProcess
             return;
         }
 
-        _cluster.Network.Call(
-            Process,
-            () => _cluster.Silos.Slave(_info.Id!.Value).Hears((SlaveActivation grain, Action<Receipt> reply) => reply(grain.Confirm(answer.Epoch))),
-            receipt => Confirmed(session, receipt),
-            Again);
+        Confirm(answer.Epoch, receipt => Confirmed(session, receipt), Again);
+    }
+
+    private void Call<T>(Func<Route<T>?> route, Action<T> answered, Action? failed = null)
+    {
+        var link = _links?.Current;
+        _cluster.Network.Call(Process, link is null ? route : () => link.Relay(route), answered, failed);
+    }
+
+    /// <summary>Over a link, this also moves the session there.</summary>
+    private void Confirm(Epoch epoch, Action<Receipt> answered, Action failed)
+    {
+        var link = _links?.Current;
+        Call<Receipt>(
+            () => _cluster.Silos.Slave(_info.Id!.Value).Hears((SlaveActivation grain, Action<Receipt> reply) =>
+                reply(link is null ? grain.Confirm(epoch) : grain.Attach(epoch, link))),
+            receipt =>
+            {
+                _attached = link;
+                answered(receipt);
+            },
+            failed);
+    }
+
+    /// <summary>A question on the old link is not waited for.</summary>
+    private void ChangeLink()
+    {
+        _confirming = false;
+        Look();
     }
 
     private void Confirmed(Session session, Receipt receipt)
@@ -227,8 +256,7 @@ internal sealed class AgentProcess
     {
         if (session.Epoch is { } epoch)
         {
-            _cluster.Network.Call(
-                Process,
+            Call(
                 () => _cluster.Silos.Slave(_info.Id!.Value).Hears((SlaveActivation grain, Action<Receipt> reply) => reply(grain.Report(epoch, batch))), receipt);
         }
     }
@@ -251,12 +279,12 @@ internal sealed class AgentProcess
                 session.Facts.Add(new AgentFact.Updated(update));
         }
 
-        if (_confirming || _cluster.World.Now - _heardAt < AgentSessionRules.SilenceTimeout(_cluster.Settings.SlavePingTimeout))
+        var isSilent = _cluster.World.Now - _heardAt >= AgentSessionRules.SilenceTimeout(_cluster.Settings.SlavePingTimeout);
+        if (_confirming || !(isSilent || _attached != _links?.Current))
             return;
         _confirming = true;
-        _cluster.Network.Call(
-            Process,
-            () => _cluster.Silos.Slave(_info.Id!.Value).Hears((SlaveActivation grain, Action<Receipt> reply) => reply(grain.Confirm(epoch))),
+        Confirm(
+            epoch,
             receipt =>
             {
                 _confirming = false;

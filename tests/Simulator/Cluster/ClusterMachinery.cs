@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Allocation;
 using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
@@ -22,6 +23,9 @@ internal sealed record ClusterMachinery
 
     /// <summary>Whether an agent, whose epoch is the first, takes commands of the second.</summary>
     public Func<Epoch, Epoch, bool> IsCurrent { get; init; } = (own, given) => own == given;
+
+    /// <summary>Whether a session moves to the link that asks for it.</summary>
+    public Func<AttachedSession?, AttachedSession, AttachVerdict> Attach { get; init; } = AttachRule.Judge;
 
     /// <summary>What a restarted agent finds of the former process.</summary>
     public Func<AgentRegistration, AgentRegistration> Recover { get; init; } = former => former;

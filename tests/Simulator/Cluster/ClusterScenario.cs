@@ -74,6 +74,9 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
     /// <summary>Machines have disks, and frameworks and an operator make reservations and volumes.</summary>
     public bool HasOperations { get; init; }
 
+    /// <summary>Agents reach their grains over links, which break and move. Otherwise they call them directly, as released agents do.</summary>
+    public bool HasLinks { get; init; }
+
     /// <summary>Tasks never end, and schedulers neither kill them nor ask about them.</summary>
     public bool IsSteady { get; init; }
 
@@ -111,6 +114,19 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
         scenario = random.Next(3) == 0 ? scenario.WithPartitions(random) : scenario;
         scenario = random.Next(3) == 0 ? scenario.WithLostGrains(random) : scenario;
         return random.Next(8) == 0 ? scenario with { UpgradedAt = At(random, whiles) } : scenario;
+    }
+
+    /// <summary>The same over links. Under each fourth seed only the links fail, so no agent may need a second session.</summary>
+    public static ClusterScenario Linked(int seed)
+    {
+        var scenario = Of(seed) with { HasLinks = true };
+        if (seed % 4 != 0)
+        {
+            return scenario;
+        }
+
+        // Links that break one after the other could make an agent unreachable, which rightly ends its session.
+        return scenario with { Steps = [], FaultPercent = 0, Settings = scenario.Settings with { MaxSlavePingTimeouts = 10 } };
     }
 
     /// <summary>A framework loses its scheduler and its grain at once, so only the census can find its tasks.</summary>

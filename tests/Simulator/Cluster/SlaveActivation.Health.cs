@@ -67,8 +67,9 @@ internal sealed partial class SlaveActivation : ISlaveMonitorHost
     {
         if (_agent is not { } agent) return;
         var questions = Machine!.Questions;
-        Ask<Receipt>(
-            () => new Route<Receipt>(agent.Agent.Process, reply => reply(agent.Agent.Ping(agent.Epoch))),
+        AskAgent(
+            agent.Agent,
+            () => agent.Agent.Ping(agent.Epoch),
             receipt =>
             {
                 if (receipt == Receipt.Taken && _agent?.Epoch == agent.Epoch)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.Allocation;
 using MesosOrleans.Failover;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
@@ -23,6 +24,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     private readonly SlaveLifecycle _lifecycle;
     private readonly Guid _removalId;
     private (Epoch Epoch, AgentProcess Agent, SimulatedLine<AgentCommand> Commands, Inbox Facts)? _agent;
+    private SimulatedLink? _link;
     private TimeSpan _downtimeSeen;
     private bool _isUpdatingRetention;
     private bool _reporting;
@@ -52,7 +54,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     /// <summary>Everything that it wanted to tell has arrived.</summary>
     public bool HasTold => _frameworks.Values.All(line => line.Count == 0) && (_agent?.Commands.Count ?? 0) == 0;
 
-    public void Register(AgentRegistration registration, AgentProcess agent, Action<RegisterAnswer> answer, Action done)
+    public void Register(AgentRegistration registration, AgentProcess agent, SimulatedLink? link, Action<RegisterAnswer> answer, Action done)
     {
         if (_lifecycle.BeginRegistration())
             Readmit(registration.Info, registration.Number, Judge, done);
@@ -66,7 +68,7 @@ internal sealed partial class SlaveActivation : SimulatedActivation
                 SetMaintenance(registration.Info, notice);
             var verdict = _lifecycle.JudgeRegistration(registration, admitted);
             if (verdict == RegistrationVerdict.Accepted)
-                answer(OpenSession(registration, admitted!, agent));
+                answer(OpenSession(registration, admitted!, agent, link));
             else if (verdict == RegistrationVerdict.Removed)
                 answer(new RegisterAnswer { Shutdown = _lifecycle.RemovalMessage });
             if (verdict == RegistrationVerdict.Rebooted)
@@ -96,6 +98,17 @@ internal sealed partial class SlaveActivation : SimulatedActivation
         if (!Machine!.Questions.IsEmpty)
             Ping();
         return Receipt.Taken;
+    }
+
+    public Receipt Attach(Epoch epoch, SimulatedLink link)
+    {
+        var current = _agent is { } agent ? new AttachedSession(agent.Epoch, Principal: null, _link?.Number ?? 0) : null;
+        var verdict = Cluster.Machinery.Attach(current, new(epoch, Principal: null, link.Number));
+        if (verdict == AttachVerdict.Move && link.Number < _link?.Number)
+            Cluster.Model.Violate(5, $"{Id} sends to link {link.Number}, which its agent has left for link {_link!.Number}");
+        if (verdict == AttachVerdict.Move)
+            _link = link;
+        return verdict == AttachVerdict.Unknown ? Receipt.UnknownSession : Confirm(epoch);
     }
 
     public void Submit(FrameworkSubmission submission, Action<Receipt> answer, Action done) => LookUp(
@@ -202,10 +215,11 @@ internal sealed partial class SlaveActivation : SimulatedActivation
             failed);
     }
 
-    private RegisterAnswer OpenSession(AgentRegistration registration, AdmitAnswer admitted, AgentProcess agent)
+    private RegisterAnswer OpenSession(AgentRegistration registration, AdmitAnswer admitted, AgentProcess agent, SimulatedLink? link)
     {
         var epoch = new Epoch(World.Draw(), registration.Number);
         _agent?.Commands.Close();
+        _link = link;
         _agent = (epoch, agent, new SimulatedLine<AgentCommand>(World, Silo, (batch, receipt) => Deliver(agent, epoch, batch, receipt), _ => { }), new Inbox());
         _lifecycle.ListsToAll = !Cluster.IsUpgraded;
         _lifecycle.OpenSession(Cluster.Machinery.Hear(registration), epoch, Cluster.Machinery.Readmitted(admitted), _effects);
@@ -215,7 +229,14 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     }
 
     private void Deliver(AgentProcess agent, Epoch epoch, Batch<AgentCommand> batch, Action<Receipt> receipt) =>
-        Ask<Receipt>(() => new Route<Receipt>(agent.Process, reply => reply(agent.Deliver(epoch, batch))), receipt);
+        AskAgent(agent, () => agent.Deliver(epoch, batch), receipt);
+
+    private void AskAgent(AgentProcess agent, Func<Receipt> call, Action<Receipt> answered)
+    {
+        var link = _link;
+        Route<Receipt>? Direct() => new Route<Receipt>(agent.Process, reply => reply(call()));
+        Ask<Receipt>(() => link is null ? Direct() : link.Relay(Direct), answered);
+    }
 
     private Receipt Submit(FrameworkSubmission submission)
     {

@@ -18,6 +18,11 @@ internal sealed class EmulatedAgent : IAgentWork, IAsyncDisposable
     private readonly Task _running;
 
     public EmulatedAgent(MasterConnection connection, int number, Resources resources, TimeProvider? time = null, bool checkpoint = false)
+        : this(new GatewayTransport(connection), number, resources, time, checkpoint)
+    {
+    }
+
+    public EmulatedAgent(IMasterTransport connection, int number, Resources resources, TimeProvider? time = null, bool checkpoint = false)
     {
         var info = new SlaveInfo { Hostname = $"{Hostname}-{number}", Resources = resources, Checkpoint = checkpoint };
         _session = new AgentSession(connection, info, this, time)

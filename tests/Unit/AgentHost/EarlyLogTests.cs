@@ -6,7 +6,7 @@ namespace MesosOrleans.Tests.Unit.AgentHost;
 public sealed class EarlyLogTests
 {
     [Fact]
-    public void Warnings_from_before_the_real_log_reach_it_in_their_order_and_afterwards_all_does()
+    public void Messages_from_before_the_real_log_reach_it_in_their_order_and_afterwards_all_does()
     {
         using var early = new EarlyLog();
         using var lines = new Lines();
@@ -14,14 +14,18 @@ public sealed class EarlyLogTests
         var (connection, credentials) = (early.CreateLogger("connection"), early.CreateLogger("credentials"));
 
         Say(credentials, LogLevel.Warning, "others may read it");
-        Say(connection, LogLevel.Information, "not kept");
+        Say(connection, LogLevel.Debug, "not kept");
+        Say(connection, LogLevel.Information, "linked");
         Say(connection, LogLevel.Error, "no master");
         early.PassTo(real);
         Say(connection, LogLevel.Information, "connected");
         Say(early.CreateLogger("session"), LogLevel.Information, "registered");
 
         Assert.Equal(
-            ["Warning credentials: others may read it", "Error connection: no master", "Information connection: connected", "Information session: registered"],
+            [
+                "Warning credentials: others may read it", "Information connection: linked", "Error connection: no master",
+                "Information connection: connected", "Information session: registered",
+            ],
             lines.All);
     }
 

@@ -51,6 +51,7 @@ public sealed class OneSilo : IAsyncDisposable
         builder.Services.AddSingleton<PartitionSupport>();
         builder.Services.AddSingleton<MesosOrleans.Failover.MembershipFence>();
         builder.Services.AddSingleton<MesosOrleans.Failover.ReplyRoute>();
+        builder.Services.AddSingleton(new MesosOrleans.Slaves.SlaveChangeLog());
         builder.Services.AddSingleton(turnstile ?? new Turnstile(static () => 0, time));
         builder.Services.AddSingleton<MasterInstruments>();
         builder.Services.AddSingleton<RegistrarInstruments>();

@@ -95,6 +95,7 @@ public sealed class MetricsDocumentTests
         _ = new ProcessInstruments(meters, () => TimeSpan.Zero, () => false);
         _ = new LimitInstruments(meters);
         _ = new SecurityInstruments(meters);
+        _ = new MesosOrleans.Silo.Links.LinkInstruments(meters, () => 0);
         TlsInstruments.Publish(meters, null, TimeProvider.System);
         _ = new MesosOrleans.Silo.Services.ServiceInstruments(meters);
         _ = new MesosOrleans.Silo.Problems.ProblemInstruments(meters, () => throw new TimeoutException(), TimeProvider.System);

@@ -122,7 +122,7 @@ public static class SiloFlags
 
     /// <summary>The port for agents and frameworks; 0 takes a free one.</summary>
     public static readonly Flag<int> GatewayPort = Flag.Port(
-        "gateway_port", "0", "Orleans gateway port for agents and frameworks; 0 picks a free one.");
+        "gateway_port", "0", "Orleans gateway port for C# frameworks and older agents; 0 picks a free one.");
 
     /// <summary>The largest HTTP request body, in bytes.</summary>
     public static readonly Flag<long> MaxRequestBody = Flag.Bytes("max_request_body", "1MB",

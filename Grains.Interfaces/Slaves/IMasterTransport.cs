@@ -1,0 +1,55 @@
+using MesosOrleans.Exec;
+using MesosOrleans.Machines;
+using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
+using MesosOrleans.Routing;
+using MesosOrleans.Sessions;
+
+namespace MesosOrleans.Slaves;
+
+/// <summary>Carries the calls between one agent and the masters, over a link or through an Orleans client.</summary>
+internal interface IMasterTransport
+{
+    /// <inheritdoc cref="Connection.MasterConnection.Changed"/>
+    event Action? Changed;
+
+    /// <summary>The way to the masters at this moment. A caller must not keep it.</summary>
+    IMasterCalls Calls { get; }
+
+    /// <inheritdoc cref="Connection.MasterConnection.ResponseTimeout"/>
+    TimeSpan ResponseTimeout { get; }
+
+    /// <inheritdoc cref="Connection.MasterConnection.SinceFound"/>
+    TimeSpan SinceFound { get; }
+
+    /// <inheritdoc cref="Connection.MasterConnection.Refusal"/>
+    string? Refusal { get; }
+
+    /// <summary>Names the receiver of the masters' calls.</summary>
+    void Listen(IAgentObserver agent);
+
+    /// <inheritdoc cref="Connection.MasterConnection.Doubt"/>
+    void Doubt();
+}
+
+/// <summary>Everything that an agent asks of the masters. The grain methods of the same names describe the calls.</summary>
+internal interface IMasterCalls
+{
+    Task<AdmitAnswer> Admit(Guid registrationId, SlaveInfo info);
+
+    Task<RegisterAnswer> Register(AgentRegistration registration);
+
+    Task<Receipt> Report(SlaveId slave, Epoch epoch, Batch<AgentFact> facts);
+
+    Task<Receipt> Confirm(SlaveId slave, Epoch epoch);
+
+    Task<Receipt> Unregister(SlaveId slave, Epoch epoch);
+
+    Task<MachineWatch?> ReportMachine(SlaveId slave, Epoch epoch, MachineReport report);
+
+    Task<RouteUpdate?> PullRoutes(SlaveId slave, Epoch epoch, RoutePull pull, IRouteObserver observer);
+
+    Task<ExecRights> AuthorizeExec(SlaveId slave, ExecQuestion question);
+
+    Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source);
+}

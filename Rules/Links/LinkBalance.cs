@@ -1,0 +1,42 @@
+namespace MesosOrleans.Links;
+
+/// <summary>A silo's HTTP address, and a number of links.</summary>
+internal sealed record SiloLinks(string Master, int Count);
+
+/// <summary>Decides when a silo sends agents to other silos. Each silo decides for itself, and only gives links away.</summary>
+internal static class LinkBalance
+{
+    /// <summary>Each move costs a handshake, so a silo asks at most so many agents in a second.</summary>
+    public const int MovesPerStep = 20;
+
+    private const double ToleratedShare = 1.2;
+
+    /// <summary>A smaller surplus costs less than moving it.</summary>
+    private const int ToleratedSurplus = 10;
+
+    /// <summary>Returns how many links should go to which silo now, or null.</summary>
+    public static SiloLinks? Plan(int own, IReadOnlyList<SiloLinks> others)
+    {
+        var share = (own + others.Sum(silo => (double)silo.Count)) / (others.Count + 1);
+        var surplus = own - share;
+        if (own <= share * ToleratedShare || surplus <= ToleratedSurplus)
+        {
+            return null;
+        }
+
+        var emptiest = others.MinBy(silo => silo.Count)!;
+        var room = share - emptiest.Count;
+        var count = (int)Math.Ceiling(Math.Min(surplus, room));
+        return emptiest with { Count = Math.Min(count, MovesPerStep) };
+    }
+
+    /// <summary>
+    /// A silo that cannot read the cluster database does not learn that the others have declared it dead. It can tell only by their
+    /// silence, because they answer no dead silo.
+    /// </summary>
+    public static bool IsIsolated(bool isDatabaseDown, int otherSilos, int answers)
+    {
+        var hasMajority = 2 * (answers + 1) > otherSilos + 1;
+        return isDatabaseDown && !hasMajority;
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using System.Net.WebSockets;
+using MesosOrleans.Connection;
+using MesosOrleans.Terminal;
+
+namespace MesosOrleans.Links;
+
+/// <summary>An HTTP server has answered the request for a link with another status than 101.</summary>
+internal sealed class LinkRefusedException(string message, HttpStatusCode status, bool isExplained)
+    : HttpRequestException(message, inner: null, status)
+{
+    /// <summary>
+    /// True if asking again is of no use, but the gateway may work: the cluster has a silo of an earlier release, or a proxy is in the way.
+    /// </summary>
+    public bool NeedsGateway { get; } = status switch
+    {
+        HttpStatusCode.NotImplemented or HttpStatusCode.UpgradeRequired => true,
+        >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests => false,
+        _ => !isExplained,
+    };
+
+    /// <summary>True if the silo refuses this agent, and not all agents for a while.</summary>
+    public bool IsFinal => StatusCode == HttpStatusCode.Forbidden;
+}
+
+/// <summary>Opens the WebSocket of a link.</summary>
+internal static class LinkConnector
+{
+    /// <exception cref="LinkRefusedException">The server has answered, but gives no link.</exception>
+    /// <exception cref="HttpRequestException">No server has answered, or it is not trusted.</exception>
+    public static async Task<WebSocket> Connect(Uri silo, TlsIdentity? tls, CancellationToken cancel)
+    {
+        var address = new UriBuilder(silo) { Scheme = tls is null ? "ws" : "wss", Port = silo.Port, Path = LinkProtocol.Path }.Uri;
+        using var http = new HttpMessageInvoker(HttpClients.Direct(tls?.ToLink()));
+        var socket = new ClientWebSocket();
+        socket.Options.CollectHttpResponseDetails = true;
+
+        // The link has its own ticks.
+        socket.Options.KeepAliveInterval = TimeSpan.Zero;
+        if (tls is not null)
+        {
+            // .NET takes the server name of the handshake from this header.
+            socket.Options.SetRequestHeader("Host", TlsIdentity.LinkServerName);
+        }
+
+        try
+        {
+            await socket.ConnectAsync(address, http, cancel);
+            return socket;
+        }
+        catch (WebSocketException e)
+        {
+            throw Explain(socket, e, isTls: tls is not null);
+        }
+    }
+
+    private static Exception Explain(ClientWebSocket socket, WebSocketException problem, bool isTls)
+    {
+        var status = socket.HttpStatusCode;
+        if (status is not (0 or HttpStatusCode.SwitchingProtocols))
+        {
+            var reason = socket.HttpResponseHeaders?.GetValueOrDefault(LinkProtocol.RefusalHeader)?.FirstOrDefault();
+            var usual = status == HttpStatusCode.ServiceUnavailable ? "it is starting" : $"it answers with status {(int)status}";
+            return new LinkRefusedException(TerminalText.Escape(reason ?? usual), status, isExplained: reason is not null);
+        }
+
+        // In TLS 1.3 the client's part of the handshake ends before the server has judged its certificate.
+        var cause = problem.InnerException as HttpRequestException;
+        if (isTls && cause is { InnerException: IOException, HttpRequestError: not HttpRequestError.SecureConnectionError })
+        {
+            const string Reason = "it closed the connection after the TLS handshake; check that --tls_cert is valid and from its CA";
+            return new LinkRefusedException(Reason, HttpStatusCode.Forbidden, isExplained: true);
+        }
+
+        return cause ?? new HttpRequestException(problem.Message, problem);
+    }
+}

@@ -1,0 +1,157 @@
+using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
+
+namespace MesosOrleans.Links;
+
+/// <summary>A link that is logged in, or else an Orleans client.</summary>
+internal sealed record MasterRoute(SiloLink? Link, MasterConnection? Gateway);
+
+/// <summary>Looks for a new way to the masters until it has one, or the goal is given up.</summary>
+internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin login, MasterConnectionOptions options, TimeProvider time)
+{
+    /// <summary>A silo on loopback has usually been started with its agent, so the first rounds follow quickly.</summary>
+    private const int QuickRounds = 50;
+
+    private static readonly TimeSpan QuickPause = TimeSpan.FromMilliseconds(50);
+
+    private long _failedRounds;
+
+    /// <summary>Hears why a round has failed, unless the goal is optional.</summary>
+    public required Action<Exception> Failed { get; init; }
+
+    /// <summary>When the last round began.</summary>
+    public long RoundBeganAt { get; private set; }
+
+    private bool IsOptional => goal.OptionalTargets is not null;
+
+    /// <summary>Returns null if the agent should stay where it is.</summary>
+    /// <exception cref="NotAuthenticatedException">The masters refuse the credential of an agent that starts.</exception>
+    public async Task<MasterRoute?> Run(CancellationToken cancel)
+    {
+        while (!goal.IsObsolete())
+        {
+            try
+            {
+                return await Find(cancel);
+            }
+            catch (NotAuthenticatedException) when (goal.IsFirst)
+            {
+                throw;
+            }
+            catch (Exception) when (IsOptional && !cancel.IsCancellationRequested)
+            {
+                return null;
+            }
+            catch (Exception e) when (!cancel.IsCancellationRequested)
+            {
+                Failed(e);
+                var pause = e is NotAuthenticatedException ? ClientAuthentication.ChangePause : NextPause();
+                await Task.Delay(pause, time, cancel);
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<MasterRoute?> Find(CancellationToken cancel)
+    {
+        SiloLink? link;
+        try
+        {
+            link = await Race(cancel);
+        }
+        catch (LinkRefusedException)
+        {
+            return new(Link: null, await ConnectGateway(cancel));
+        }
+
+        if (link is null)
+        {
+            return null;
+        }
+
+        try
+        {
+            await login.LogIn(link.Channel).WaitAsync(cancel);
+            return new(link, Gateway: null);
+        }
+        catch
+        {
+            link.Channel.Close("the login has failed");
+            throw;
+        }
+    }
+
+    /// <exception cref="LinkRefusedException">The cluster offers no links.</exception>
+    private async Task<SiloLink?> Race(CancellationToken cancel)
+    {
+        using var race = new LinkRace(dialer.Open, time);
+        var link = await Round(race, goal.OptionalTargets ?? dialer.Order(goal.Last), cancel);
+        while (link is null && !goal.IsObsolete() && !(IsOptional && race.IsIdle))
+        {
+            if (IsOptional)
+            {
+                await race.Pause(Backoff.Max, cancel);
+                link = await race.Round([], cancel);
+                continue;
+            }
+
+            await Review(race.TakeProblem(), cancel);
+            await race.Pause(NextPause(), cancel);
+            link = await Round(race, dialer.Order(goal.Last), cancel);
+        }
+
+        return link;
+    }
+
+    private Task<SiloLink?> Round(LinkRace race, Uri[] silos, CancellationToken cancel)
+    {
+        RoundBeganAt = time.GetTimestamp();
+        return race.Round(silos, cancel);
+    }
+
+    private async Task Review(Exception? problem, CancellationToken cancel)
+    {
+        if (problem is LinkRefusedException { NeedsGateway: true })
+        {
+            throw problem;
+        }
+
+        if (problem is not null)
+        {
+            Failed(new MasterUnreachableException(dialer.Configured, problem));
+        }
+
+        try
+        {
+            await dialer.LookUp(cancel);
+        }
+        catch (MasterUnreachableException e)
+        {
+            Failed(e);
+        }
+    }
+
+    private async Task<MasterConnection> ConnectGateway(CancellationToken cancel)
+    {
+        var connection = await MasterConnection.Connect(dialer.GatewayMaster, options with { Wait = false }, cancel);
+        try
+        {
+            dialer.CheckCluster(connection.ClusterId);
+            return connection;
+        }
+        catch (LinkRefusedException)
+        {
+            await connection.DisposeAsync();
+            throw;
+        }
+    }
+
+    private TimeSpan NextPause()
+    {
+        var quickRounds = goal.IsFirst && dialer.Configured is [{ IsLoopback: true }] ? QuickRounds : 0;
+        var slowRounds = _failedRounds - quickRounds;
+        _failedRounds++;
+        return slowRounds < 0 ? QuickPause : Backoff.After(slowRounds, ClientHost.RetryPause);
+    }
+}

@@ -1,0 +1,90 @@
+using System.Net;
+using MesosOrleans.Authentication;
+using MesosOrleans.Links;
+using MesosOrleans.Sessions;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.Links;
+
+public sealed class LinkRuleTests
+{
+    private static readonly Epoch Session = new(Guid.NewGuid(), 7);
+    private static readonly Credential Old = new("agents", "old");
+    private static readonly Credential New = new("agents", "new");
+
+    [Fact]
+    public void A_session_moves_only_to_a_later_link_of_its_own_principal()
+    {
+        var current = new AttachedSession(Session, "agents", LinkNumber: 2);
+
+        Assert.Equal(AttachVerdict.Move, AttachRule.Judge(current, current with { LinkNumber = 3 }));
+        Assert.Equal(AttachVerdict.Stay, AttachRule.Judge(current, current));
+        Assert.Equal(AttachVerdict.Stay, AttachRule.Judge(current, current with { LinkNumber = 1 }));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, new(Session, "framework", 3)));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, new(Session, null, 3)));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, new(Epoch.None, "agents", 3)));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(null, current));
+    }
+
+    [Fact]
+    public void A_login_lasts_as_long_as_its_secret_or_the_grace_of_a_rotation()
+    {
+        var almost = LoginRule.RotationGrace - TimeSpan.FromSeconds(1);
+
+        Assert.Equal(LoginState.Current, LoginRule.Judge(Old, new(Old, null, IsInFile: true), TimeSpan.Zero));
+        Assert.Equal(LoginState.Former, LoginRule.Judge(Old, new(New, Old, IsInFile: false), TimeSpan.FromDays(1)));
+        Assert.Equal(LoginState.Replaced, LoginRule.Judge(Old, new(New, null, IsInFile: true), almost));
+        Assert.Equal(LoginState.Ended, LoginRule.Judge(Old, new(New, null, IsInFile: true), LoginRule.RotationGrace));
+        Assert.Equal(LoginState.Ended, LoginRule.Judge(Old, new(New, null, IsInFile: false), TimeSpan.Zero));
+        Assert.Equal(LoginState.Ended, LoginRule.Judge(Old, new(null, Old, IsInFile: false), TimeSpan.Zero));
+    }
+
+    [Theory]
+    [InlineData(10_000, 0, 0), InlineData(5_000, 5_000, 0), InlineData(100, 3, 40), InlineData(12, 0, 0), InlineData(0, 0, 0)]
+    public void Rebalancing_comes_to_rest_and_moves_no_agent_twice(int first, int second, int third)
+    {
+        int[] counts = [first, second, third];
+        var share = counts.Average();
+        var surplus = counts.Sum(count => Math.Max(0, count - Math.Floor(share)));
+        var moves = 0;
+
+        for (var isBusy = true; isBusy;)
+        {
+            // All silos decide at once, on the same figures.
+            var plans = Enumerable.Range(0, 3).Select(silo => LinkBalance.Plan(counts[silo], OthersOf(silo))).ToList();
+            foreach (var (silo, plan) in plans.Index().Where(one => one.Item is not null))
+            {
+                counts[silo] -= plan!.Count;
+                counts[plan.Master.Length] += plan.Count;
+                moves += plan.Count;
+                Assert.InRange(plan.Count, 1, LinkBalance.MovesPerStep);
+            }
+
+            isBusy = plans.Exists(plan => plan is not null);
+            Assert.InRange(moves, 0, surplus);
+        }
+
+        Assert.All(counts, count => Assert.InRange(count, 0, Math.Max(share * 1.2, share + 10)));
+
+        // A silo's name is as long as its number.
+        SiloLinks[] OthersOf(int silo) =>
+            [.. Enumerable.Range(0, 3).Where(other => other != silo).Select(other => new SiloLinks(new('s', other), counts[other]))];
+    }
+
+    [Theory]
+    [InlineData(true, 0, 0, false), InlineData(true, 2, 0, true), InlineData(true, 2, 1, false), InlineData(false, 2, 0, false)]
+    [InlineData(true, 1, 0, true), InlineData(true, 4, 1, true), InlineData(true, 4, 2, false)]
+    public void A_silo_is_isolated_without_its_database_and_a_majority(bool isDatabaseDown, int others, int answers, bool expected) =>
+        Assert.Equal(expected, LinkBalance.IsIsolated(isDatabaseDown, others, answers));
+
+    [Theory]
+    [InlineData(75, 5), InlineData(3_000, 5), InlineData(30, 2), InlineData(2, 0.5)]
+    public void Ticks_follow_a_short_agent_timeout(int timeout, double tick) =>
+        Assert.Equal(TimeSpan.FromSeconds(tick), LinkTicks.IntervalFor(TimeSpan.FromSeconds(timeout)));
+
+    [Theory]
+    [InlineData(404, false, true), InlineData(401, false, true), InlineData(501, true, true), InlineData(426, true, true)]
+    [InlineData(403, true, false), InlineData(503, false, false), InlineData(502, false, false), InlineData(429, false, false)]
+    public void Only_an_older_silo_or_a_proxy_sends_an_agent_to_the_gateway(int status, bool isExplained, bool expected) =>
+        Assert.Equal(expected, new LinkRefusedException("", (HttpStatusCode)status, isExplained).NeedsGateway);
+}
