@@ -11,7 +11,8 @@ internal static class CheckpointCodecStore
     /// <summary>Loads every type that can travel on another thread: that is a quarter of an agent's start, and its connection needs them too. A failure is thrown at the first use.</summary>
     public static void Prepare() => _ = Task.Run(() => TravellingTypes.Serializer);
 
-    public static byte[] Frame<T>(CheckpointKind kind, T message) => CheckpointFrame.Of(kind, TravellingTypes.Serializer.SerializeToArray(message));
+    public static byte[] Frame<T>(CheckpointKind kind, T message) =>
+        CheckpointFrame.Of(kind, TravellingTypes.Serializer.SerializeToArray(message));
 
     public static byte[] Frame(Guid acknowledged) => CheckpointFrame.Of(CheckpointKind.Acknowledgement, acknowledged.ToByteArray());
 

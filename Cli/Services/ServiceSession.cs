@@ -130,8 +130,13 @@ internal sealed class ServiceSession : IDisposable
     {
         foreach (var problem in await ProblemsOf(kind, name))
         {
-            if (problem.Task is not null && _reported.Add($"{name} {problem.Kind == Problem.Starting} {problem.Cause.Split(": ", 2)[^1]}"))
-                await Console.Error.WriteAsync(ProblemText.Of(problem));
+            if (problem.Task is null) continue;
+
+            // The silo leaves the output out if the agent is slow, so a problem is shown again when its output arrives.
+            var key = $"{name} {problem.Kind == Problem.Starting} {problem.Cause.Split(": ", 2)[^1]}";
+            var isNew = _reported.Add(key);
+            var hasNewOutput = (problem.Stderr ?? problem.Stdout ?? problem.Log) is [_, ..] && _reported.Add($"output of {key}");
+            if (isNew || hasNewOutput) await Console.Error.WriteAsync(ProblemText.Of(problem));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
@@ -20,9 +21,11 @@ internal sealed record SiloRoster(
     [property: Id(2)] string Version,
     [property: Id(3)] TimeSpan TickInterval);
 
-/// <summary>A sign of life. From a silo, it also says whether the link's principal has a newer secret than the one that it showed.</summary>
+/// <summary>A sign of life.</summary>
+/// <param name="IsLoginOutdated">The silo knows a newer secret of the link's principal than the one that was shown.</param>
+/// <param name="ResumeToken">If not null, the agent keeps it in place of the one from its login.</param>
 [GenerateSerializer, Immutable, Alias("mesos.LinkTick")]
-internal sealed record LinkTick([property: Id(0)] bool IsLoginOutdated);
+internal sealed record LinkTick([property: Id(0)] bool IsLoginOutdated = false, [property: Id(1)] SessionToken? ResumeToken = null);
 
 /// <summary>Asks the agent to move to this silo, or to any other if none is named. An agent that cannot move stays.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.MoveRequest")]
@@ -52,12 +55,17 @@ internal sealed record SaslLogin([property: Id(0)] string? Mechanism, [property:
 [GenerateSerializer, Immutable, Alias("mesos.AdmitRequest")]
 internal sealed record AdmitRequest([property: Id(0)] Guid RegistrationId, [property: Id(1)] SlaveInfo Info);
 
-/// <summary>A registration, and the number that the agent has given to this link.</summary>
+/// <summary>How an agent names one of its links.</summary>
+/// <param name="Key">A secret of the agent's process. Only a link with the key of the registration can take the session over.</param>
+/// <param name="Number">Rises with each link that the agent takes into use.</param>
+[GenerateSerializer, Immutable, Alias("mesos.LinkClaim")]
+internal sealed record LinkClaim([property: Id(0)] Guid Key, [property: Id(1)] long Number);
+
 [GenerateSerializer, Immutable, Alias("mesos.RegisterRequest")]
-internal sealed record RegisterRequest([property: Id(0)] AgentRegistration Registration, [property: Id(1)] long LinkNumber);
+internal sealed record RegisterRequest([property: Id(0)] AgentRegistration Registration, [property: Id(1)] LinkClaim Link);
 
 [GenerateSerializer, Immutable, Alias("mesos.AttachRequest")]
-internal sealed record AttachRequest([property: Id(0)] SlaveId Slave, [property: Id(1)] Epoch Epoch, [property: Id(2)] long LinkNumber);
+internal sealed record AttachRequest([property: Id(0)] SlaveId Slave, [property: Id(1)] Epoch Epoch, [property: Id(2)] LinkClaim Link);
 
 [GenerateSerializer, Immutable, Alias("mesos.ReportRequest")]
 internal sealed record ReportRequest(
@@ -78,7 +86,8 @@ internal sealed record ExecRequest([property: Id(0)] SlaveId Slave, [property: I
 
 [GenerateSerializer, Immutable, Alias("mesos.DriverCheckRequest")]
 internal sealed record DriverCheckRequest(
-    [property: Id(0)] SlaveId Slave, [property: Id(1)] FrameworkId Framework, [property: Id(2)] string Pid, [property: Id(3)] string Source);
+    [property: Id(0)] SlaveId Slave, [property: Id(1)] FrameworkId Framework, [property: Id(2)] string Pid,
+    [property: Id(3)] string Source);
 
 [GenerateSerializer, Immutable, Alias("mesos.DeliverRequest")]
 internal sealed record DeliverRequest([property: Id(0)] Epoch Epoch, [property: Id(1)] Batch<AgentCommand> Commands);

@@ -15,6 +15,9 @@ public sealed partial class AuthenticationService(
     /// <summary>Sessions whose signature need not be checked again; beyond it all are checked once more.</summary>
     private const int CheckedMax = 50_000;
 
+    /// <summary>No secret has this mark.</summary>
+    private const string ResumeMark = "resume";
+
     private readonly ScramKeyring _scram = new(RandomNumberGenerator.GetBytes(32));
     // The same at every silo. Who has a token learns no more of the secret than who has listened to an exchange.
     private readonly ScramKeyring _marks = new([.. "the secrets of sessions"u8]);
@@ -150,6 +153,13 @@ public sealed partial class AuthenticationService(
         && MarkOf(login.Principal) != login.Mark && claim.Expires + (SessionTokens.Lifetime / 2) > time.GetUtcNow()
             ? login.Principal
             : null;
+
+    /// <summary>A token that is never a session: it only lets a running agent go on while its secret is rotated.</summary>
+    internal SessionToken GiveResumeToken(string principal) => Give(new(principal, time.GetUtcNow(), ResumeMark));
+
+    /// <summary>Checks the signature, and leaves the token's age to the caller.</summary>
+    internal Login? ReadResumeToken(string token) =>
+        SessionTokens.Read(token, keys.Find) is { Login: { Mark: ResumeMark } login } ? login : null;
 
     private static string MarkOf(ScramKeys secret) => Base64Url.EncodeToString(secret.StoredKey.AsSpan(0, 12));
 

@@ -10,17 +10,17 @@ namespace MesosOrleans.Links;
 [GenerateSerializer, Immutable, Alias("mesos.LinkAddress")]
 internal sealed record LinkAddress([property: Id(0)] SiloAddress Silo, [property: Id(1)] long Id);
 
-/// <summary>The calls of a slave grain that name a link. A silo of an earlier release refuses them, as it does not know the interface.</summary>
+/// <summary>The calls of a slave grain that name a link. A silo of an earlier release lacks the interface, and refuses them.</summary>
 [Alias("mesos.ILinkedSlaveGrain")]
 internal interface ILinkedSlaveGrain : IGrainWithStringKey
 {
     /// <summary>See <see cref="ISlaveGrain.Register"/>.</summary>
     [Alias("Register"), CallableBy(Callers.Slaves), ResponseTimeout(LateAnswer.Limit)]
-    Task<RegisterAnswer> Register(AgentRegistration registration, LinkAddress link, long number);
+    Task<RegisterAnswer> Register(AgentRegistration registration, LinkAddress link, LinkClaim claim);
 
     /// <summary>Confirms a session, and moves it to this link as <see cref="AttachRule"/> says.</summary>
     [Alias("Attach"), CallableBy(Callers.Slaves), ResponseTimeout(LateAnswer.Limit)]
-    Task<Receipt> Attach(Epoch epoch, LinkAddress link, long number);
+    Task<Receipt> Attach(Epoch epoch, LinkAddress link, LinkClaim claim);
 
     [Alias("PullRoutes"), CallableBy(Callers.Slaves), AlwaysInterleave]
     Task<RouteUpdate?> PullRoutes(Epoch epoch, RoutePull pull, LinkAddress link);

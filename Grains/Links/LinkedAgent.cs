@@ -13,14 +13,14 @@ internal sealed class LinkRelayClient(IServiceProvider services) : GrainServiceC
 {
     public ILinkRelayService RelayOf(SiloAddress silo) => GetGrainService(silo);
 
-    public LinkedAgent Reach(LinkAddress link, long number = 0) => new(RelayOf(link.Silo), link.Id, number);
+    public LinkedAgent Reach(LinkAddress link, LinkClaim? claim = null) => new(RelayOf(link.Silo), link.Id) { Claim = claim };
 }
 
 /// <summary>An agent as grains reach it over its link.</summary>
-internal sealed class LinkedAgent(ILinkRelayService relay, long link, long number) : IAgentObserver, ITimelineObserver, IRouteObserver
+internal sealed class LinkedAgent(ILinkRelayService relay, long link) : IAgentObserver, ITimelineObserver, IRouteObserver
 {
-    /// <summary>The number that the agent has given to the link.</summary>
-    public long Number => number;
+    /// <summary>Set for the link of a slave grain's session.</summary>
+    public LinkClaim? Claim { get; init; }
 
     public Task<Receipt> Deliver(Epoch epoch, Batch<AgentCommand> commands) => relay.Deliver(link, epoch, commands);
 

@@ -4,7 +4,7 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Registrar;
 
-/// <summary>A view of the registry, and a stamp that changes with its list of slaves. The view has no slaves if the asker knew the stamp.</summary>
+/// <summary>The stamp changes with the list of slaves. The view has no slaves if the asker knew the stamp.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.StampedRegistryView")]
 internal sealed record StampedRegistryView([property: Id(0)] RegistryView View, [property: Id(1)] Guid SlavesStamp);
 

@@ -187,23 +187,24 @@ public sealed partial class SlaveGrain
     public Task<Receipt> Confirm(Epoch epoch) =>
         _channels.Agent?.Link is null ? ConfirmSession(epoch) : Task.FromResult(Receipt.UnknownSession);
 
-    Task<RegisterAnswer> ILinkedSlaveGrain.Register(AgentRegistration registration, LinkAddress link, long number) =>
-        Register(registration, Reach(link, number));
+    Task<RegisterAnswer> ILinkedSlaveGrain.Register(AgentRegistration registration, LinkAddress link, LinkClaim claim) =>
+        Register(registration, Reach(link, claim));
 
-    Task<Receipt> ILinkedSlaveGrain.Attach(Epoch epoch, LinkAddress link, long number)
+    Task<Receipt> ILinkedSlaveGrain.Attach(Epoch epoch, LinkAddress link, LinkClaim claim)
     {
         var agent = _channels.Agent;
-        var session = agent is null ? null : new AttachedSession(agent.Epoch, _owner, agent.Link?.Number ?? 0);
-        var verdict = AttachRule.Judge(session, new(epoch, Caller.Principal, number));
+        var session = agent?.Link?.Claim is { } current ? new AttachedSession(agent.Epoch, _owner, current) : null;
+        var verdict = AttachRule.Judge(session, new(epoch, Caller.Principal, claim));
         if (verdict == AttachVerdict.Move)
         {
-            agent!.MoveTo(Reach(link, number));
+            agent!.MoveTo(Reach(link, claim));
         }
 
         return verdict == AttachVerdict.Unknown ? Task.FromResult(Receipt.UnknownSession) : ConfirmSession(epoch);
     }
 
-    private LinkedAgent Reach(LinkAddress link, long number) => ServiceProvider.GetRequiredService<LinkRelayClient>().Reach(link, number);
+    private LinkedAgent Reach(LinkAddress link, LinkClaim claim) =>
+        ServiceProvider.GetRequiredService<LinkRelayClient>().Reach(link, claim);
 
     private Task<Receipt> ConfirmSession(Epoch epoch)
     {

@@ -2,8 +2,8 @@ using MesosOrleans.Sessions;
 
 namespace MesosOrleans.Links;
 
-/// <summary>A session, its agent's principal, and the number of a link. A session over a gateway has link 0.</summary>
-internal sealed record AttachedSession(Epoch Epoch, string? Principal, long LinkNumber);
+/// <summary>A session over a link, and its agent's principal.</summary>
+internal sealed record AttachedSession(Epoch Epoch, string? Principal, LinkClaim Link);
 
 internal enum AttachVerdict
 {
@@ -20,6 +20,8 @@ internal enum AttachVerdict
 /// <summary>Decides whether a session moves to the link that asks for it. The epoch stays, so nothing in flight is lost.</summary>
 internal static class AttachRule
 {
+    /// <param name="current">Null if the grain has no session, or one over a gateway.</param>
+    /// <param name="asked">What the caller shows.</param>
     public static AttachVerdict Judge(AttachedSession? current, AttachedSession asked)
     {
         if (current is null || current.Epoch != asked.Epoch)
@@ -28,12 +30,13 @@ internal static class AttachRule
         }
 
         // Frameworks learn the epoch from offers, and the link receives other frameworks' tasks and secrets.
-        if (current.Principal != asked.Principal)
+        // The key tells the agent from others that have the same principal, or none.
+        if (current.Principal != asked.Principal || current.Link.Key != asked.Link.Key)
         {
             return AttachVerdict.Unknown;
         }
 
         // A request from a link that the agent has left can arrive after the one from its successor.
-        return asked.LinkNumber > current.LinkNumber ? AttachVerdict.Move : AttachVerdict.Stay;
+        return asked.Link.Number > current.Link.Number ? AttachVerdict.Move : AttachVerdict.Stay;
     }
 }

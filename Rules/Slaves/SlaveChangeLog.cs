@@ -26,7 +26,7 @@ internal sealed class SlaveChangeLog(int capacity = 1 << 16)
         }
     }
 
-    /// <summary>Returns the next position, and the slaves since this one. Those are null if the log no longer reaches back so far.</summary>
+    /// <summary>Returns the next position, and the slaves since this one. Those are null if the log has dropped some.</summary>
     /// <param name="position">Null for a reader that begins.</param>
     public (long Next, SlaveId[]? Slaves) Read(long? position)
     {

@@ -4,7 +4,10 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Cluster;
 
-/// <summary>The summaries of the slaves, for one reader that follows the cluster. It asks only the slaves that have changed.</summary>
+/// <summary>
+/// The summaries of the slaves, for one reader that follows the cluster. It asks only the slaves that have changed. Pings and machine
+/// reports do not count as changes, so a summary's times of contact and of offers, its clock offset and its version may be old.
+/// </summary>
 internal sealed class SlaveSummaries(SlaveChangeFollower changes)
 {
     private readonly ConcurrentDictionary<SlaveId, SlaveView> _views = new();

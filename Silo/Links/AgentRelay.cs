@@ -22,12 +22,13 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
     private static readonly LinkRoutes<AgentRelay> Routes = new LinkRoutes<AgentRelay>()
         .On(LinkProtocol.ShowSecret, (relay, login) => relay.Identity.ShowSecret(login))
         .On(LinkProtocol.Sasl, (relay, login) => relay.Identity.Step(login))
+        .On(LinkProtocol.Resume, (relay, token) => Task.FromResult(relay.Identity.Resume(token)))
         .On(LinkProtocol.CheckIn, (relay, body) => relay.CheckIn(body))
         .On(LinkProtocol.Admit, Relayed<AdmitRequest, AdmitAnswer>(
             (relay, request) => relay.Grains.Registrar().Admit(request.RegistrationId, request.Info), startsWork: true))
         .On(LinkProtocol.Register, Relayed<RegisterRequest, RegisterAnswer>((relay, request) => relay.Register(request)))
         .On(LinkProtocol.Attach, Relayed<AttachRequest, Receipt>(
-            (relay, request) => relay.Slave<ILinkedSlaveGrain>(request.Slave).Attach(request.Epoch, relay.Address, request.LinkNumber)))
+            (relay, request) => relay.Slave<ILinkedSlaveGrain>(request.Slave).Attach(request.Epoch, relay.Address, request.Link)))
         .On(LinkProtocol.Report, Relayed<ReportRequest, Receipt>(
             (relay, request) => relay.Grains.Slave(request.Slave).Report(request.Epoch, request.Facts)))
         .On(LinkProtocol.Unregister, Relayed<UnregisterRequest, Receipt>(
@@ -101,8 +102,9 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
     /// <summary>A new agent's grain starts in this silo, so its calls need no hop.</summary>
     private Task<RegisterAnswer> Register(RegisterRequest request)
     {
-        var grain = Slave<ILinkedSlaveGrain>(request.Registration.Info.Id!.Value);
-        return FirstCall.Marked(request.Registration.IsFirst, grain, () => grain.Register(request.Registration, address, request.LinkNumber));
+        var registration = request.Registration;
+        var grain = Slave<ILinkedSlaveGrain>(registration.Info.Id!.Value);
+        return FirstCall.Marked(registration.IsFirst, grain, () => grain.Register(registration, address, request.Link));
     }
 
     private async Task<string> CheckIn(string body)

@@ -30,7 +30,8 @@ internal sealed record LinkTrust(TlsIdentity? Tls, SiloIdentity? Cluster)
 /// <summary>Serves <c>/master/link</c>: it decides who gets a link, and holds the request for as long as the link is open.</summary>
 internal sealed partial class LinkEndpoint(
     LinkHub hub, LinkTrust trust, LinkAuthenticator authenticator, RelayServices services, Serializer serializer,
-    LinkInstruments instruments, IHostApplicationLifetime lifetime, TimeProvider time, ILogger<LinkEndpoint> log)
+    AuthenticationSettings authentication, LinkInstruments instruments, IHostApplicationLifetime lifetime, TimeProvider time,
+    ILogger<LinkEndpoint> log)
 {
     /// <summary>The same limit as for incomplete messages to the gateway.</summary>
     private readonly HeldMessages _held = new(most: 512 << 20);
@@ -49,7 +50,7 @@ internal sealed partial class LinkEndpoint(
         // Otherwise all calls of the link would belong to one endless trace.
         Activity.Current = null;
         var webSocket = await http.WebSockets.AcceptWebSocketAsync(new WebSocketAcceptContext { KeepAliveInterval = TimeSpan.Zero });
-        var socket = new LinkSocket(webSocket, time) { TryHold = _held.TryHold };
+        var socket = new LinkSocket(webSocket, time) { TryHold = (before, now) => TryHold(identity, before, now) };
         var link = new AgentRelay(hub.NextAddress(), new LinkChannel(socket, serializer, time), identity, services);
         await Serve(link);
         http.Abort();
@@ -89,6 +90,13 @@ internal sealed partial class LinkEndpoint(
         }
 
         return lifetime.ApplicationStopping.IsCancellationRequested ? (StatusCodes.Status503ServiceUnavailable, "the silo stops") : null;
+    }
+
+    /// <summary>Where agents must log in, a link needs no large frame before it has.</summary>
+    private bool TryHold(LinkIdentity identity, long before, long now)
+    {
+        var isStranger = authentication.Slaves && identity.Principal is null;
+        return _held.TryHold(before, now) && !(isStranger && now > HeldMessages.LetBe);
     }
 
     private async Task Serve(AgentRelay link)

@@ -9,11 +9,16 @@ namespace MesosOrleans.Silo.Links;
 /// <summary>Who is at the other end of one link: its address, its certificate, and the one login that it may make.</summary>
 internal sealed class LinkIdentity(IPAddress? address, X509Certificate2? certificate, LinkAuthenticator authenticator, TimeProvider time)
 {
+    /// <summary>An agent therefore holds a token with at least ten minutes of the rotation's grace left.</summary>
+    private static readonly TimeSpan TokenInterval = LoginRule.RotationGrace / 3;
+
     private readonly Lock _gate = new();
+    private readonly long _openedAt = time.GetTimestamp();
     private readonly DateTimeOffset _expiresAt = certificate?.NotAfter.ToUniversalTime() ?? DateTimeOffset.MaxValue;
     private Authenticator? _exchange;
     private Credential? _shown;
-    private long? _replacedAt;
+    private DateTimeOffset? _replacedAt;
+    private long _tokenGivenAt;
     private X509Certificate2Collection? _checkedAuthorities;
 
     public IPAddress? Address => address;
@@ -24,6 +29,11 @@ internal sealed class LinkIdentity(IPAddress? address, X509Certificate2? certifi
     /// <summary>Null until a login has succeeded.</summary>
     public string? Principal => Volatile.Read(ref _shown)?.Principal;
 
+    public TimeSpan Age => time.GetElapsedTime(_openedAt);
+
+    /// <summary>Agents behind a load balancer share its address, but each may have a certificate of its own.</summary>
+    private string Source => $"{address} {Node}";
+
     public async Task<AuthenticationReply> ShowSecret(SecretLogin login)
     {
         if (certificate is null)
@@ -31,8 +41,13 @@ internal sealed class LinkIdentity(IPAddress? address, X509Certificate2? certifi
             return new AuthenticationReply.Error("a secret may be shown only over TLS; use SCRAM");
         }
 
+        if (login.Principal.Length > ScramText.LengthMax)
+        {
+            return new AuthenticationReply.Error($"a principal has at most {ScramText.LengthMax} characters");
+        }
+
         var shown = new Credential(login.Principal, login.Secret);
-        return Settle(await authenticator.Check(shown, address), shown);
+        return Settle(await authenticator.Check(shown, Source), shown);
     }
 
     public async Task<AuthenticationReply> Step(SaslLogin login)
@@ -60,8 +75,39 @@ internal sealed class LinkIdentity(IPAddress? address, X509Certificate2? certifi
             reply = new AuthenticationReply.Failed();
         }
 
-        return Settle(await authenticator.Conclude(principal, reply, address), shown);
+        return Settle(await authenticator.Conclude(principal, reply, Source), shown);
     }
+
+    /// <summary>Logs in as one whose secret was replaced when the token was given.</summary>
+    public bool Resume(string token)
+    {
+        if (authenticator.ReadResumeToken(token) is not { } login)
+        {
+            return false;
+        }
+
+        var unknownSecret = new Credential(login.Principal, Guid.NewGuid().ToString());
+        if (LoginRule.Judge(unknownSecret, authenticator.SecretsOf(login.Principal), time.GetUtcNow() - login.At) == LoginState.Ended)
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            if (Interlocked.CompareExchange(ref _shown, unknownSecret, null) is not null)
+            {
+                return false;
+            }
+
+            _replacedAt = login.At;
+            return true;
+        }
+    }
+
+    /// <summary>Returns a new resume token if the last one is old. The caller has checked that the login is current.</summary>
+    public SessionToken? RenewToken() => Principal is { } principal && time.GetElapsedTime(_tokenGivenAt) >= TokenInterval
+        ? GiveToken(principal)
+        : null;
 
     /// <summary>A link without a login is always current.</summary>
     public LoginState CheckLogin()
@@ -74,9 +120,10 @@ internal sealed class LinkIdentity(IPAddress? address, X509Certificate2? certifi
         var known = authenticator.SecretsOf(shown.Principal);
         lock (_gate)
         {
-            var sinceReplaced = _replacedAt is { } replacedAt ? time.GetElapsedTime(replacedAt) : TimeSpan.Zero;
-            var state = LoginRule.Judge(shown, known, sinceReplaced);
-            _replacedAt = state is LoginState.Replaced or LoginState.Ended ? _replacedAt ?? time.GetTimestamp() : null;
+            var now = time.GetUtcNow();
+            var replacedAt = _replacedAt ?? now;
+            var state = LoginRule.Judge(shown, known, now - replacedAt);
+            _replacedAt = state is LoginState.Replaced or LoginState.Ended ? replacedAt : null;
             return state;
         }
     }
@@ -96,12 +143,22 @@ internal sealed class LinkIdentity(IPAddress? address, X509Certificate2? certifi
 
     private AuthenticationReply Settle(AuthenticationReply reply, Credential? shown)
     {
-        if (reply is not AuthenticationReply.Completed)
+        if (reply is not AuthenticationReply.Completed completed)
         {
             return reply;
         }
 
-        var isFirst = Interlocked.CompareExchange(ref _shown, shown, null) is null;
-        return isFirst ? reply : new AuthenticationReply.Error("this link is already logged in");
+        if (Interlocked.CompareExchange(ref _shown, shown, null) is not null)
+        {
+            return new AuthenticationReply.Error("this link is already logged in");
+        }
+
+        return completed with { Session = GiveToken(shown!.Principal) };
+    }
+
+    private SessionToken? GiveToken(string principal)
+    {
+        _tokenGivenAt = time.GetTimestamp();
+        return authenticator.GiveResumeToken(principal);
     }
 }

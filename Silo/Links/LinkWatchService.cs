@@ -7,13 +7,15 @@ namespace MesosOrleans.Silo.Links;
 
 /// <summary>Sends each link its ticks and new rosters, and closes those that are dead or no longer trusted.</summary>
 internal sealed partial class LinkWatchService(
-    LinkHub hub, LinkTrust trust, ISiloGateways silos, PartitionSupport releases, Turnstile turnstile, TimeProvider time,
-    ILogger<LinkWatchService> log) : BackgroundService
+    LinkHub hub, LinkTrust trust, ISiloGateways silos, PartitionSupport releases, Turnstile turnstile,
+    AuthenticationSettings authentication, TimeProvider time, ILogger<LinkWatchService> log) : BackgroundService
 {
     private const int PassesPerTick = 5;
 
     /// <summary>A pass lets other work run after so many links.</summary>
     private const int LinksPerTurn = 200;
+
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromMinutes(1);
 
     private long _pass;
 
@@ -73,6 +75,11 @@ internal sealed partial class LinkWatchService(
             return $"a frame is still incomplete after {GatewayMessages.Patience.TotalSeconds:0} s";
         }
 
+        if (authentication.Slaves && link.Identity.Principal is null && link.Identity.Age > LoginTimeout)
+        {
+            return "it has not logged in";
+        }
+
         return trust.Check(link.Identity);
     }
 
@@ -97,7 +104,7 @@ internal sealed partial class LinkWatchService(
             return;
         }
 
-        _ = channel.Notify(LinkProtocol.Tick, new LinkTick(isOutdated));
+        _ = channel.Notify(LinkProtocol.Tick, new LinkTick(isOutdated, isOutdated ? null : link.Identity.RenewToken()));
         if (hub.IsIsolated)
         {
             _ = channel.Notify(LinkProtocol.Move, new MoveRequest(Master: null));

@@ -20,7 +20,7 @@ internal static class TlsListening
         listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = hello => new(OptionsFor(hello.ClientHelloInfo, tls)) });
     }
 
-    /// <summary>Only an agent's link shows a certificate. Others show a secret or a session, because browsers have no certificates.</summary>
+    /// <summary>Only an agent's link shows a certificate. Others show a secret or a session, as browsers have none.</summary>
     private static SslServerAuthenticationOptions OptionsFor(SslClientHelloInfo hello, TlsIdentity tls) =>
         hello.ServerName == TlsIdentity.LinkServerName ? tls.ForLinks() : TlsSettings.Server(tls.Files.Current.Context);
 

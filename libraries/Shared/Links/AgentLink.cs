@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
@@ -21,6 +22,10 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     /// <summary>The silos need a moment to learn which releases the others run.</summary>
     private static readonly TimeSpan UpgradeDelay = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long the agent waits before it tries again to show a new certificate.</summary>
+    private static readonly TimeSpan CertificateRetryInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Guid _key = Guid.NewGuid();
     private readonly MasterConnectionOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -33,6 +38,7 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     private volatile MasterRoute _route = new(Link: null, Gateway: null);
     private volatile IMasterCalls? _calls;
     private X509Certificate2? _shownCertificate;
+    private long? _certificateTriedAt;
     private string? _rosterVersion;
     private string? _problem;
     private long _linkCount;
@@ -97,8 +103,17 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
         var stop = _end.Token;
         while (true)
         {
-            var goal = Link is { } link ? await AwaitReasonToMove(link, stop) : await AwaitChanceToLink(stop);
-            await Search(goal, stop);
+            try
+            {
+                var goal = Link is { } link ? await AwaitReasonToMove(link, stop) : await AwaitChanceToLink(stop);
+                await Search(goal, stop);
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                // Nothing else would ever connect this agent again.
+                LogFailed(_log, e);
+                await Task.Delay(Backoff.Max, _time, stop);
+            }
         }
     }
 
@@ -127,23 +142,25 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
 
         if (link.PatienceLeft <= TimeSpan.Zero)
         {
-            return new($"{silo} was silent") { IsObsolete = () => link.IsOpen && link.PatienceLeft > TimeSpan.Zero };
+            return new($"{silo} was silent") { IsObsolete = () => link.Works };
         }
 
         if (link.TakeMoveRequest() is { } request)
         {
             Uri[] targets = request.Master is { } named ? [_dialer.AddressOf(named)] : _dialer.Others(link.Address);
-            return new($"{silo} asked the agent to move") { OptionalTargets = targets };
+            return LinkGoal.Optional($"{silo} asked the agent to move", link, targets);
         }
 
-        if (!Equals(_options.Tls?.Own, _shownCertificate))
+        var hasJustTried = _certificateTriedAt is { } triedAt && _time.GetElapsedTime(triedAt) < CertificateRetryInterval;
+        if (!hasJustTried && !Equals(_options.Tls?.Own, _shownCertificate))
         {
-            return new("the agent has a new certificate") { OptionalTargets = [link.Address] };
+            _certificateTriedAt = _time.GetTimestamp();
+            return LinkGoal.Optional("the agent has a new certificate", link, [link.Address]);
         }
 
         if (link.TakeLoginOutdated() && _login.HasNewSecret)
         {
-            return new("the agent has a new secret") { OptionalTargets = [link.Address] };
+            return LinkGoal.Optional("the agent has a new secret", link, [link.Address]);
         }
 
         return null;
@@ -189,7 +206,7 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
 
     private async Task Search(LinkGoal goal, CancellationToken cancel)
     {
-        _shownCertificate = _options.Tls?.Own;
+        var certificate = _options.Tls?.Own;
         _problem = null;
         var search = new LinkSearch(goal, _dialer, _login, _options, _time) { Failed = problem => Report(goal, problem) };
         if (await search.Run(cancel) is not { } route)
@@ -197,6 +214,8 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
             return;
         }
 
+        _shownCertificate = certificate;
+        _certificateTriedAt = null;
         _foundAt = search.RoundBeganAt;
         var former = _route;
         if (route.Link is { } link)
@@ -214,7 +233,7 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     private void Use(SiloLink link, LinkGoal goal)
     {
         _linkCount++;
-        link.Number = _linkCount;
+        link.Claim = new(_key, _linkCount);
         lock (_gate)
         {
             _route = new(link, Gateway: null);
@@ -254,8 +273,8 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     /// <summary>An outage costs one warning for each kind of failure, however often the agent retries.</summary>
     private void Report(LinkGoal goal, Exception problem)
     {
-        var isRefusal = problem is NotAuthenticatedException || problem.InnerException is LinkRefusedException { IsFinal: true }
-            || problem.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError };
+        var isRefusal = problem is NotAuthenticatedException
+            || problem.InnerException is LinkRefusedException { IsFinal: true } or { InnerException: AuthenticationException };
         var kind = isRefusal ? problem.Message : "";
         if (kind == _problem)
         {
@@ -308,6 +327,9 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     [LoggerMessage(7702, LogLevel.Information,
         "Connected to the silos' gateway ports, because a silo runs an earlier release, or a proxy does not pass links")]
     private static partial void LogGateway(ILogger log);
+
+    [LoggerMessage(7704, LogLevel.Error, "Keeping the link has failed, trying again")]
+    private static partial void LogFailed(ILogger log, Exception reason);
 
     [LoggerMessage(7703, LogLevel.Warning, "Waiting for a master: {Reason}")]
     private static partial void LogWaiting(ILogger log, string reason);

@@ -10,12 +10,17 @@ internal sealed class LinkChannel(LinkSocket socket, Serializer serializer, Time
     /// <summary>A call stays open until its answer is sent, so this also bounds what a peer can queue by not reading.</summary>
     public const int OpenCallsMax = 256;
 
+    /// <summary>While the open calls hold more than this, the link takes only small ones.</summary>
+    private const int OpenBytesMax = 8 << 20;
+
+    private const int SmallCallBytes = 64 << 10;
     private const int FramesPerSecondMax = 5_000;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<int, IPendingCall> _pending = [];
     private int _lastId;
     private int _openCalls;
+    private long _openBytes;
     private volatile string? _closeReason;
 
     private interface IPendingCall
@@ -115,6 +120,7 @@ internal sealed class LinkChannel(LinkSocket socket, Serializer serializer, Time
     public async Task Answer<TTarget, TRequest, TAnswer>(LinkFrame call, TTarget target, Func<TTarget, TRequest, Task<TAnswer>> handle)
     {
         Interlocked.Increment(ref _openCalls);
+        Interlocked.Add(ref _openBytes, call.Length);
         LinkFrame reply;
         try
         {
@@ -126,6 +132,7 @@ internal sealed class LinkChannel(LinkSocket socket, Serializer serializer, Time
             reply = FailureOf(call, e);
         }
 
+        Interlocked.Add(ref _openBytes, -call.Length);
         await Send(reply, CancellationToken.None);
         Interlocked.Decrement(ref _openCalls);
     }
@@ -165,6 +172,11 @@ internal sealed class LinkChannel(LinkSocket socket, Serializer serializer, Time
         if (Volatile.Read(ref _openCalls) >= OpenCallsMax)
         {
             return Refuse(frame, $"the link already has {OpenCallsMax} open calls");
+        }
+
+        if (frame.Length > SmallCallBytes && Interlocked.Read(ref _openBytes) > OpenBytesMax)
+        {
+            return Refuse(frame, $"the link's open calls already hold {OpenBytesMax >> 20} MiB");
         }
 
         _ = route(target, this, frame);

@@ -68,7 +68,7 @@ internal static class LinkConnector
         var cause = problem.InnerException as HttpRequestException;
         if (isTls && cause is { InnerException: IOException, HttpRequestError: not HttpRequestError.SecureConnectionError })
         {
-            const string Reason = "it closed the connection after the TLS handshake; check that --tls_cert is valid and from its CA";
+            const string Reason = "it hung up after the TLS handshake; if that repeats, check that --tls_cert is valid and from its CA";
             return new LinkRefusedException(Reason, HttpStatusCode.Forbidden, isExplained: true);
         }
 

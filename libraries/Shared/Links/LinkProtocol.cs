@@ -57,6 +57,9 @@ internal static class LinkProtocol
     /// <summary>Request and answer are the JSON of <c>/master/join</c>.</summary>
     public static readonly LinkMethod<string, string> CheckIn = new(21, "the check-in", ResponseTimeout);
 
+    /// <summary>Logs in with a token, for an agent whose secret is being rotated. It answers whether the token counts.</summary>
+    public static readonly LinkMethod<string, bool> Resume = new(22, "the login", ResponseTimeout * 2);
+
     // From the silo.
     public static readonly LinkNotice<SiloRoster> Roster = new(50);
     public static readonly LinkNotice<MoveRequest> Move = new(51);

@@ -16,6 +16,9 @@ internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin log
 
     private long _failedRounds;
 
+    /// <summary>The silos on which a login has failed, the latest last. Others may know the secret.</summary>
+    private readonly List<Uri> _refusing = [];
+
     /// <summary>Hears why a round has failed, unless the goal is optional.</summary>
     public required Action<Exception> Failed { get; init; }
 
@@ -72,12 +75,14 @@ internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin log
 
         try
         {
-            await login.LogIn(link.Channel).WaitAsync(cancel);
+            await login.LogIn(link).WaitAsync(cancel);
             return new(link, Gateway: null);
         }
         catch
         {
             link.Channel.Close("the login has failed");
+            _refusing.Remove(link.Address);
+            _refusing.Add(link.Address);
             throw;
         }
     }
@@ -107,7 +112,7 @@ internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin log
     private Task<SiloLink?> Round(LinkRace race, Uri[] silos, CancellationToken cancel)
     {
         RoundBeganAt = time.GetTimestamp();
-        return race.Round(silos, cancel);
+        return race.Round([.. silos.OrderBy(_refusing.IndexOf)], cancel);
     }
 
     private async Task Review(Exception? problem, CancellationToken cancel)

@@ -126,7 +126,7 @@ internal sealed class LinkSocket(WebSocket socket, TimeProvider time) : IDisposa
         _rented = larger;
         if (TryHold?.Invoke(0, larger.Length) == false)
         {
-            throw new InvalidDataException("incomplete frames of all links already fill their share of the memory");
+            throw new InvalidDataException("the frame is too large before a login, or incomplete frames fill their share of the memory");
         }
     }
 

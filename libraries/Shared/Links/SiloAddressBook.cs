@@ -9,7 +9,7 @@ internal sealed class SiloAddressBook(IReadOnlyList<Uri> configured, Random rand
     private Uri[] _members = [];
     private Uri[] _former = [];
 
-    /// <summary>The addresses of <c>--master</c>. They are never forgotten, because one may be a load balancer or a name that moves.</summary>
+    /// <summary>The addresses of <c>--master</c> are never forgotten, because one may be a load balancer or a name that moves.</summary>
     public IReadOnlyList<Uri> Configured { get; set; } = configured;
 
     public void Learn(IEnumerable<Uri> members)

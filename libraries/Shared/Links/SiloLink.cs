@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
@@ -40,8 +41,11 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
     public LinkChannel Channel => channel;
 
-    /// <summary>Rises with each link that the agent takes into use. Its grain sends to the link with the highest number.</summary>
-    public long Number { get; set; }
+    /// <summary>Set when the agent takes the link into use. Its grain sends to the link with the highest number.</summary>
+    public LinkClaim Claim { get; set; } = new(Guid.Empty, Number: 0);
+
+    /// <summary>The newest token with which the agent can log in on another link, or null.</summary>
+    public SessionToken? ResumeToken { get; set; }
 
     /// <summary>The newest one. It is there once <see cref="Start"/> has ended.</summary>
     public SiloRoster Roster => _roster!;
@@ -50,6 +54,8 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
     /// <summary>How much longer the silo may be silent before the link counts as dead.</summary>
     public TimeSpan PatienceLeft => (Roster.TickInterval * LinkProtocol.SilentTicksMax) - channel.Socket.SinceHeard;
+
+    public bool Works => IsOpen && PatienceLeft > TimeSpan.Zero;
 
     private AgentReceivers Receivers => receivers;
 
@@ -75,13 +81,13 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
     public Task<AdmitAnswer> Admit(Guid registrationId, SlaveInfo info) => channel.Call(LinkProtocol.Admit, new(registrationId, info));
 
-    public Task<RegisterAnswer> Register(AgentRegistration registration) => channel.Call(LinkProtocol.Register, new(registration, Number));
+    public Task<RegisterAnswer> Register(AgentRegistration registration) => channel.Call(LinkProtocol.Register, new(registration, Claim));
 
     public Task<Receipt> Report(SlaveId slave, Epoch epoch, Batch<AgentFact> facts) =>
         channel.Call(LinkProtocol.Report, new(slave, epoch, facts));
 
     /// <summary>Also moves the session to this link. An agent confirms its session after each change of the link.</summary>
-    public Task<Receipt> Confirm(SlaveId slave, Epoch epoch) => channel.Call(LinkProtocol.Attach, new(slave, epoch, Number));
+    public Task<Receipt> Confirm(SlaveId slave, Epoch epoch) => channel.Call(LinkProtocol.Attach, new(slave, epoch, Claim));
 
     public Task<Receipt> Unregister(SlaveId slave, Epoch epoch) => channel.Call(LinkProtocol.Unregister, new(slave, epoch));
 
@@ -118,6 +124,7 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
     private void HearTick(LinkTick tick)
     {
+        ResumeToken = tick.ResumeToken ?? ResumeToken;
         if (tick.IsLoginOutdated)
         {
             Volatile.Write(ref _isLoginOutdated, true);
@@ -126,7 +133,7 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
         if (channel.Socket.SinceSent >= LinkProtocol.AgentTickInterval)
         {
-            _ = channel.Notify(LinkProtocol.Tick, new LinkTick(IsLoginOutdated: false));
+            _ = channel.Notify(LinkProtocol.Tick, new LinkTick());
         }
     }
 

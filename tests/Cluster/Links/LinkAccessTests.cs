@@ -49,13 +49,15 @@ public sealed class LinkAccessTests(GuardedCluster guarded)
     }
 
     [Fact, Trait("Invariant", "12 one user cannot stop another")]
-    public async Task Another_principal_can_neither_take_over_an_agent_nor_move_its_session()
+    public async Task Another_principal_cannot_take_over_an_agent_and_another_agent_cannot_move_its_session()
     {
         await using var framework = await TestFramework.Subscribe(Master, options: new() { Credential = GuardedCluster.Ada });
         var offer = await framework.Offer();
         await using var bob = await Connect(GuardedCluster.Bob);
-        bob.Link!.Number = long.MaxValue;
+        await using var otherAgent = await Connect(GuardedCluster.Agents);
+        otherAgent.Link!.Claim = otherAgent.Link.Claim with { Number = long.MaxValue };
 
+        Assert.Equal(Receipt.UnknownSession, await otherAgent.Calls.Confirm(offer.SlaveId, offer.SlaveEpoch));
         await Assert.ThrowsAsync<NotAuthorizedException>(() => bob.Calls.Confirm(offer.SlaveId, offer.SlaveEpoch));
         await Assert.ThrowsAsync<NotAuthorizedException>(() => bob.Calls.Unregister(offer.SlaveId, offer.SlaveEpoch));
         await Assert.ThrowsAsync<NotAuthorizedException>(() => bob.Calls.Register(new() { Info = Machine with { Id = offer.SlaveId } }));
@@ -75,6 +77,17 @@ public sealed class LinkAccessTests(GuardedCluster guarded)
     }
 
     [Fact]
+    public async Task A_link_takes_no_large_frame_and_no_other_token_before_its_login()
+    {
+        await using var link = await Connect(null);
+        var channel = link.Link!.Channel;
+
+        Assert.False(await channel.Call(LinkProtocol.Resume, await guarded.Session(GuardedCluster.Ada)));
+        await Assert.ThrowsAsync<LinkException>(() => channel.Call(LinkProtocol.Resume, new string('x', 3 << 20)));
+        Assert.NotNull(channel.CloseReason);
+    }
+
+    [Fact]
     public async Task A_client_cannot_pass_its_call_off_as_a_relayed_one()
     {
         var slave = await RealSlave();
@@ -86,14 +99,15 @@ public sealed class LinkAccessTests(GuardedCluster guarded)
     }
 
     [Fact]
-    public async Task A_changed_secret_admits_no_new_agent_and_a_deleted_one_closes_the_link()
+    public async Task A_changed_secret_serves_a_running_agent_across_links_but_admits_none_and_a_deleted_one_closes_the_link()
     {
         var others = await File.ReadAllTextAsync(guarded.Credentials, Cancel);
         var passing = new Credential("linking", "first");
         try
         {
             await File.WriteAllTextAsync(guarded.Credentials, $"{others}linking first\n", Cancel);
-            await Eventually.Holds("the principal is known", async () => await Record.ExceptionAsync(() => guarded.Session(passing)) is null);
+            await Eventually.Holds("the principal is known", async () =>
+                await Record.ExceptionAsync(() => guarded.Session(passing)) is null);
             await using var link = await Connect(passing);
             var first = link.Link!;
 
@@ -103,8 +117,14 @@ public sealed class LinkAccessTests(GuardedCluster guarded)
             await Assert.ThrowsAsync<NotAuthenticatedException>(() => first.Admit(Guid.NewGuid(), Machine));
             Assert.Equal(Receipt.UnknownSession, await first.Confirm(new SlaveId("unknown"), Epoch.None));
 
+            first.Channel.Close("the test breaks it");
+            await Eventually.Holds("the agent has another link", () => link.Link != first);
+            var second = link.Link!;
+            await Assert.ThrowsAsync<NotAuthenticatedException>(() => second.Admit(Guid.NewGuid(), Machine));
+            Assert.Equal(Receipt.UnknownSession, await second.Confirm(new SlaveId("unknown"), Epoch.None));
+
             await File.WriteAllTextAsync(guarded.Credentials, others, Cancel);
-            await Eventually.Holds("the link is closed", () => !first.IsOpen);
+            await Eventually.Holds("the link is closed", () => !second.IsOpen);
         }
         finally
         {

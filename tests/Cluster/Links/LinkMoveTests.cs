@@ -72,7 +72,7 @@ public sealed class LinkMoveTests(LinkMoveTests.ThreeSilos shared) : IClassFixtu
 
         await Eventually.Holds("the old links are closed", async () =>
             (await Task.WhenAll(Cluster.Running().Select(silo => LinkedAgents.Metric(Cluster, silo, "links_open")))).Sum() == Agents);
-        Assert.All(agents.Links, link => Assert.InRange(link.Link!.Number, 1, 2));
+        Assert.All(agents.Links, link => Assert.InRange(link.Link!.Claim.Number, 1, 2));
     }
 
     [Fact]

@@ -23,8 +23,12 @@ public sealed class StaleDirectoryCacheTests
         var framework = (await scheduler.Events(Cancel).OfType<SchedulerEvent.Subscribed>().FirstAsync(Cancel)).FrameworkId;
         // Offers would correct the caches on their way.
         scheduler.Suppress();
-        var (idle, dying) = (await cluster.StartAgent(), await cluster.StartAgent());
-        string[] grains = [$"slave/{(await cluster.GetOf(idle, "/state.json"))["id"]}", $"framework/{framework}"];
+        // Replies on a link need no cache, so the idle agent uses a gateway, as released agents do.
+        await using var agentConnection = await MasterConnection.Connect(cluster.Masters, cancel: Cancel);
+        await using var idle = new PlayedAgent(agentConnection);
+        await idle.Session.Registered.WaitAsync(Cancel);
+        var dying = await cluster.StartAgent();
+        string[] grains = [$"slave/{idle.Session.Info.Id}", $"framework/{framework}"];
 
         // A stray call from a silo corrects that silo's cache too, so the wrong entries are planted repeatedly.
         await Eventually.Holds("unanswered pings have corrected several silos", async () =>

@@ -23,8 +23,8 @@ public sealed class BenchTests
 
         Assert.Equal(0, (int)figures["lost"]!);
         Assert.True((double)figures["idle_silo_rss_mb"]! > 0);
-        // Each agent has logged in, which takes three calls.
-        Assert.True((double)figures["grain_calls"]! >= 5, figures.ToJsonString());
+        // Each agent is admitted and registers. Its login needs no grain.
+        Assert.True((double)figures["grain_calls"]! >= 2, figures.ToJsonString());
     }
 
     [Fact, Trait("Category", "Long")]

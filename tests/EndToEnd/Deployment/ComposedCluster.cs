@@ -68,7 +68,7 @@ internal sealed partial class ComposedCluster(string composer) : IAsyncDisposabl
         await Run(
             """
             { grep -F "$0/" /proc/self/mountinfo || true; } | cut -d' ' -f5 | sort -r | xargs -r umount -l
-            find /sys/fs/cgroup -mindepth 1 -maxdepth 3 -type d -name "$1" -exec rmdir {} +
+            { find /sys/fs/cgroup -mindepth 1 -maxdepth 3 -type d -name "$1" || true; } | xargs -r rmdir
             """);
         _folder.Dispose();
     }

@@ -118,7 +118,9 @@ public sealed partial class DocsTests
             ]);
 
             var code = await shell.Exit();
-            await using var sweep = TestShell.Start("find /sys/fs/cgroup -depth -type d -path \"*/$1*\" -exec rmdir {} +", Path.GetFileName(folder.Path));
+            // Only rmdir's result counts: find fails when another test's cgroup vanishes while it walks.
+            await using var sweep = TestShell.Start(
+                "{ find /sys/fs/cgroup -depth -type d -path \"*/$1*\" || true; } | xargs -r rmdir", Path.GetFileName(folder.Path));
             var swept = await sweep.Exit();
 
             Assert.True(code == 0, $"{page} ends with code {code}:\n{shell.Output}");

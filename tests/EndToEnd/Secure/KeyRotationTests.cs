@@ -7,6 +7,9 @@ namespace MesosOrleans.Tests.EndToEnd.Secure;
 /// <summary>The manual's procedure that replaces the cluster key, and its cures for those who miss it.</summary>
 public sealed class KeyRotationTests
 {
+    /// <summary>The stopped agents must keep their IDs, however long the steps in between take.</summary>
+    private const string Silo = "silo --max_slave_ping_timeouts=1000";
+
     [Fact]
     public async Task The_key_changes_while_a_task_runs_and_a_copy_of_the_former_folder_gives_no_login()
     {
@@ -14,9 +17,9 @@ public sealed class KeyRotationTests
         await using var mesos = new Operator();
         var databases = $"--cluster_database='{await postgres.CreateDatabase("c")}' --log_replicas='{await postgres.CreateDatabase("l")}'";
         var init = await mesos.Run($"init --work_dir=first {Operator.OnLoopback()} --certificate_lifetime=50secs {databases}");
-        var first = await mesos.Start("silo --work_dir=first");
+        var first = await mesos.Start($"{Silo} --work_dir=first");
         var siloToken = await mesos.Run("token create --kind=silo");
-        var second = await mesos.Start($"silo --work_dir=second {Operator.OnLoopback()} --join={siloToken}");
+        var second = await mesos.Start($"{Silo} --work_dir=second {Operator.OnLoopback()} --join={siloToken}");
         var token = init.Split('=')[^1];
         await mesos.Start(Agent("localhost"));
         await mesos.Run("service run --name=web --command='echo $$; exec sleep 1000'");
@@ -37,7 +40,7 @@ public sealed class KeyRotationTests
         await mesos.Run("login", input: await mesos.Run("user update admin --new_secret"));
         Assert.NotEqual(0, await shell.Exit());
         await mesos.Run("whoami", "ada");
-        await mesos.Start("silo --work_dir=second");
+        await mesos.Start($"{Silo} --work_dir=second");
         await mesos.Start(Agent("late"));
         await Eventually.Holds("all running machines have the new key", async () =>
             (await mesos.Json("key show"))["lagging"]!.ToJsonString() == """["agent missed","user ada"]""");

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace MesosOrleans.Tests.Support.Networks;
 
-/// <summary>A second address for the servers of a test. It passes each connection to the next server in turn, and can fail on purpose.</summary>
+/// <summary>A second address for servers. It passes each connection to the next one in turn, and can fail on purpose.</summary>
 public sealed class TcpRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

@@ -1,3 +1,5 @@
+using MesosOrleans.Links;
+
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
 /// <summary>One link of an agent. Each call on it takes two hops of the network, so it can be late, lost or doubled on either.</summary>
@@ -6,6 +8,9 @@ internal sealed class SimulatedLink(SimulatedNetwork network, SimulatedProcess s
     public SimulatedProcess Silo => silo;
 
     public long Number => number;
+
+    /// <summary>The simulator has no impostors, so all agents have the same key.</summary>
+    public LinkClaim Claim => new(Guid.Empty, number);
 
     /// <summary>Neither end is told. They find out by the silence.</summary>
     public bool IsBroken { get; set; }

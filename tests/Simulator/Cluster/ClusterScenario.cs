@@ -74,7 +74,7 @@ internal sealed record ClusterScenario(int Seed, int Slaves, int Silos, int Faul
     /// <summary>Machines have disks, and frameworks and an operator make reservations and volumes.</summary>
     public bool HasOperations { get; init; }
 
-    /// <summary>Agents reach their grains over links, which break and move. Otherwise they call them directly, as released agents do.</summary>
+    /// <summary>Agents reach their grains over links, which break and move. Otherwise they call them directly.</summary>
     public bool HasLinks { get; init; }
 
     /// <summary>Tasks never end, and schedulers neither kill them nor ask about them.</summary>

@@ -54,7 +54,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
     /// <summary>Everything that it wanted to tell has arrived.</summary>
     public bool HasTold => _frameworks.Values.All(line => line.Count == 0) && (_agent?.Commands.Count ?? 0) == 0;
 
-    public void Register(AgentRegistration registration, AgentProcess agent, SimulatedLink? link, Action<RegisterAnswer> answer, Action done)
+    public void Register(
+        AgentRegistration registration, AgentProcess agent, SimulatedLink? link, Action<RegisterAnswer> answer, Action done)
     {
         if (_lifecycle.BeginRegistration())
             Readmit(registration.Info, registration.Number, Judge, done);
@@ -102,8 +103,8 @@ internal sealed partial class SlaveActivation : SimulatedActivation
 
     public Receipt Attach(Epoch epoch, SimulatedLink link)
     {
-        var current = _agent is { } agent ? new AttachedSession(agent.Epoch, Principal: null, _link?.Number ?? 0) : null;
-        var verdict = Cluster.Machinery.Attach(current, new(epoch, Principal: null, link.Number));
+        var current = _agent is { } agent ? new AttachedSession(agent.Epoch, Principal: null, _link!.Claim) : null;
+        var verdict = Cluster.Machinery.Attach(current, new(epoch, Principal: null, link.Claim));
         if (verdict == AttachVerdict.Move && link.Number < _link?.Number)
             Cluster.Model.Violate(5, $"{Id} sends to link {link.Number}, which its agent has left for link {_link!.Number}");
         if (verdict == AttachVerdict.Move)

@@ -1,5 +1,6 @@
 using System.Reflection;
 using MesosOrleans.Authentication;
+using MesosOrleans.Links;
 using MesosOrleans.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -50,6 +51,7 @@ public sealed class GrainDoorServiceTests : IDisposable
                 var expected = (GrainDoorService.RuleOf(method), name) switch
                 {
                     (null, _) => DoorVerdict.Closed,
+                    _ when method.DeclaringType == typeof(ILinkedSlaveGrain) => DoorVerdict.Closed,
                     (Callers.Anybody, _) => DoorVerdict.Open,
                     (_, "nobody" or "wrong token" or "expired token") => DoorVerdict.SessionNeeded,
                     (Callers.Slaves or Callers.Frameworks, "another") => DoorVerdict.NotTheOwner,
@@ -65,15 +67,32 @@ public sealed class GrainDoorServiceTests : IDisposable
         Assert.True(tried > 200 && open > 0 && open < tried / 2, $"{tried} combinations, {open} open");
     }
 
-    private async Task<DoorVerdict> Call(MethodInfo method, string? token, string? owner)
+    [Fact]
+    public async Task A_relayed_call_is_judged_by_its_principal_and_only_a_silo_can_mark_it()
+    {
+        var (relay, client) = (GrainId.Create("sys.client", "hosted-silo"), GrainId.Create("sys.client", "me"));
+        foreach (var method in GrainMethodTests.Methods.Where(method => GrainDoorService.RuleOf(method) == Callers.Slaves))
+        {
+            Assert.Equal(DoorVerdict.Open, await Call(method, null, "ada", relay, new("ada")));
+            Assert.Equal(DoorVerdict.NotTheOwner, await Call(method, null, "ada", relay, new("bob")));
+            Assert.Equal(DoorVerdict.SessionNeeded, await Call(method, null, "ada", relay, new(Principal: null)));
+            Assert.NotEqual(DoorVerdict.Open, await Call(method, null, "ada", client, new("ada")));
+        }
+
+        var forSilos = GrainMethodTests.Methods.First(method => GrainDoorService.RuleOf(method) is null);
+        Assert.Equal(DoorVerdict.Closed, await Call(forSilos, null, "ada", relay, new("ada")));
+    }
+
+    private async Task<DoorVerdict> Call(MethodInfo method, string? token, string? owner, GrainId? from = null, RelayedCall? mark = null)
     {
         RequestContext.Clear();
+        mark?.Mark();
         if (token is not null)
         {
             RequestContext.Set(SessionHeader.Name, token);
         }
 
-        var call = new FromClient(method, owner);
+        var call = new FromClient(method, owner, from);
         try
         {
             await _services.GetRequiredService<IIncomingGrainCallFilter>().Invoke(call);
@@ -94,7 +113,7 @@ public sealed class GrainDoorServiceTests : IDisposable
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
     }
 
-    private sealed class FromClient(MethodInfo method, string? owner) : IIncomingGrainCallContext, IOwned
+    private sealed class FromClient(MethodInfo method, string? owner, GrainId? from) : IIncomingGrainCallContext, IOwned
     {
         public bool HasPassed { get; private set; }
 
@@ -102,7 +121,7 @@ public sealed class GrainDoorServiceTests : IDisposable
 
         public object Grain => this;
 
-        public GrainId? SourceId => GrainId.Create("sys.client", "me");
+        public GrainId? SourceId => from ?? GrainId.Create("sys.client", "me");
 
         public GrainId TargetId => GrainId.Create("any", "one");
 

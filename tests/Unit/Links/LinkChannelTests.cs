@@ -105,6 +105,19 @@ public sealed class LinkChannelTests : IDisposable
     }
 
     [Fact]
+    public async Task While_a_large_call_is_open_only_small_ones_are_taken()
+    {
+        var large = _near.Call(Hang, new string('x', 9 << 20));
+
+        var refused = await Assert.ThrowsAsync<LinkException>(() => _near.Call(Echo, new string('x', 100_000)));
+
+        Assert.Equal("the link's open calls already hold 8 MiB", refused.Message);
+        Assert.Equal("small", await _near.Call(Echo, "small"));
+        _released.SetResult("done");
+        Assert.Equal("done", await large);
+    }
+
+    [Fact]
     public async Task A_frame_beyond_the_shared_memory_closes_its_link_and_frees_its_part()
     {
         _heldMax = 100_000;

@@ -13,16 +13,18 @@ public sealed class LinkRuleTests
     private static readonly Credential New = new("agents", "new");
 
     [Fact]
-    public void A_session_moves_only_to_a_later_link_of_its_own_principal()
+    public void A_session_moves_only_to_a_later_link_of_the_agent_that_registered()
     {
-        var current = new AttachedSession(Session, "agents", LinkNumber: 2);
+        var current = new AttachedSession(Session, "agents", new(Guid.NewGuid(), Number: 2));
+        var later = current with { Link = current.Link with { Number = 3 } };
 
-        Assert.Equal(AttachVerdict.Move, AttachRule.Judge(current, current with { LinkNumber = 3 }));
+        Assert.Equal(AttachVerdict.Move, AttachRule.Judge(current, later));
         Assert.Equal(AttachVerdict.Stay, AttachRule.Judge(current, current));
-        Assert.Equal(AttachVerdict.Stay, AttachRule.Judge(current, current with { LinkNumber = 1 }));
-        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, new(Session, "framework", 3)));
-        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, new(Session, null, 3)));
-        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, new(Epoch.None, "agents", 3)));
+        Assert.Equal(AttachVerdict.Stay, AttachRule.Judge(current, current with { Link = current.Link with { Number = 1 } }));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, later with { Principal = "framework" }));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, later with { Principal = null }));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, later with { Epoch = Epoch.None }));
+        Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(current, later with { Link = new(Guid.NewGuid(), Number: 3) }));
         Assert.Equal(AttachVerdict.Unknown, AttachRule.Judge(null, current));
     }
 
