@@ -173,6 +173,15 @@ internal sealed partial class NetworkScene : IAsyncDisposable
             if (_agent.HasExited) await StartAgent();
             _agent.Signal("TERM");
             await _agent.Exit();
+
+            // It waits only some seconds for that. On a busy machine, a clean-up must do the rest.
+            if (await HasMounts())
+            {
+                _flags = [.. _flags, "--recover=cleanup"];
+                await BeginAgent();
+                await _agent.Exit();
+            }
+
             await _agent.DisposeAsync();
         }
 
@@ -180,6 +189,9 @@ internal sealed partial class NetworkScene : IAsyncDisposable
         if (_network is not null) await _network.DisposeAsync();
         _folder.Dispose();
     }
+
+    private async Task<bool> HasMounts() =>
+        (await File.ReadAllTextAsync("/proc/self/mountinfo")).Contains($"{Folder}/AgentHost/meta/networks/", StringComparison.Ordinal);
 
     [GeneratedRegex("CNI-(DN-)?[0-9a-f]{20}|: veth")]
     private static partial Regex OfContainer();
