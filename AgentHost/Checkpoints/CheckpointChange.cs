@@ -36,6 +36,11 @@ internal abstract record CheckpointChange
     /// <summary>A run is history.</summary>
     internal sealed record ExecutorDone(RunKey Run) : CheckpointChange;
 
+    /// <summary>
+    /// A framework is shut down, and the masters give its resources to others. A restarted agent must end its runs, and not report them.
+    /// </summary>
+    internal sealed record FrameworkEnding(FrameworkId FrameworkId) : CheckpointChange;
+
     /// <summary>A framework has nothing here any more.</summary>
     internal sealed record FrameworkDone(FrameworkId FrameworkId) : CheckpointChange;
 }

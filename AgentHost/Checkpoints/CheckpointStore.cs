@@ -167,6 +167,10 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
             case CheckpointChange.ExecutorDone done:
                 Remove(layout.Executor(slave, done.Run.Framework, done.Run.Executor));
                 break;
+            case CheckpointChange.FrameworkEnding ending:
+                // Every release ends the runs of a framework without this file, and deleting it works on a full disk.
+                RemoveFile(layout.FrameworkInfo(slave, ending.FrameworkId));
+                break;
             case CheckpointChange.FrameworkDone done:
                 Remove(layout.Framework(slave, done.FrameworkId));
                 break;
@@ -182,6 +186,15 @@ internal sealed class CheckpointStore(CheckpointLayout layout, string bootId)
         }
 
         return _lastJournal.Path;
+    }
+
+    private void RemoveFile(string path)
+    {
+        _files.RemoveAll(file => file.Path == path);
+        if (File.Exists(path))
+        {
+            File.Delete(path);
+        }
     }
 
     /// <summary>At once, before what comes later in the group; what came earlier in it need not be written.</summary>

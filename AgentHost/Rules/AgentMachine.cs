@@ -517,6 +517,11 @@ internal sealed class AgentMachine
         }
 
         framework.IsTerminating = true;
+        if (_rules.Checkpoints(framework))
+        {
+            effects.Checkpoints.Add(new CheckpointChange.FrameworkEnding(id));
+        }
+
         foreach (var executor in framework.Executors.Values.ToArray())
         {
             Shutdown(executor, "Framework was shut down", now, effects);

@@ -9,12 +9,6 @@ public sealed class LinkSimulationTests
 {
     private const int Seeds = 400;
 
-    /// <summary>
-    /// This seed shows an open fault that has nothing to do with links. An agent that crashes while it ends a framework's tasks registers
-    /// them again, beside the task that got their room, so its ledger exceeds its total for a moment.
-    /// </summary>
-    private const int SeedOfOpenFault = 197;
-
     private static readonly Dictionary<string, Func<AttachVerdict, AttachVerdict>> Faults = new()
     {
         ["a session never moves"] = verdict => verdict == AttachVerdict.Move ? AttachVerdict.Stay : verdict,
@@ -28,7 +22,7 @@ public sealed class LinkSimulationTests
     public void The_invariants_hold_over_links_and_a_move_keeps_the_session()
     {
         var machinery = new ClusterMachinery();
-        var failed = ClusterSimulationCommand.Search(1, Seeds, Scenario, machinery, out var outcomes);
+        var failed = ClusterSimulationCommand.Search(1, Seeds, ClusterScenario.Linked, machinery, out var outcomes);
 
         Assert.True(failed is null, failed is null ? "" : ClusterSimulationCommand.Report(failed, machinery));
         Assert.True(outcomes.Sum(outcome => outcome.Told) > 10 * Seeds);
@@ -39,8 +33,6 @@ public sealed class LinkSimulationTests
     {
         var machinery = new ClusterMachinery { Attach = (current, asked) => Faults[fault](AttachRule.Judge(current, asked)) };
 
-        Assert.NotNull(ClusterSimulationCommand.Search(1, Seeds, Scenario, machinery, out _));
+        Assert.NotNull(ClusterSimulationCommand.Search(1, Seeds, ClusterScenario.Linked, machinery, out _));
     }
-
-    private static ClusterScenario Scenario(int seed) => ClusterScenario.Linked(seed == SeedOfOpenFault ? Seeds + 1 : seed);
 }

@@ -60,6 +60,29 @@ public sealed class AgentRecoveryTests
         Assert.Empty(tasks.All);
     }
 
+    [Fact, Trait("Invariant", "4 no double use")]
+    public async Task An_agent_that_dies_while_it_ends_a_framework_kills_its_tasks_and_does_not_report_them()
+    {
+        await using var tasks = new MarkedTasks();
+        await using var cluster = await TestCluster.Start(0);
+        var agent = await cluster.StartAgent("--executor_shutdown_grace_period=10mins");
+        var marks = Path.Combine(cluster.Folder, "marks");
+        await using (var framework = await TestFramework.Subscribe(cluster.Master, Checkpointing))
+        {
+            var stubborn = $"trap 'touch {marks}.asked' TERM; touch {marks}.ready; while true; do {tasks.Sleep(1)}; done";
+            await framework.Launch(TestFramework.Command("t", stubborn));
+            await Eventually.Holds("the task ignores SIGTERM", () => File.Exists($"{marks}.ready"));
+        }
+
+        await Eventually.Holds("the agent has asked the task to end", () => File.Exists($"{marks}.asked"));
+        await agent.Kill9();
+        await cluster.RestartAgent(0);
+
+        await cluster.Agents[0].Says("Registered as slave");
+        Assert.Contains("with 0 tasks", cluster.Agents[0].Output, StringComparison.Ordinal);
+        await Eventually.Holds("no process of the task is left", () => tasks.All.Count == 0);
+    }
+
     [Fact, Trait("Invariant", "6 no orphan"), Trait("Category", "Long")]
     public async Task A_framework_that_ends_while_the_agent_is_away_ends_there_too()
     {

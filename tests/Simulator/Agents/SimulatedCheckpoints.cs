@@ -13,6 +13,8 @@ internal sealed class SimulatedCheckpoints
 
     public IEnumerable<FrameworkId> Frameworks => _frameworks.Keys;
 
+    private List<StoredFramework> Ending => [.. _frameworks.Values.Where(framework => framework.IsEnding)];
+
     public void Write(SlaveInfo slave, string bootId, List<CheckpointChange> changes)
     {
         _slave = slave;
@@ -24,8 +26,11 @@ internal sealed class SimulatedCheckpoints
     {
         BootId = _bootId,
         Slave = _slave,
-        Frameworks = [.. _frameworks.Values.Select(framework => framework.Read())],
+        Frameworks = [.. _frameworks.Values.Where(framework => !framework.IsEnding).Select(framework => framework.Read())],
+        Leftovers = [.. Ending.SelectMany(framework => framework.Read().Executors).Select(run => new LeftoverRun(run.Container, ""))],
     };
+
+    public void RemoveLeftovers() => Ending.ForEach(framework => _frameworks.Remove(framework.Info.Id!.Value));
 
     public void RemoveFrameworks() => _frameworks.Clear();
 
@@ -42,6 +47,7 @@ internal sealed class SimulatedCheckpoints
             case CheckpointChange.Framework { Info: var info }:
                 _frameworks.TryAdd(info.Id!.Value, new StoredFramework { Info = info });
                 _frameworks[info.Id.Value].Info = info;
+                _frameworks[info.Id.Value].IsEnding = false;
                 break;
             case CheckpointChange.Executor executor:
                 _frameworks[executor.Run.Framework].Runs[executor.Run.Executor] = new StoredRun(executor);
@@ -60,6 +66,9 @@ internal sealed class SimulatedCheckpoints
                 break;
             case CheckpointChange.ExecutorDone done:
                 _frameworks[done.Run.Framework].Runs.Remove(done.Run.Executor);
+                break;
+            case CheckpointChange.FrameworkEnding ending:
+                _frameworks[ending.FrameworkId].IsEnding = true;
                 break;
             case CheckpointChange.FrameworkDone done:
                 _frameworks.Remove(done.FrameworkId);
@@ -88,6 +97,8 @@ internal sealed class SimulatedCheckpoints
     private sealed class StoredFramework
     {
         public required FrameworkInfo Info { get; set; }
+
+        public bool IsEnding { get; set; }
 
         public OrderedDictionary<ExecutorId, StoredRun> Runs { get; } = [];
 

@@ -184,10 +184,22 @@ internal sealed class SimulatedMachine
         }
     }
 
+    private void EndLeftovers(IEnumerable<LeftoverRun> runs)
+    {
+        foreach (var run in runs)
+        {
+            if (Containers.Remove(run.Container, out var container))
+                container.Kill(TimeSpan.Zero);
+        }
+
+        Checkpoints.RemoveLeftovers();
+    }
+
     private void StartAgent()
     {
         Disk.Reopen();
         var plan = RecoveryPlan.Of(Checkpoints.Read(), _info, BootId, strict: true, cleanup: false);
+        EndLeftovers((plan as RecoveryPlan.TakeOver)?.Leftovers ?? []);
         var takeOver = plan is RecoveryPlan.TakeOver over ? over with { Found = Containers.Keys.ToHashSet() } : null;
         var former = takeOver?.Registration() ?? (plan as RecoveryPlan.Anew)?.Rebooted;
         if (plan is RecoveryPlan.Refuse refusal)
