@@ -161,7 +161,7 @@ public sealed record AgentRegistration
 
     /// <summary>The resources of <see cref="Info"/> with the stored reservations and volumes; null if there are none.</summary>
     [Id(31)]
-    public Values.Resources? Total { get; init; }
+    public Values.Resources? Total { get; init => field = value?.Unshared(); }
 
     /// <summary>Unacknowledged operations, oldest first. <see cref="Total"/> already includes the pending ones.</summary>
     [Id(32)]
@@ -281,7 +281,7 @@ public sealed record SlaveView
     public ImmutableArray<OperationRecord> Operations { get; init; } = [];
 
     [Id(30)]
-    internal Values.Resources? ConvertedTotal { get; init; }
+    internal Values.Resources? ConvertedTotal { get; init => field = value?.Unshared(); }
 
     /// <summary>The number of the agent's session. This and the following fields are not in a summary.</summary>
     [Id(70)]

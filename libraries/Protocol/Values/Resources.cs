@@ -173,6 +173,12 @@ public readonly partial record struct Resources
     /// <summary>The same without any glance, of a list that is said to have nothing of <see cref="Common"/>.</summary>
     internal static Resources AsOthers(Resource[] entries) => new(0, 0, 0, entries);
 
+    /// <summary>
+    /// An equal value with its own list of reservations and disks. A message refers to a value whose list it already holds, and Orleans
+    /// cannot read such a reference into a nullable field.
+    /// </summary>
+    internal Resources Unshared() => new(_cpus, _disk, _mem, [.. Rest]);
+
     internal Resources Select(Converter<Resource, Resource> change) => Of(Array.ConvertAll(ToEntries(), change));
 
     /// <summary>The inverse of <see cref="Common"/>.</summary>

@@ -1,6 +1,7 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Sessions;
+using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
@@ -10,6 +11,18 @@ namespace MesosOrleans.Tests.Unit.Released;
 
 public sealed class RepeatedValuesTests
 {
+    [Fact]
+    public void A_total_arrives_that_is_the_very_value_of_the_agents_resources()
+    {
+        using var services = new ServiceCollection().AddSerializer().BuildServiceProvider();
+        var serializer = services.GetRequiredService<Serializer<AgentRegistration>>();
+        var info = new SlaveInfo { Hostname = "host", Resources = Resources.Parse("cpus(web):1;mem:64") };
+
+        var arrived = serializer.Deserialize(serializer.SerializeToArray(new() { Info = info, Total = info.Resources }));
+
+        Assert.Equal(info.Resources, arrived!.Total);
+    }
+
     /// <summary>A former version writes a reference to the first one: who does not remember it could not read the batch.</summary>
     [Fact]
     public void What_an_update_and_the_lists_after_it_share_is_still_shared_when_it_arrives()
