@@ -56,6 +56,7 @@ internal static class SiloHosting
         services.AddRegistrarLog(RegistryLog.Place(flags, work, database));
         services.AddSingleton(MachineSettings.Of(flags));
         services.AddSingleton(new ActionRunner(new(flags.Get(MachineFlags.SiloActionsDir)), Path.Combine(work.Path, "actions")));
+        services.AddTransient<AgentInspections>();
         services.AddTransient<ClusterSurveyor>();
         services.AddSingleton<Services.ServicesWaker>();
         services.AddSingleton<Services.HostedCluster>();

@@ -22,6 +22,7 @@ internal static class BenchCommand
             ["tasks"] = (BenchFlags.Tasks, TasksCommand.Run),
             ["libprocess"] = (LibprocessBench.Flags, LibprocessBench.Run),
             ["slaves"] = (BenchFlags.Slaves, SlavesBench.Run),
+            ["joins"] = (JoinsBench.Set, JoinsBench.Run),
             ["offers"] = (BenchFlags.Offers, Offers),
             ["allocator"] = (BenchFlags.Allocator, AllocatorBench.Run),
             ["registrar"] = (BenchFlags.Registrar, RegistrarCommand.Run),

@@ -196,7 +196,7 @@ internal static class BenchFlags
         "idle", 0, "Seconds for which the silos' CPU is measured once all agents are registered.", max: 3600).FromCommandLineOnly();
 
     public static readonly Flag<bool> Followed = Flag.Bool(
-        "followed", false, "Measures --idle again while an event stream is open and an agent serves DNS.").FromCommandLineOnly();
+        "followed", false, "Measures --idle again with an event stream, an agent that serves DNS, and a service.").FromCommandLineOnly();
 
     public static readonly FlagSet Slaves = new(
         "mesos bench slaves", "Times the simultaneous registration of emulated agents.",

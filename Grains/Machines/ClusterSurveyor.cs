@@ -9,7 +9,7 @@ namespace MesosOrleans.Machines;
 /// <summary>Gathers a <see cref="ClusterSurvey"/> from the registrar, the allocator and the slave grains.</summary>
 internal sealed partial class ClusterSurveyor(
     IGrainFactory grains, RegistryRecordsClient records, RegistryViewClient registries, ScheduleStore schedule, ActionRunner actions,
-    ILogger<ClusterSurveyor> log)
+    AgentInspections inspections, ILogger<ClusterSurveyor> log)
 {
     /// <summary>Hides the latency between silos without crowding out their work.</summary>
     private const int CallsAtOnce = 32;
@@ -29,11 +29,12 @@ internal sealed partial class ClusterSurveyor(
         }).ToArray();
         if (isWanted || !planner.IsIdle || !orders.Drains.IsEmpty)
         {
+            await inspections.Invalidate();
             await Parallel.ForAsync(0, agents.Length, new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce }, async (i, _) =>
             {
                 if (agents[i] is { Presence: AgentPresence.Awaited, Info: var info })
                 {
-                    agents[i] = await Inspect(info.Id!.Value, planner.WatchOf(info, orders)) ?? agents[i];
+                    agents[i] = await Inspect(info.Id!.Value, planner.WatchOf(info, orders), planner.NeedsNewestReport(info)) ?? agents[i];
                 }
             });
         }
@@ -61,11 +62,11 @@ internal sealed partial class ClusterSurveyor(
         return _down.Names;
     }
 
-    private async Task<InspectedAgent?> Inspect(SlaveId agent, MachineWatch? watch)
+    private async Task<InspectedAgent?> Inspect(SlaveId agent, MachineWatch? watch, bool needsNewest)
     {
         try
         {
-            return await grains.Slave(agent).AsReference<IMachineAgentGrain>().Inspect(watch);
+            return await inspections.Inspect(agent, watch, needsNewest);
         }
         catch (Exception e)
         {

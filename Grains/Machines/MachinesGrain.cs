@@ -15,7 +15,7 @@ internal sealed partial class MachinesGrain(
     MasterDowntime downtime, PartitionSupport upgrade, TimeProvider time, ILogger<MachinesGrain> log)
     : Grain, IMachinesGrain, IRetirementGrain, IDrainOutlookGrain
 {
-    /// <summary>A round calls every slave grain, so the pause after it grows by this much with each agent.</summary>
+    /// <summary>A round looks at every agent, so the pause after it grows by this much with each agent.</summary>
     private static readonly TimeSpan BusyPausePerAgent = TimeSpan.FromMilliseconds(0.2), PausePerAgent = TimeSpan.FromMilliseconds(1);
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);

@@ -6,7 +6,8 @@ namespace MesosOrleans.Slaves;
 /// <summary>Tells one reader which slaves to ask again, at the cost of one call to each silo.</summary>
 internal sealed class SlaveChangeFollower(SlaveChangeClient client, ISiloStatusOracle members, PartitionSupport releases, TimeProvider time)
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>A silo that has just died must leave <c>mesos status</c> the time to ask the slaves themselves.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
     private Dictionary<SiloAddress, long> _positions = [];
 

@@ -20,6 +20,11 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
         }
 
         var watch = Mailbox.Report(report, _time.GetUtcNow());
+        if (!Mailbox.IsRepeat)
+        {
+            NoteChange();
+        }
+
         if (Mailbox.HasNews)
         {
             GrainFactory.NotifyMachines();
@@ -35,7 +40,7 @@ public sealed partial class SlaveGrain : IMachineAgentGrain
         ? GrainFactory.Endpoints().AsReference<ILinkedEndpointsGrain>().Pull(Machine!.Info, pull, link)
         : Task.FromResult<RouteUpdate?>(null);
 
-    Task<InspectedAgent?> IMachineAgentGrain.Inspect(MachineWatch? watch) => Task.FromResult(
+    Task<InspectedAgent?> IMachineAgentGrain.Inspect(MachineWatch? watch) => Show(
         Machine?.Inspect(allTasks: watch is not null) is { } agent ? Mailbox.Inspect(agent, watch, _time.GetUtcNow()) : null);
 
     async Task<ImmutableArray<TaskEvent>> IMachineAgentGrain.ReadTimeline(FrameworkId framework, TaskId task) =>

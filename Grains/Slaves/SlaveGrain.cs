@@ -421,7 +421,7 @@ public sealed partial class SlaveGrain
         _ledger.ReportIfDue();
     }
 
-    private Task<SlaveView> Show(SlaveView view)
+    private Task<TView> Show<TView>(TView view)
     {
         _isDescribed = true;
         return Task.FromResult(view);
@@ -441,7 +441,12 @@ public sealed partial class SlaveGrain
 
     private Task Probe(CancellationToken cancel)
     {
-        if (Machine is { OfferCount: > 0, Offered: var offered } && offered != _onOffer?.Resources) _onOffer = (offered, _time.GetUtcNow());
+        if (Machine is { OfferCount: > 0, Offered: var offered } && offered != _onOffer?.Resources)
+        {
+            NoteChange();
+            _onOffer = (offered, _time.GetUtcNow());
+        }
+
         var plan = _registry.Monitor.Probe(_downtime.HasGrown(ref _downtimeSeen));
         if (plan.Disconnected)
         {

@@ -17,11 +17,15 @@ internal sealed class AgentMailbox
     /// <summary>The last report ends a problem, or shows one, which a new planner may not know.</summary>
     public bool HasNews { get; private set; }
 
+    /// <summary>The last report only repeats that all is well, so those who follow the agent need not ask again.</summary>
+    public bool IsRepeat { get; private set; }
+
     public MachineReport? LastReport => _report.Value;
 
     public MachineWatch? Report(MachineReport report, DateTimeOffset now)
     {
         HasNews = report.Observations.Concat(_report.Value?.Observations ?? []).Any(seen => seen.Level != ObservationLevel.Ok);
+        var before = _report.Value;
         var worst = report.Observations.OrderByDescending(seen => seen.Level).Take(Observations.MaxMonitors);
         _report = (report with
         {
@@ -34,6 +38,7 @@ internal sealed class AgentMailbox
                 ? TimeSpan.FromTicks(Math.Clamp(offset.Ticks, -MaxClockOffset.Ticks, MaxClockOffset.Ticks))
                 : null,
         }, now);
+        IsRepeat = !HasNews && before is not null && SaysTheSame(before, _report.Value);
         var watch = now - _watch.At < WatchLifetime ? _watch.Value : null;
         if (!report.WantsTime) return watch;
 
@@ -45,4 +50,11 @@ internal sealed class AgentMailbox
         _watch = (watch, now);
         return _report.Value is null ? agent : agent with { Report = _report.Value, ReportAge = now - _report.At };
     }
+
+    /// <summary>The boot ID and the version change only with the agent's process.</summary>
+    private static bool SaysTheSame(MachineReport before, MachineReport after) =>
+        before.Incarnation == after.Incarnation && before.Run == after.Run && before.Actions.SequenceEqual(after.Actions)
+        && WholeSeconds(before.ClockOffset) == WholeSeconds(after.ClockOffset);
+
+    private static long? WholeSeconds(TimeSpan? offset) => (long?)offset?.TotalSeconds;
 }

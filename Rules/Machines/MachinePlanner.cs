@@ -69,6 +69,10 @@ internal sealed class MachinePlanner
             : null;
     }
 
+    /// <summary>The age of an agent's last report counts only while its machine has an outage or a problem.</summary>
+    public bool NeedsNewestReport(SlaveInfo agent) =>
+        _table[agent.Hostname.ToLowerInvariant()] is not { Outage: null, Observations.IsEmpty: true };
+
     public void See(ClusterSurvey survey, DateTimeOffset now)
     {
         var before = _table.Survey;

@@ -214,7 +214,9 @@ internal sealed partial class ClusterReader(
         }
     }
 
-    private async Task<ImmutableArray<SlaveView>> Slaves(RegistryView registry, Func<ISlaveGrain, Task<SlaveView>> describe, CancellationToken cancelled)
+    /// <summary>The admitted slaves, each as <paramref name="describe"/> has it.</summary>
+    public async Task<ImmutableArray<SlaveView>> Slaves(
+        RegistryView registry, Func<ISlaveGrain, Task<SlaveView>> describe, CancellationToken cancelled)
     {
         var slaves = new SlaveView[registry.Slaves.Length];
         var orders = await ReadOrders(cancelled);

@@ -5,8 +5,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Silo.Cluster;
 
 /// <summary>
-/// The summaries of the slaves, for one reader that follows the cluster. It asks only the slaves that have changed. Pings and machine
-/// reports do not count as changes, so a summary's times of contact and of offers, its clock offset and its version may be old.
+/// The summaries of the slaves, for one reader that follows the cluster. It asks only the slaves that have changed. A ping does not
+/// count as a change, so a summary's time of contact may be old.
 /// </summary>
 internal sealed class SlaveSummaries(SlaveChangeFollower changes)
 {

@@ -5,6 +5,7 @@ using MesosOrleans.Machines;
 using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
+using MesosOrleans.Security;
 using MesosOrleans.Sessions;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Slaves;
@@ -41,6 +42,8 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
             (relay, request) => relay.Slave<IExecAccessGrain>(request.Slave).AuthorizeExec(request.Question)))
         .On(LinkProtocol.IsDriver, Relayed<DriverCheckRequest, bool>(
             (relay, request) => relay.Slave<IDriverCheckGrain>(request.Slave).IsDriver(request.Framework, request.Pid, request.Source)));
+
+    private readonly NodeRecordCache _node = new();
 
     public LinkAddress Address => address;
 
@@ -115,7 +118,7 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
             throw new LinkException("this link takes no such check-in");
         }
 
-        return await services.Joins.CheckIn(body, principal, identity.Address);
+        return await services.Joins.CheckIn(body, principal, identity.Address, _node);
     }
 
     private TGrain Slave<TGrain>(SlaveId slave)

@@ -3,15 +3,18 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Hosting;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Quota;
+using MesosOrleans.Registrar;
+using MesosOrleans.Silo.Cluster;
 using MesosOrleans.Silo.Http;
+using MesosOrleans.Slaves;
 using MesosOrleans.Waiting;
 
 namespace MesosOrleans.Silo.Waiting;
 
-/// <summary>Reads the <see cref="Supply"/>. A reading asks every agent's grain, so all pages and waiting commands share it.</summary>
+/// <summary>Reads the <see cref="Supply"/>. A reading covers every agent, so all pages and waiting commands share it.</summary>
 internal sealed class SupplyReader(
     IGrainFactory grains, ClusterReader cluster, ScheduleStore schedule, MasterSettings settings, TimeProvider time,
-    ILogger<SupplyReader> log)
+    SlaveSummaries summaries, ILogger<SupplyReader> log)
 {
     /// <summary>A reading is reused for this many times its duration, which bounds the cost in a cluster of any size.</summary>
     private const int ReuseFactor = 10;
@@ -38,14 +41,22 @@ internal sealed class SupplyReader(
         return (await reading.WaitAsync(cancel)).Supply;
     }
 
+    /// <summary>Asks every agent's grain, because only that knows when it last heard from its agent.</summary>
+    public async Task<ImmutableArray<SlaveView>> ReadContacts(CancellationToken cancel) =>
+        await cluster.SummarizeSlaves(await ReadRegistry(cancel), cancel);
+
+    private async Task<RegistryView> ReadRegistry(CancellationToken cancel) =>
+        await cluster.ReadRegistry(cancel) ?? throw new TimeoutException("the registrar does not answer");
+
     private bool IsFresh(Reading reading) =>
         time.GetElapsedTime(reading.EndedAt) is var age && age < MaxAge && age < reading.Duration * ReuseFactor;
 
     private async Task<Reading> ReadAll()
     {
         var start = time.GetTimestamp();
-        var registry = await cluster.ReadRegistry(CancellationToken.None) ?? throw new TimeoutException("the registrar does not answer");
-        var agents = await cluster.SummarizeSlaves(registry, CancellationToken.None);
+        var registry = await ReadRegistry(CancellationToken.None);
+        await summaries.Invalidate();
+        var agents = await cluster.Slaves(registry, summaries.Summarize, CancellationToken.None);
         var holders = agents.SelectMany(agent => agent.OfferedShares).Select(offer => offer.Holder.FrameworkId).Distinct();
         var pages = await cluster.FirstPages(registry with { Frameworks = [.. holders] }, CancellationToken.None);
         var supply = new Supply(agents)

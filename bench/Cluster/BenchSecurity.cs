@@ -37,6 +37,13 @@ internal sealed class BenchSecurity : IDisposable
         _tls = [$"--tls_cert={certificate}", $"--tls_key={key}", $"--tls_ca={authority}"];
     }
 
+    /// <summary>Only a client's side, for a cluster that <c>mesos init</c> has set up.</summary>
+    public BenchSecurity(Credential login, TlsIdentity tls)
+    {
+        Credential = login;
+        Tls = tls;
+    }
+
     public static BenchSecurity Off { get; } = new(isOn: false);
 
     /// <summary>Null: off.</summary>

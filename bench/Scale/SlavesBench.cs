@@ -90,12 +90,17 @@ internal static class SlavesBench
         async Task MeasureIdle(string name, int duration)
         {
             var callsBefore = (await SiloTotals.ReadCounters(silos, cancel)).Calls;
+            var linksBefore = await CountOpenedLinks();
             var cpuBefore = silos.CpuSeconds;
             await silos.WhileAllLive(Task.Delay(TimeSpan.FromSeconds(duration), cancel));
             figures[$"{name}_silo_us_per_s"] = Math.Round(1e6 * (silos.CpuSeconds - cpuBefore) / count / duration, 1);
             var callsAfter = (await SiloTotals.ReadCounters(silos, cancel)).Calls;
             figures[$"{name}_calls_per_s"] = Math.Round((callsAfter - callsBefore) / duration, 1);
+            figures[$"{name}_links_opened"] = await CountOpenedLinks() - linksBefore;
         }
+
+        async Task<double> CountOpenedLinks() =>
+            (await Task.WhenAll(silos.All.Select(silo => SiloMetrics.Sum(silo, "links_opened_total", "", cancel)))).Sum();
     }
 
     private static void Validate(FlagValues flags)

@@ -30,7 +30,7 @@ internal sealed partial class JoinEndpoint(
         var source = SourceOf(http.Connection.RemoteIpAddress);
         try
         {
-            return ApiRequest.Json(WithSettings(await Join(await http.ReadBody<JoinRequest>(), source)));
+            return ApiRequest.Json(WithSettings(await Join(await http.ReadBody<JoinRequest>(), source, new NodeRecordCache())));
         }
         catch (ApiException e)
         {
@@ -48,7 +48,7 @@ internal sealed partial class JoinEndpoint(
     }
 
     /// <summary>Serves the check-in of a linked agent. After a refusal, it asks <see cref="Answer"/>, which logs and counts it.</summary>
-    public async Task<string> CheckIn(string body, string principal, IPAddress? address)
+    public async Task<string> CheckIn(string body, string principal, IPAddress? address, NodeRecordCache cache)
     {
         var request = JsonSerializer.Deserialize(body, ApiJson.Of<JoinRequest>());
         if (request is not { Kind: JoinToken.Agent } || request.Login.Principal != principal)
@@ -56,7 +56,7 @@ internal sealed partial class JoinEndpoint(
             throw new ApiException(403, "a link checks in only the agent that has logged in on it");
         }
 
-        var answer = await Join(request, SourceOf(address));
+        var answer = await Join(request, SourceOf(address), cache);
         return JsonSerializer.Serialize(WithSettings(answer), ApiJson.Of<JoinAnswer>());
     }
 
@@ -65,7 +65,7 @@ internal sealed partial class JoinEndpoint(
     private JoinAnswer WithSettings(JoinAnswer answer) =>
         answer with { EnforceLimits = flags.IsGiven(JoinFlags.AgentsEnforceLimits) ? flags.Get(JoinFlags.AgentsEnforceLimits) : null };
 
-    private Task<JoinAnswer> Join(JoinRequest request, string source)
+    private Task<JoinAnswer> Join(JoinRequest request, string source, NodeRecordCache cache)
     {
         if (request.Kind is not (JoinToken.Agent or JoinToken.Silo)) throw new ApiException(400, "kind must be agent or silo");
         var key = CertificateAuthority.KeyOf(request.SigningRequest) ?? throw new ApiException(400, "signingRequest is not valid");
@@ -83,7 +83,7 @@ internal sealed partial class JoinEndpoint(
         // A stranger costs no call to the registry.
         if (JoinRules.Authenticate(view.State, attempt, time.GetUtcNow()) is { } refusal) throw refusal.ToException();
         if (AccessRules.ValidateNames(names) is { } problem) throw new ApiException(400, problem);
-        return request.Kind == JoinToken.Silo ? Silo(attempt) : Agent(view, attempt, request, key);
+        return request.Kind == JoinToken.Silo ? Silo(attempt) : Agent(view, attempt, request, key, cache);
     }
 
     private async Task<JoinAnswer> Silo(JoinAttempt attempt)
@@ -95,26 +95,26 @@ internal sealed partial class JoinEndpoint(
             Settings: SiloSetup.Given(flags, SiloSetup.Shared));
     }
 
-    private async Task<JoinAnswer> Agent(AccessView view, JoinAttempt attempt, JoinRequest request, PublicKey key)
+    private async Task<JoinAnswer> Agent(AccessView view, JoinAttempt attempt, JoinRequest request, PublicKey key, NodeRecordCache cache)
     {
         var id = attempt.Node;
         var now = time.GetUtcNow();
         var token = attempt.IsRenewal ? null : attempt.Login.Principal;
         using var current = token is null ? CertificateAuthority.ParseOrNull(request.Certificate) : null;
         var isDue = view.Signer.IsDue(current, key, attempt.Names, now);
-        var known = (await store.Nodes(id)).GetValueOrDefault(id);
-        if (JoinRules.ValidateExchange(attempt, known) is { } refusal) throw refusal.ToException();
-
-        var node = new StoredNode(
-            id, attempt.Names, attempt.Source, token ?? known?.Token, isDue ? now + identity.Lifetime : current!.NotAfter,
+        var shown = new StoredNode(
+            id, attempt.Names, attempt.Source, token, isDue ? now + identity.Lifetime : current!.NotAfter,
             [.. Certificates.Fingerprints(view.Trust.Authorities).Intersect(request.Trusts ?? [])],
             current?.Issuer == view.Signer.Certificate.Subject ? current.Issuer : "")
         {
-            RetireAfter = JoinRules.RetireAfter(view.State, attempt, known),
             Key = attempt.ShowsFormerSecret ? null : view.State.Keys?.Active,
         };
-        var isOnRecord = known?.Issuer == node.Issuer && known.Key == node.Key && known.Trusts.SequenceEqual(node.Trusts);
-        if (isDue || !isOnRecord) view = await Record(attempt, node, known);
+        var known = await FindRecord(shown, isDue ? null : cache.Find(id, view.State));
+        if (JoinRules.ValidateExchange(attempt, known) is { } refusal) throw refusal.ToException();
+
+        var node = shown with { Token = token ?? known?.Token, RetireAfter = JoinRules.RetireAfter(view.State, attempt, known) };
+        if (isDue || !IsOnRecord(node, known)) view = await Record(attempt, node, known);
+        cache.Keep(node, view.State);
         if (token is not null) Announce(attempt);
 
         var certificate = isDue ? view.Signer.Issue(key, JoinToken.Agent, id, node.Names, now) : null;
@@ -124,6 +124,13 @@ internal sealed partial class JoinEndpoint(
         var pause = attempt.ShowsFormerSecret ? 1 : Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime);
         return new(view.Trust, certificate, login, pause, IsEphemeral: node.RetireAfter is null ? null : true);
     }
+
+    /// <summary>A write never rests on the cached record.</summary>
+    private async Task<StoredNode?> FindRecord(StoredNode shown, StoredNode? cached) =>
+        IsOnRecord(shown, cached) ? cached : (await store.Nodes(shown.Id)).GetValueOrDefault(shown.Id);
+
+    private static bool IsOnRecord(StoredNode shown, StoredNode? known) =>
+        known?.Issuer == shown.Issuer && known.Key == shown.Key && known.Trusts.SequenceEqual(shown.Trusts);
 
     private Task<AccessView> Record(JoinAttempt attempt, StoredNode node, StoredNode? known) => store.Change(
         async (state, records) =>

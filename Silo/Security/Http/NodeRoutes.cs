@@ -68,7 +68,8 @@ internal sealed class NodeRoutes(
     private async Task<NodeAnswer[]> List(NodeList nodes)
     {
         var supply = await supplies.Read(request.Http.RequestAborted);
-        var agents = supply.Agents.ToLookup(agent => NodeLife.NodeOf(agent.Info));
+        var contacts = await supplies.ReadContacts(request.Http.RequestAborted);
+        var agents = contacts.ToLookup(agent => NodeLife.NodeOf(agent.Info));
         var sick = await SickMachines();
         return Array.ConvertAll(nodes.All, node =>
             node.Kind == JoinToken.Silo ? ShowSilo(node) : NodeList.WithAgents(node, [.. agents[node.Id]], supply.Orders, sick));

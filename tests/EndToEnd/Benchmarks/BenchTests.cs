@@ -23,8 +23,29 @@ public sealed class BenchTests
 
         Assert.Equal(0, (int)figures["lost"]!);
         Assert.True((double)figures["idle_silo_rss_mb"]! > 0);
+        Assert.Equal(0, (int)figures["idle_links_opened"]!);
         // Each agent is admitted and registers. Its login needs no grain.
         Assert.True((double)figures["grain_calls"]! >= 2, figures.ToJsonString());
+    }
+
+    [Fact]
+    public async Task An_event_stream_DNS_a_scrape_and_the_service_scheduler_do_not_poll_idle_agents()
+    {
+        const int Agents = 2000;
+
+        var figures = await Run("slaves", $"--count={Agents}", "--replicas=0", "--idle=6", "--followed");
+
+        // One round of questions to all agents in these six seconds would exceed this.
+        Assert.True((double)figures["followed_calls_per_s"]! < Agents / 10, figures.ToJsonString());
+    }
+
+    [Fact]
+    public async Task A_check_in_that_changes_nothing_does_not_read_the_registry()
+    {
+        var figures = await Run("joins", "--count=200");
+
+        Assert.True((double)figures["first_check_in_calls"]! >= 1, figures.ToJsonString());
+        Assert.True((double)figures["check_in_calls"]! < 1, figures.ToJsonString());
     }
 
     [Fact, Trait("Category", "Long")]
