@@ -1,3 +1,5 @@
+using MesosOrleans.AgentHost.Gateways;
+using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
@@ -21,7 +23,7 @@ internal sealed record AgentMaster(Lazy<Task<AgentLink>> Connection, TimeSpan Ba
             : null;
         var address = AgentMasterKind.TextOf(flags.Get(AgentFlags.Master));
         var options = new MasterConnectionOptions { Logging = logging, CurrentCredential = credential, Tls = tls };
-        var connection = new Lazy<Task<AgentLink>>(() => Task.Run(() => Connect(address, options)));
+        var connection = new Lazy<Task<AgentLink>>(() => Task.Run(() => Connect(address, options, GatewaysOf(flags, options))));
         // A clean-up needs no master, and should not say that it waits for one.
         if (flags.Get(AgentFlags.Recover) != "cleanup")
         {
@@ -31,9 +33,25 @@ internal sealed record AgentMaster(Lazy<Task<AgentLink>> Connection, TimeSpan Ba
         return new AgentMaster(connection, flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls);
     }
 
-    private static async Task<AgentLink> Connect(string address, MasterConnectionOptions options)
+    private static GatewayConnector GatewaysOf(FlagValues flags, MasterConnectionOptions options)
     {
-        var link = new AgentLink(address, options, TimeProvider.System);
+        if (ManagedAgent.IsRunning)
+        {
+            return ClientGateway.Connector(options);
+        }
+
+        return (master, cancel) =>
+        {
+            var settings = new BridgeSettings(
+                master, flags.Get(SecurityFlags.Credential),
+                flags.Get(TlsFlags.Certificate), flags.Get(TlsFlags.Key), flags.Get(TlsFlags.Authority));
+            return BridgeGateway.Connect(settings, options.Logging, cancel);
+        };
+    }
+
+    private static async Task<AgentLink> Connect(string address, MasterConnectionOptions options, GatewayConnector gateways)
+    {
+        var link = new AgentLink(address, options, TimeProvider.System, AgentCodecs.Serializer, gateways);
         await link.Start(CancellationToken.None);
         return link;
     }

@@ -1,6 +1,9 @@
 namespace MesosOrleans.AgentHost;
 
-/// <summary>The log of what starts before the host that has the real one: it keeps all but debug messages until <see cref="PassTo"/>, and from then on is that log. Safe for many threads.</summary>
+/// <summary>
+/// The log of what starts before the host that has the real one: it keeps all but debug messages until <see cref="PassTo"/>, and from then
+/// on is that log. Safe for many threads.
+/// </summary>
 internal sealed class EarlyLog : ILoggerFactory
 {
     private readonly Lock _gate = new();

@@ -40,10 +40,10 @@ if ldd "$folder/libexec/mesos-external-containerizer" > /dev/null 2>&1; then
     echo "release: the containerizer is linked dynamically; install the static C library (libc6-dev or glibc-static)" >&2
     exit 1
 fi
-dotnet publish Cli/Cli.csproj "${with[@]}" -p:IsNativeBuild=true -p:BuildProjectReferences=false -o "$folder/native"
-mv "$folder/native/MesosOrleans.Cli" "$folder/Cli/mesos"
-rm -r "$folder/native"
-deploy/router.sh "$folder/AgentHost" "${properties[@]}" -p:BuildProjectReferences=false
+native=("${properties[@]}" -p:BuildProjectReferences=false)
+deploy/native.sh Cli "$folder/Cli/mesos" "${native[@]}"
+deploy/native.sh Router "$folder/AgentHost/mesos-router" "${native[@]}"
+deploy/native.sh AgentHost "$folder/AgentHost/mesos-agent" "${native[@]}"
 
 # These steps replace assemblies in artifacts/bin, so they come after all that reads them.
 [ -n "${SKIP_GENERICS:-}" ] || deploy/ahead/generics.sh

@@ -1,4 +1,4 @@
-using MesosOrleans.Connection;
+using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Checkpoints;
@@ -8,11 +8,11 @@ namespace MesosOrleans.AgentHost.Checkpoints;
 /// </summary>
 internal static class CheckpointCodecStore
 {
-    /// <summary>Loads every type that can travel on another thread: that is a quarter of an agent's start, and its connection needs them too. A failure is thrown at the first use.</summary>
-    public static void Prepare() => _ = Task.Run(() => TravellingTypes.Serializer);
+    /// <summary>Builds the serializer on another thread, beside the rest of the start. A failure is thrown at the first use.</summary>
+    public static void Prepare() => _ = Task.Run(() => AgentCodecs.Serializer);
 
     public static byte[] Frame<T>(CheckpointKind kind, T message) =>
-        CheckpointFrame.Of(kind, TravellingTypes.Serializer.SerializeToArray(message));
+        CheckpointFrame.Of(kind, AgentCodecs.Serializer.SerializeToArray(message));
 
     public static byte[] Frame(Guid acknowledged) => CheckpointFrame.Of(CheckpointKind.Acknowledgement, acknowledged.ToByteArray());
 
@@ -20,10 +20,10 @@ internal static class CheckpointCodecStore
     public static T Message<T>(ReadOnlyMemory<byte> payload)
     {
         // If there can be none, that is no fault of the file.
-        var serializer = TravellingTypes.Serializer;
+        var serializer = AgentCodecs.Serializer;
         try
         {
-            return serializer.Deserialize<T>(payload) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");
+            return serializer.Deserialize<T>(payload.Span) ?? throw new InvalidDataException($"it holds no {typeof(T).Name}");
         }
         catch (Exception e) when (e is not InvalidDataException)
         {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
@@ -11,14 +12,11 @@ namespace MesosOrleans.AgentHost.Gpus;
 /// <summary>One file of the Container Device Interface, in JSON or YAML. An unknown field is an error, as CDI demands.</summary>
 internal sealed class CdiFile
 {
+    private const DynamicallyAccessedMemberTypes Settable = DynamicallyAccessedMemberTypes.PublicParameterlessConstructor
+        | DynamicallyAccessedMemberTypes.PublicProperties | DynamicallyAccessedMemberTypes.Interfaces;
+
     private static readonly string[] HookNames =
         ["prestart", "createRuntime", "createContainer", "startContainer", "poststart", "poststop"];
-
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    };
 
     public string? CdiVersion { get; set; }
 
@@ -36,8 +34,8 @@ internal sealed class CdiFile
         try
         {
             var file = path.EndsWith(".json", StringComparison.Ordinal)
-                ? JsonSerializer.Deserialize<CdiFile>(text, Json)
-                : new DeserializerBuilder().WithNamingConvention(CamelCaseNamingConvention.Instance).Build().Deserialize<CdiFile?>(text);
+                ? JsonSerializer.Deserialize(text, CdiJson.Default.CdiFile)
+                : ParseYaml(text);
             Required(file?.CdiVersion, "cdiVersion");
             return new(Required(file!.Kind, "kind"), EditsOf(file.ContainerEdits),
                 [.. (file.Devices ?? []).Select(device => (Required(device?.Name, "a device's name"), EditsOf(device!.ContainerEdits)))]);
@@ -47,6 +45,23 @@ internal sealed class CdiFile
             throw new IsolatorException($"the CDI file {path} is not valid: {e.Message.TrimEnd('.')}; correct it or generate it again", e);
         }
     }
+
+    [DynamicDependency(Settable, typeof(CdiFile))]
+    [DynamicDependency(Settable, typeof(Device))]
+    [DynamicDependency(Settable, typeof(Edits))]
+    [DynamicDependency(Settable, typeof(Node))]
+    [DynamicDependency(Settable, typeof(Mount))]
+    [DynamicDependency(Settable, typeof(Hook))]
+    [DynamicDependency(Settable, typeof(List<Device>))]
+    [DynamicDependency(Settable, typeof(List<Node>))]
+    [DynamicDependency(Settable, typeof(List<Mount>))]
+    [DynamicDependency(Settable, typeof(List<Hook>))]
+    [DynamicDependency(Settable, typeof(List<string>))]
+    [DynamicDependency(Settable, typeof(List<uint>))]
+    [DynamicDependency(Settable, typeof(Dictionary<string, string>))]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The attributes above keep all that the reader reflects on.")]
+    private static CdiFile? ParseYaml(string text) =>
+        new DeserializerBuilder().WithNamingConvention(CamelCaseNamingConvention.Instance).Build().Deserialize<CdiFile?>(text);
 
     private static DeviceEdits EditsOf(Edits? edits) => edits is null ? DeviceEdits.None : new()
     {
@@ -171,3 +186,8 @@ internal sealed class CdiFile
         public int? Timeout { get; set; }
     }
 }
+
+[JsonSerializable(typeof(CdiFile))]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
+internal sealed partial class CdiJson : JsonSerializerContext;

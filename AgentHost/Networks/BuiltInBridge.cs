@@ -42,7 +42,10 @@ internal sealed class BuiltInBridge(FlagValues flags, Iptables iptables)
             ["ipam"] = new JsonObject { ["type"] = "host-local", ["subnet"] = $"{subnet}", ["dataDir"] = LeaseDirectory },
         });
         if (mapsPorts)
-            plugins.Add(new JsonObject { ["type"] = CniNetwork.PortMap, ["capabilities"] = new JsonObject { ["portMappings"] = true } });
+        {
+            var capabilities = new JsonObject { ["portMappings"] = true };
+            plugins.Add((JsonNode)new JsonObject { ["type"] = CniNetwork.PortMap, ["capabilities"] = capabilities });
+        }
         CniPluginClient.Locate("bridge", flags.Get(NetworkFlags.PluginsDir));
         await EnsureRules();
         return CniNetwork.Parse(new JsonObject { ["name"] = ContainerNetworks.Bridge, ["cniVersion"] = "0.4.0", ["plugins"] = plugins });

@@ -1,7 +1,9 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using MesosOrleans.AgentHost.Checkpoints;
+using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
@@ -41,7 +43,7 @@ internal sealed record JoinedNetwork(string Interface, JsonNode Request, List<Js
 
     public JoinedNetwork Copy() => this with { Plugins = Plugins.ConvertAll(plugin => plugin.DeepClone().AsObject()) };
 
-    public NetworkInfo ToStatus() => NetworkInfoCodec.Instance.FromJson(JsonSerializer.SerializeToUtf8Bytes(Request), Dialect.V1) with
+    public NetworkInfo ToStatus() => NetworkInfoCodec.Instance.FromJson(Encoding.UTF8.GetBytes(Request.ToJsonString()), Dialect.V1) with
     {
         IpAddresses = [.. CniResult.Addresses(Result).Select(address => address.ToStatus())],
     };
@@ -62,14 +64,16 @@ internal sealed class NetworkStore(string root)
     public void Write(ContainerId container, NetworkRecord record)
     {
         ResourceCheckpointFile.CreateDurably(DirectoryOf(container));
-        CheckpointFileStore.Replace(RecordOf(container), JsonSerializer.SerializeToUtf8Bytes(record), flushes: true);
+        var json = JsonSerializer.SerializeToUtf8Bytes(record, AgentFilesJson.Default.NetworkRecord);
+        CheckpointFileStore.Replace(RecordOf(container), json, flushes: true);
         using var directory = DirectoryHandle.Open(DirectoryOf(container));
         directory.Flush();
     }
 
     /// <summary>Null if the agent ended before it wrote one, and so before any plugin ran.</summary>
-    public NetworkRecord? Read(ContainerId container) =>
-        File.Exists(RecordOf(container)) ? JsonSerializer.Deserialize<NetworkRecord>(File.ReadAllBytes(RecordOf(container))) : null;
+    public NetworkRecord? Read(ContainerId container) => File.Exists(RecordOf(container))
+        ? JsonSerializer.Deserialize(File.ReadAllBytes(RecordOf(container)), AgentFilesJson.Default.NetworkRecord)
+        : null;
 
     public IEnumerable<ContainerId> NestedIn(ContainerId parent) => NamesIn(Path.Combine(DirectoryOf(parent), NestedName));
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.Routing;
 
 namespace MesosOrleans.AgentHost.Routes;
@@ -21,8 +22,9 @@ internal sealed class LinkLeases
     {
         (_folder, _range) = ($"{directory}/leases", range);
         foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*.json") : [])
-            RouteStore.Try(
-                () => _leases[Path.GetFileNameWithoutExtension(file)] = JsonSerializer.Deserialize<LinkLease>(File.ReadAllText(file))!);
+            RouteStore.Try(() => _leases[Path.GetFileNameWithoutExtension(file)] = Read(file));
+
+        static LinkLease Read(string file) => JsonSerializer.Deserialize(File.ReadAllText(file), AgentFilesJson.Default.LinkLease)!;
     }
 
     public string[] Uses => [.. _leases.Values.SelectMany(lease => lease.Uses).Distinct()];
@@ -46,7 +48,7 @@ internal sealed class LinkLeases
         }
 
         var lease = new LinkLease([.. services.Select(service => service.Key)], [.. own], variables);
-        RouteStore.Write($"{_folder}/{container}.json", JsonSerializer.Serialize(lease));
+        RouteStore.Write($"{_folder}/{container}.json", JsonSerializer.Serialize(lease, AgentFilesJson.Default.LinkLease));
         return _leases[container] = lease;
 
         string Link(string service, string portName)

@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.Hosting;
 using MesosOrleans.Routing;
 
 namespace MesosOrleans.AgentHost.Routes;
@@ -31,7 +32,7 @@ internal sealed class RouterProcess(string directory, TimeSpan recoveryTimeout, 
         _task = launcher.Launch(new()
         {
             Admission = Protocol.Admission.OfAgentTool,
-            Argv = [.. RouterClient.CommandIn(AppContext.BaseDirectory, TaskLauncherClient.DotnetHost())],
+            Argv = [.. RouterClient.CommandIn(AppContext.BaseDirectory, DotnetHost.Find() ?? DotnetHost.Name)],
             Environment = Executors.AgentCoreHosting.EnvironmentOfTasks().SetItems(RouterClient.Variables),
             WorkingDirectory = _run.Path,
             StdoutPath = $"{directory}/stdout",

@@ -1,3 +1,5 @@
+using MesosOrleans.Hosting;
+
 namespace MesosOrleans.Cli.Processes;
 
 /// <summary>
@@ -41,18 +43,5 @@ internal static class ProgramFiles
     }
 
     /// <summary>The <c>dotnet</c> that runs this program, or else the one of <c>DOTNET_ROOT</c> or of the search path.</summary>
-    public static string Dotnet()
-    {
-        if (Environment.ProcessPath is { } own && Path.GetFileNameWithoutExtension(own) == "dotnet")
-        {
-            return own;
-        }
-
-        var root = Environment.GetEnvironmentVariable("DOTNET_ROOT");
-        return (root is null ? [] : new[] { root })
-            .Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries))
-            .Select(directory => Path.Combine(directory, "dotnet"))
-            .FirstOrDefault(File.Exists)
-            ?? throw new CliException("cannot find the program 'dotnet': install the .NET 10 runtime, or set DOTNET_ROOT to its directory");
-    }
+    public static string Dotnet() => DotnetHost.Find() ?? throw new CliException(DotnetHost.Missing);
 }

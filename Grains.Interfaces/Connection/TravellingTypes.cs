@@ -19,7 +19,7 @@ internal static class TravellingTypes
     private static TypeConverter? _names;
     private static object? _namesGate;
 
-    /// <summary>For what is read and written without an Orleans client: an agent's checkpoints and its link.</summary>
+    /// <summary>For what is read and written without an Orleans client: the links of emulated agents.</summary>
     public static Serializer Serializer => Shared.Value;
 
     /// <summary>The first services of a client: a serializer for these alone, under the names that all clients of the process share. Orleans adds no other to them.</summary>

@@ -74,7 +74,7 @@ internal static class RouterBench
     private static async Task<string> CompileNative(CancellationToken cancel)
     {
         var directory = $"{Repository.Root}/artifacts/router";
-        await PeersBench.Script("deploy/router.sh", directory, cancel);
+        await PeersBench.Script("deploy/native.sh Router", Path.Combine(directory, "mesos-router"), cancel);
         return directory;
     }
 

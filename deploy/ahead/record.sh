@@ -37,7 +37,8 @@ end
 # With one processor there is nobody to compile ahead, and .NET records nothing.
 if [ -n "$(find "$scratch/profiles" -type f)" ]; then
     mv "$scratch/profiles/MesosOrleans.Silo"/{start,serve}.profile "$silo"
-    mv "$scratch/profiles/MesosOrleans.AgentHost/start.profile" "$agent"
+    # A native agent compiles nothing at its start.
+    [ -e "$agent/mesos-agent" ] || mv "$scratch/profiles/MesosOrleans.AgentHost/start.profile" "$agent"
     if [ -n "$bench" ]; then
         # The bench kills its silo, which then leaves files. If this script is killed, it ends by itself within seconds.
         TMPDIR="$scratch" MESOS_RECORD_START="$scratch/profiles" timeout 120 dotnet "$bench/MesosOrleans.Bench.dll" slaves --count=200 --replicas=0 8>&- > /dev/null &

@@ -15,7 +15,7 @@ public sealed class SparseGenerator : IIncrementalGenerator
         var hasOrleans = context.CompilationProvider.Select(static (compilation, _) => compilation.GetTypeByMetadataName("Orleans.Serialization.Serializer") is not null);
         context.RegisterSourceOutput(codecs.Collect().Combine(hasOrleans), static (output, all) =>
         {
-            if (all.Right)
+            if (all.Right && !all.Left.IsEmpty)
                 output.AddSource("SparseCodecs.g.cs", File(all.Left));
         });
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Claims;
 using MesosOrleans.Http;
 
@@ -88,7 +89,8 @@ internal sealed partial class HttpDoorService(IHttpCallers callers, ILogger<Http
 /// <summary>Puts the door where it belongs.</summary>
 internal static class HttpDoorHosting
 {
-    public static IServiceCollection AddHttpDoor<TCallers>(this IServiceCollection services)
+    public static IServiceCollection AddHttpDoor<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TCallers>(
+        this IServiceCollection services)
         where TCallers : class, IHttpCallers =>
         services.AddSingleton<TCallers>().AddSingleton<IHttpCallers>(provider => provider.GetRequiredService<TCallers>())
             .AddSingleton<HttpDoorService>();

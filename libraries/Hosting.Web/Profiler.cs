@@ -1,4 +1,5 @@
 using System.Diagnostics.Tracing;
+using System.Runtime.CompilerServices;
 using Microsoft.Diagnostics.NETCore.Client;
 
 namespace MesosOrleans.Web;
@@ -14,12 +15,14 @@ internal sealed class Profiler : IDisposable
     private readonly Lock _gate = new();
     private (EventPipeSession Session, FileStream Samples, Task Copying)? _running;
 
+    public static bool IsEnabled => Environment.GetEnvironmentVariable(Permission) == "1";
+
     /// <summary>Begins; null, or why not.</summary>
     public string? Start()
     {
         lock (_gate)
         {
-            if (Environment.GetEnvironmentVariable(Permission) != "1")
+            if (!RuntimeFeature.IsDynamicCodeSupported || !IsEnabled)
                 return $"The profiler is not enabled. To enable it, start the process with {Permission}=1 in its environment.";
             if (_running is not null)
                 return "Profiler already started.";

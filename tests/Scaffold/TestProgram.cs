@@ -45,7 +45,7 @@ public sealed class TestProgram : IAsyncDisposable
     /// <summary>Words before a command. Agents and containerizers run so, to show that nothing depends on their umask.</summary>
     public static IReadOnlyList<string> StrictUmask { get; } = ["/bin/sh", "-c", "umask 077; exec \"$@\"", "sh"];
 
-    /// <summary>Starts <c>artifacts/bin/PROJECT/CONFIGURATION/MesosOrleans.PROJECT.dll</c>.</summary>
+    /// <summary>Starts <c>artifacts/bin/PROJECT/CONFIGURATION/MesosOrleans.PROJECT.dll</c>, or the <see cref="NativeAgent"/>.</summary>
     public static TestProgram Start(string project, params IEnumerable<string> arguments) => StartOn(null, project, arguments);
 
     /// <summary>The same on a machine of a test's network; null is this one.</summary>
@@ -173,7 +173,10 @@ public sealed class TestProgram : IAsyncDisposable
     }
 
     private static ProcessStartInfo StartOf(string project, IEnumerable<string> arguments, IReadOnlyList<string> enter) =>
-        StartOf([.. enter, .. project == "AgentHost" ? StrictUmask : [], "dotnet", PathOf(project), .. arguments]);
+        StartOf([.. enter, .. project == "AgentHost" ? StrictUmask : [], .. CommandOf(project), .. arguments]);
+
+    private static string[] CommandOf(string project) =>
+        project == "AgentHost" && NativeAgent.Prepared is { } native ? [native] : ["dotnet", PathOf(project)];
 
     private static ProcessStartInfo StartOf(IReadOnlyList<string> command)
     {

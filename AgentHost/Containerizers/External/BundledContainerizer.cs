@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Containerizers.External;
@@ -69,7 +70,7 @@ internal static class BundledContainerizer
         {
             using var document = CommentedText.ParseJson(config.AsSpan().ContainsAny('{', '"') ? config : File.ReadAllText(config));
             if (document.RootElement.ValueKind != JsonValueKind.Object) throw new ContainerizerException(Malformed);
-            var text = JsonSerializer.SerializeToUtf8Bytes(document.RootElement);
+            var text = JsonSerializer.SerializeToUtf8Bytes(document.RootElement, AgentFilesJson.Default.JsonElement);
 
             // An agent must be able to restart on a full disk.
             if (File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(text)) return path;

@@ -1,3 +1,4 @@
+using MesosOrleans.Hosting;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.AgentHost.Containerizers.Mesos;
@@ -31,7 +32,7 @@ internal sealed partial class TaskLauncherClient
                 $"no task launcher in {directory}: expected mesos-launcher or mesos-launcher.dll; build AgentHost again", native);
         }
 
-        _launcher = [DotnetHost(), managed];
+        _launcher = [DotnetHost.Find() ?? DotnetHost.Name, managed];
         LogManaged(logger, managed);
     }
 
@@ -76,15 +77,5 @@ internal sealed partial class TaskLauncherClient
         var pid = LauncherStatusStore.LivingProcess(run.Command);
         if (LauncherStatusStore.Read(run.Status) is null && pid > 0) ProcessSessionClient.Kill(pid);
         return new LaunchedTask(0, LauncherControlClient.Closed(), run.Status);
-    }
-
-    /// <summary>
-    /// The program that runs this one if it is the host itself; else the one of the runtime that we use (ROOT/shared/NAME/VERSION).
-    /// </summary>
-    public static string DotnetHost()
-    {
-        if (Path.GetFileName(Environment.ProcessPath) == "dotnet") return Environment.ProcessPath!;
-        var runtime = Path.TrimEndingDirectorySeparator(Path.GetDirectoryName(typeof(object).Assembly.Location)!);
-        return Path.GetFullPath(Path.Combine(runtime, "../../../dotnet"));
     }
 }

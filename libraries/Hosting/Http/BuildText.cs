@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 
@@ -10,10 +11,11 @@ public static class BuildText
     public static GitOrigin Git { get; } = GitOrigin.Of(typeof(BuildText).Assembly);
 
     /// <summary>The time at which an assembly was written.</summary>
+    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "A native program takes the time of its own file.")]
     public static DateTimeOffset BuiltAt(Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
-        return File.GetLastWriteTimeUtc(assembly.Location);
+        return File.GetLastWriteTimeUtc(assembly.Location is { Length: > 0 } path ? path : Environment.ProcessPath!);
     }
 
     /// <summary><c>2026-11-23 00:58:18</c>, in UTC.</summary>

@@ -4,6 +4,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Slaves;
 using Microsoft.Extensions.Logging;
+using Orleans.Serialization;
 
 namespace MesosOrleans.Links;
 
@@ -30,6 +31,7 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly LinkDialer _dialer;
+    private readonly GatewayConnector _gateways;
     private readonly LinkLogin _login;
     private readonly AgentReceivers _receivers = new();
     private readonly CancellationTokenSource _end = new();
@@ -45,13 +47,20 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     private long _foundAt;
     private Task _keeping = Task.CompletedTask;
 
-    /// <exception cref="FormatException">The address is malformed.</exception>
+    /// <summary>For a managed program, which has Orleans's whole serializer and client.</summary>
     public AgentLink(string master, MasterConnectionOptions options, TimeProvider time)
+        : this(master, options, time, TravellingTypes.Serializer, ClientGateway.Connector(options))
     {
+    }
+
+    /// <exception cref="FormatException">The address is malformed.</exception>
+    public AgentLink(string master, MasterConnectionOptions options, TimeProvider time, Serializer serializer, GatewayConnector gateways)
+    {
+        _gateways = gateways;
         _options = options;
         _time = time;
         _log = options.Logging.CreateLogger<AgentLink>();
-        _dialer = new LinkDialer(master, options.Tls, _receivers, WakeUp, time);
+        _dialer = new LinkDialer(master, options.Tls, serializer, _receivers, WakeUp, time);
         _login = new LinkLogin(options.CredentialSource, options.Tls is not null, time, _log);
     }
 
@@ -84,7 +93,7 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
         lock (_gate)
         {
             _receivers.Session = agent;
-            (_calls as GatewayTransport)?.Listen(agent);
+            _route.Gateway?.Listen(agent);
         }
     }
 
@@ -173,6 +182,12 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
         _ = Rearm();
         var gateway = _route.Gateway!;
         _dialer.Learn(gateway.ClusterId, gateway.Masters);
+        if (gateway.HasEnded)
+        {
+            LogGatewayEnded(_log);
+            return new("the gateway bridge has ended");
+        }
+
         return new("all silos now offer links") { OptionalTargets = _dialer.Order(last: null) };
     }
 
@@ -208,7 +223,7 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     {
         var certificate = _options.Tls?.Own;
         _problem = null;
-        var search = new LinkSearch(goal, _dialer, _login, _options, _time) { Failed = problem => Report(goal, problem) };
+        var search = new LinkSearch(goal, _dialer, _login, _gateways, _time) { Failed = problem => Report(goal, problem) };
         if (await search.Run(cancel) is not { } route)
         {
             return;
@@ -247,18 +262,17 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
         FollowRoster(link);
     }
 
-    private void Use(MasterConnection gateway)
+    private void Use(IGateway gateway)
     {
-        var transport = new GatewayTransport(gateway);
         lock (_gate)
         {
             if (_receivers.Session is { } session)
             {
-                transport.Listen(session);
+                gateway.Listen(session);
             }
 
             _route = new(Link: null, gateway);
-            _calls = transport;
+            _calls = gateway.Calls;
         }
 
         _ = Rearm();
@@ -275,14 +289,15 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     {
         var isRefusal = problem is NotAuthenticatedException
             || problem.InnerException is LinkRefusedException { IsFinal: true } or { InnerException: AuthenticationException };
-        var kind = isRefusal ? problem.Message : "";
+        var needsOperator = isRefusal || problem is GatewayUnavailableException;
+        var kind = needsOperator ? problem.Message : "";
         if (kind == _problem)
         {
             return;
         }
 
         _problem = kind;
-        if (goal.IsFirst || isRefusal)
+        if (goal.IsFirst || needsOperator)
         {
             LogWaiting(_log, problem.Message);
         }
@@ -327,6 +342,9 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     [LoggerMessage(7702, LogLevel.Information,
         "Connected to the silos' gateway ports, because a silo runs an earlier release, or a proxy does not pass links")]
     private static partial void LogGateway(ILogger log);
+
+    [LoggerMessage(7706, LogLevel.Warning, "The gateway bridge has exited or does not answer, so the agent connects again")]
+    private static partial void LogGatewayEnded(ILogger log);
 
     [LoggerMessage(7704, LogLevel.Error, "Keeping the link has failed, trying again")]
     private static partial void LogFailed(ILogger log, Exception reason);

@@ -114,7 +114,7 @@ internal sealed class LinkChannel(LinkSocket socket, Serializer serializer, Time
         }
     }
 
-    public T Read<T>(LinkFrame frame) => serializer.Deserialize<T>(frame.Payload)!;
+    public T Read<T>(LinkFrame frame) => serializer.Deserialize<T>(frame.Payload.Span)!;
 
     /// <summary>Runs a handler for a call that has come, and sends its answer or its failure.</summary>
     public async Task Answer<TTarget, TRequest, TAnswer>(LinkFrame call, TTarget target, Func<TTarget, TRequest, Task<TAnswer>> handle)

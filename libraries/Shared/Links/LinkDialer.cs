@@ -1,5 +1,6 @@
 using System.Net;
 using MesosOrleans.Connection;
+using Orleans.Serialization;
 
 namespace MesosOrleans.Links;
 
@@ -16,6 +17,7 @@ internal sealed class LinkDialer
     private readonly MasterLocator _locator;
     private readonly SiloAddressBook _book;
     private readonly TlsIdentity? _tls;
+    private readonly Serializer _serializer;
     private readonly AgentReceivers _receivers;
     private readonly Action _changed;
     private readonly TimeProvider _time;
@@ -23,12 +25,13 @@ internal sealed class LinkDialer
     private long? _lookedUpAt;
 
     /// <exception cref="FormatException">The address is malformed.</exception>
-    public LinkDialer(string master, TlsIdentity? tls, AgentReceivers receivers, Action changed, TimeProvider time)
+    public LinkDialer(string master, TlsIdentity? tls, Serializer serializer, AgentReceivers receivers, Action changed, TimeProvider time)
     {
         _master = master;
         _locator = new MasterLocator(master, tls is not null);
         _book = new SiloAddressBook(_locator.Listed, Random.Shared);
         _tls = tls;
+        _serializer = serializer;
         _receivers = receivers;
         _changed = changed;
         _time = time;
@@ -89,7 +92,7 @@ internal sealed class LinkDialer
         try
         {
             var socket = await LinkConnector.Connect(silo, _tls, either.Token);
-            channel = new LinkChannel(new LinkSocket(socket, _time), TravellingTypes.Serializer, _time);
+            channel = new LinkChannel(new LinkSocket(socket, _time), _serializer, _time);
             var link = new SiloLink(silo, channel, _receivers, _changed);
             await link.Start(either.Token);
             CheckCluster(link.Roster.ClusterId);

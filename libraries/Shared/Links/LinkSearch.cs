@@ -4,10 +4,10 @@ using MesosOrleans.Connection;
 namespace MesosOrleans.Links;
 
 /// <summary>A link that is logged in, or else an Orleans client.</summary>
-internal sealed record MasterRoute(SiloLink? Link, MasterConnection? Gateway);
+internal sealed record MasterRoute(SiloLink? Link, IGateway? Gateway);
 
 /// <summary>Looks for a new way to the masters until it has one, or the goal is given up.</summary>
-internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin login, MasterConnectionOptions options, TimeProvider time)
+internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin login, GatewayConnector gateways, TimeProvider time)
 {
     /// <summary>A silo on loopback has usually been started with its agent, so the first rounds follow quickly.</summary>
     private const int QuickRounds = 50;
@@ -137,9 +137,9 @@ internal sealed class LinkSearch(LinkGoal goal, LinkDialer dialer, LinkLogin log
         }
     }
 
-    private async Task<MasterConnection> ConnectGateway(CancellationToken cancel)
+    private async Task<IGateway> ConnectGateway(CancellationToken cancel)
     {
-        var connection = await MasterConnection.Connect(dialer.GatewayMaster, options with { Wait = false }, cancel);
+        var connection = await gateways(dialer.GatewayMaster, cancel);
         try
         {
             dialer.CheckCluster(connection.ClusterId);

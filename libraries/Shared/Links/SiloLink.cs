@@ -106,7 +106,8 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
     public Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source) =>
         channel.Call(LinkProtocol.IsDriver, new(slave, framework, pid, source));
 
-    private async Task Receive()
+    /// <summary>Receives until the link closes.</summary>
+    public async Task Receive()
     {
         await channel.Run(Routes, this);
         changed();

@@ -5,7 +5,7 @@ using MesosOrleans.Tests.Support.Postgres;
 namespace MesosOrleans.Tests.EndToEnd.Deployment;
 
 /// <summary>Two silos and two agents, each of the release before this one until it is replaced; with a PostgreSQL server of their own.</summary>
-internal sealed class MixedCluster(string formerRelease) : IAsyncDisposable
+internal sealed class MixedCluster(string formerRelease, string? nativeAgent = null) : IAsyncDisposable
 {
     private const int Count = 2;
 
@@ -120,6 +120,11 @@ internal sealed class MixedCluster(string formerRelease) : IAsyncDisposable
     {
         // Nothing outlives the tests, also of the former release.
         TestProgram.Variables.Value = new Dictionary<string, string> { ["MESOS_EXIT_WITH_STDIN"] = "1" };
+        if (project == "AgentHost" && !isFormer && nativeAgent is not null)
+        {
+            return TestProgram.StartCommand([nativeAgent, .. arguments]);
+        }
+
         return TestProgram.StartCommand(
             ["dotnet", isFormer ? Path.Combine(formerRelease, project, $"MesosOrleans.{project}.dll") : TestProgram.PathOf(project), .. arguments]);
     }

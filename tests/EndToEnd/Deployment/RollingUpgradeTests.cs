@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
@@ -12,7 +13,8 @@ public sealed class RollingUpgradeTests
     private const string OverGateway = "Connected to the silos' gateway ports";
 
     [Fact, Trait("Promise", "rolling upgrade")]
-    public Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format3);
+    public async Task An_upgrade_from_the_last_release_keeps_tasks_services_volumes_and_jobs() =>
+        await UpgradeWithWorkload(ReleasedPrograms.Format3, await NativeAgent.Build());
 
     [Fact]
     public Task An_upgrade_from_0_1_1_keeps_tasks_services_volumes_and_jobs() => UpgradeWithWorkload(ReleasedPrograms.Format2);
@@ -25,10 +27,10 @@ public sealed class RollingUpgradeTests
         await UpgradeWithFramework(cluster, () => Task.CompletedTask);
     }
 
-    [Fact, Trait("Category", "Long")]
-    public async Task Linked_agents_go_back_to_the_gateways_when_a_silo_of_the_last_release_returns()
+    [Fact]
+    public async Task A_native_agent_keeps_even_tasks_without_checkpoints_when_an_old_silo_returns_and_its_bridge_dies()
     {
-        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format3));
+        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(ReleasedPrograms.Format3), await NativeAgent.Build());
         await cluster.Start();
         await cluster.UpgradeSilo(0);
         await cluster.UpgradeSilo(1);
@@ -45,13 +47,40 @@ public sealed class RollingUpgradeTests
 
         await cluster.Agent(0).Says(OverGateway);
         await Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, "mixed")));
+
+        var agent = cluster.Agent(0);
+        var registrations = Registrations();
+        using var bridge = Process.GetProcessById(Assert.Single(BridgesOf(agent)));
+        bridge.Kill();
+        await Eventually.Holds("the agent registers through another bridge", () => Registrations() > registrations);
+        await Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, "second-bridge")));
+
+        await cluster.UpgradeSilo(1);
+        await Eventually.Holds("the agent has a link again, and has ended its bridge", () => BridgesOf(agent) is []);
+        await Task.WhenAll(slaves.Select(slave => FinishesOn(framework, slave, "linked")));
         Assert.All(lasting, task => Assert.Empty(framework.EndsOf(task)));
+
+        int Registrations() => agent.Output.AsSpan().Count("Registered as slave");
     }
 
-    private static async Task UpgradeWithWorkload(string commit)
+    private static int[] BridgesOf(TestProgram agent) => [.. TaskProcesses.With("gateway-bridge").Where(pid => IsChild(pid, agent))];
+
+    private static bool IsChild(int pid, TestProgram parent)
+    {
+        try
+        {
+            return File.ReadLines($"/proc/{pid}/status").Contains($"PPid:\t{parent.Pid}");
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private static async Task UpgradeWithWorkload(string commit, string? nativeAgent = null)
     {
         await using var workload = new UpgradeWorkload();
-        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(commit));
+        await using var cluster = new MixedCluster(await ReleasedPrograms.Build(commit), nativeAgent);
         await cluster.Start();
         await workload.Start(cluster);
 
