@@ -37,6 +37,10 @@ if [ -z "$root" ] && ! "$opt.next/Cli/mesos" version > /dev/null 2>&1; then
     echo "install: the native command line does not run on this machine, so 'mesos' will start more slowly" >&2
     rm -f "$opt.next/Cli/mesos"
 fi
+if [ -z "$root" ] && ! "$opt.next/AgentHost/mesos-agent" --version > /dev/null 2>&1; then
+    echo "install: the native agent does not run on this machine, so the agent and its router will need more memory" >&2
+    rm -f "$opt.next/AgentHost/mesos-agent" "$opt.next/AgentHost/mesos-router"
+fi
 rm -rf "$opt.old"
 [ ! -e "$opt" ] || mv "$opt" "$opt.old"
 mv "$opt.next" "$opt"

@@ -5,7 +5,7 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Machines;
 
 /// <summary>Inspects agents for the planner. It asks only those that have changed, and those that the planner is dealing with.</summary>
-internal sealed class AgentInspections(IGrainFactory grains, SlaveChangeFollower changes, TimeProvider time)
+internal sealed class AgentInspections(IGrainFactory grains, SlaveChangeFollower changes, MachineSettings settings, TimeProvider time)
 {
     private readonly ConcurrentDictionary<SlaveId, Inspection> _known = new();
 
@@ -14,9 +14,9 @@ internal sealed class AgentInspections(IGrainFactory grains, SlaveChangeFollower
 
     public async Task<InspectedAgent?> Inspect(SlaveId id, MachineWatch? watch, bool needsNewest)
     {
-        if (watch is null && !needsNewest && _known.TryGetValue(id, out var known))
+        if (watch is null && !needsNewest && Recall(id) is { } known)
         {
-            return Aged(known);
+            return known;
         }
 
         // The call renews a watch, and the first call without one ends it.
@@ -30,9 +30,18 @@ internal sealed class AgentInspections(IGrainFactory grains, SlaveChangeFollower
         return agent;
     }
 
-    private InspectedAgent Aged(Inspection known) => known.Agent.Report is null
-        ? known.Agent
-        : known.Agent with { ReportAge = known.Agent.ReportAge + time.GetElapsedTime(known.At) };
+    private InspectedAgent? Recall(SlaveId id)
+    {
+        var known = _known.GetValueOrDefault(id);
+        if (known?.Agent.Report is null)
+        {
+            return known?.Agent;
+        }
+
+        // A repeated report is no change, but the passed probes in a listing must not expire.
+        var age = known.Agent.ReportAge + time.GetElapsedTime(known.At);
+        return age < settings.ObservationLifetime / 2 ? known.Agent with { ReportAge = age } : null;
+    }
 
     private sealed record Inspection(InspectedAgent Agent, long At);
 }
