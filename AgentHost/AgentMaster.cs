@@ -40,13 +40,15 @@ internal sealed record AgentMaster(Lazy<Task<AgentLink>> Connection, TimeSpan Ba
             return ClientGateway.Connector(options);
         }
 
-        return (master, cancel) =>
+        return new BridgeConnector(StartBridge, TimeProvider.System).Connect;
+
+        Task<IGateway> StartBridge(string master, CancellationToken cancel)
         {
             var settings = new BridgeSettings(
                 master, flags.Get(SecurityFlags.Credential),
                 flags.Get(TlsFlags.Certificate), flags.Get(TlsFlags.Key), flags.Get(TlsFlags.Authority));
             return BridgeGateway.Connect(settings, options.Logging, cancel);
-        };
+        }
     }
 
     private static async Task<AgentLink> Connect(string address, MasterConnectionOptions options, GatewayConnector gateways)

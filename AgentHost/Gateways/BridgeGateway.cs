@@ -12,9 +12,6 @@ internal sealed class BridgeGateway : IGateway
 {
     private static readonly Uri Address = new("bridge://gateways/");
 
-    /// <summary>Each attempt starts a runtime, which takes a second of CPU from the tasks.</summary>
-    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(3);
-
     private readonly AgentReceivers _receivers = new();
     private readonly BridgeProcess _process;
     private readonly ILoggerFactory _logging;
@@ -50,14 +47,9 @@ internal sealed class BridgeGateway : IGateway
             await gateway.Start(settings).WaitAsync(cancel);
             return gateway;
         }
-        catch (Exception e)
+        catch
         {
             await gateway.DisposeAsync();
-            if (e is IOException)
-            {
-                await Task.Delay(FailurePause, cancel);
-            }
-
             throw;
         }
     }
@@ -78,7 +70,7 @@ internal sealed class BridgeGateway : IGateway
         }
         catch (LinkException) when (HasEnded)
         {
-            throw new GatewayUnavailableException("the gateway bridge has exited, and the agent's standard error says why");
+            throw new LinkException("the gateway bridge has exited, and the agent's standard error says why");
         }
 
         _ = Watch();

@@ -15,10 +15,10 @@ internal sealed class BridgeProcess(int pid, LinkChannel channel)
 
     public LinkChannel Channel => channel;
 
-    /// <exception cref="GatewayUnavailableException">The process cannot be started.</exception>
+    /// <exception cref="LinkException">The process cannot be started.</exception>
     public static BridgeProcess Start()
     {
-        var line = ManagedAgent.CommandLine(BridgeProgram.Word) ?? throw new GatewayUnavailableException(DotnetHost.Missing);
+        var line = ManagedAgent.CommandLine(BridgeProgram.Word) ?? throw new LinkException(DotnetHost.Missing);
         var (ours, theirs) = LauncherNative.SocketPair();
         var options = new SpawnOptions { Descriptors = [SpawnOptions.NullDevice, SpawnOptions.NullDevice, StandardError, theirs] };
         var errno = ProcessSpawner.Start(line[0], line, Variables(), options, out var pid);
@@ -26,7 +26,7 @@ internal sealed class BridgeProcess(int pid, LinkChannel channel)
         if (errno != 0)
         {
             Native.close(ours);
-            throw new GatewayUnavailableException($"cannot start {line[0]}: {Marshal.GetPInvokeErrorMessage(errno)}");
+            throw new LinkException($"cannot start {line[0]}: {Marshal.GetPInvokeErrorMessage(errno)}");
         }
 
         return new(pid, BridgeProtocol.Open(ours, isBridge: false));

@@ -40,6 +40,13 @@ internal sealed class BridgeProgram(LinkChannel channel, BridgeNews news, ILogge
     /// <summary>It blocks, because the native compiler cannot drop a branch with an <c>await</c>.</summary>
     public static int Run()
     {
+        var inherited = new FileInfo($"/proc/self/fd/{BridgeProtocol.Descriptor}").LinkTarget ?? "";
+        if (!inherited.StartsWith("socket:", StringComparison.Ordinal))
+        {
+            Console.Error.WriteLine($"mesos agent: only an agent starts '{Word}'; leave that word out");
+            return 2;
+        }
+
         using var news = new BridgeNews();
         using var logging = LoggerFactory.Create(builder => builder.AddProvider(news));
         var channel = BridgeProtocol.Open(BridgeProtocol.Descriptor, isBridge: true);

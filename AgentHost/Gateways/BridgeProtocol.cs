@@ -6,14 +6,17 @@ using MesosOrleans.Links;
 
 namespace MesosOrleans.AgentHost.Gateways;
 
-/// <summary>What an agent and its gateway bridge say to each other, besides the calls of a link. The texts are JSON.</summary>
+/// <summary>
+/// What an agent and its gateway bridge say to each other, besides the calls of a link. The texts are JSON. An agent starts the bridge of
+/// the release that is installed at that moment, so later releases must keep these calls.
+/// </summary>
 internal static class BridgeProtocol
 {
     /// <summary>The bridge inherits its end of a socket pair under this number, so no other process can reach it.</summary>
     public const int Descriptor = 3;
 
     /// <summary>Takes <see cref="BridgeSettings"/>, and answers the first <see cref="BridgeStatus"/>.</summary>
-    public static readonly LinkMethod<string, string> Connect = new(200, "the gateway bridge", TimeSpan.FromMinutes(2));
+    public static readonly LinkMethod<string, string> Connect = new(200, "the gateway bridge", TimeSpan.FromSeconds(45));
 
     /// <summary>Answers a <see cref="BridgeStatus"/> as soon as there is news, and at least every <see cref="StatusInterval"/>.</summary>
     public static readonly LinkMethod<bool, string> Watch = new(201, "the gateway bridge", TimeSpan.FromSeconds(30));

@@ -25,8 +25,16 @@ internal static class RecodeProgram
                 return 2;
             }
 
-            var message = Read(serializer, type, Convert.FromBase64String(value));
-            Console.WriteLine(Convert.ToBase64String(Write(serializer, type, message)));
+            try
+            {
+                var message = Read(serializer, type, Convert.FromBase64String(value));
+                Console.WriteLine(Convert.ToBase64String(Write(serializer, type, message)));
+            }
+            catch (Exception e)
+            {
+                Console.Error.WriteLine($"mesos agent recode: a value of {name} cannot be read or written: {e.Message}");
+                return 1;
+            }
         }
 
         return 0;

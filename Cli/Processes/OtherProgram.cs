@@ -15,7 +15,7 @@ internal sealed class OtherProgram(string project, string assembly, string? nati
     {
         var managed = ProgramFiles.Find(project, assembly);
         var native = nativeName is null ? null : Path.Combine(Path.GetDirectoryName(managed)!, nativeName);
-        return File.Exists(native) ? [native, .. args] : [ProgramFiles.Dotnet(), managed, .. args];
+        return native is not null && IsExecutable(native) ? [native, .. args] : [ProgramFiles.Dotnet(), managed, .. args];
     }
 
     /// <summary>
@@ -23,6 +23,9 @@ internal sealed class OtherProgram(string project, string assembly, string? nati
     /// Does not return if all goes well.
     /// </summary>
     public int Become(string[] args) => Execute(CommandLine(args));
+
+    private static bool IsExecutable(string path) =>
+        !OperatingSystem.IsWindows() && File.Exists(path) && File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute);
 
     public static int Execute(string[] line)
     {

@@ -54,7 +54,7 @@ internal sealed class AgentMailbox
     /// <summary>The boot ID and the version change only with the agent's process.</summary>
     private static bool SaysTheSame(MachineReport before, MachineReport after) =>
         before.Incarnation == after.Incarnation && before.Run == after.Run && before.Actions.SequenceEqual(after.Actions)
-        && WholeSeconds(before.ClockOffset) == WholeSeconds(after.ClockOffset);
+        && before.Observations.SequenceEqual(after.Observations) && WholeSeconds(before.ClockOffset) == WholeSeconds(after.ClockOffset);
 
     private static long? WholeSeconds(TimeSpan? offset) => (long?)offset?.TotalSeconds;
 }

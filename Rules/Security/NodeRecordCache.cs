@@ -1,8 +1,8 @@
 namespace MesosOrleans.Security;
 
 /// <summary>
-/// The record of one link's node, so that a check-in which changes nothing needs no read of the registry. Others change or delete that
-/// record only together with the access records, so their revision says whether the copy still counts.
+/// The record of one link's node, so that a check-in which changes nothing needs no read of the registry. Only the node's own
+/// check-ins change that record. Its deletion changes the access records too, so their revision says whether the copy still counts.
 /// </summary>
 internal sealed class NodeRecordCache
 {

@@ -177,10 +177,14 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
 
     private async Task<LinkGoal> AwaitChanceToLink(CancellationToken stop)
     {
-        await Sleep(_wakeUp.Task, Backoff.Jitter(UpgradeInterval), stop);
+        var gateway = _route.Gateway!;
+        if (!gateway.HasEnded)
+        {
+            await Sleep(_wakeUp.Task, Backoff.Jitter(UpgradeInterval), stop);
+        }
+
         await Task.Delay(Backoff.Jitter(UpgradeDelay), _time, stop);
         _ = Rearm();
-        var gateway = _route.Gateway!;
         _dialer.Learn(gateway.ClusterId, gateway.Masters);
         if (gateway.HasEnded)
         {

@@ -5,7 +5,7 @@ namespace MesosOrleans.Links;
 /// <summary>Makes one attempt to connect to the gateways of the silos that <paramref name="master"/> names.</summary>
 internal delegate Task<IGateway> GatewayConnector(string master, CancellationToken cancel);
 
-/// <summary>This machine cannot run an Orleans client until an operator repairs it.</summary>
+/// <summary>The agent has no way to its cluster, and an operator should hear why.</summary>
 internal sealed class GatewayUnavailableException(string reason)
     : IOException($"the cluster offers no links, and the agent cannot reach its gateways: {reason}");
 

@@ -19,11 +19,12 @@ public sealed class RepeatedReportTests
         Assert.True(IsRepeat(Well, Well with { ProbeAge = TimeSpan.FromSeconds(7), ClockOffset = TimeSpan.FromMilliseconds(-3) }));
 
     [Fact]
-    public void A_problem_its_end_a_restart_a_new_action_and_a_step_of_the_clock_are_changes()
+    public void A_problem_its_end_a_restart_other_programs_and_a_step_of_the_clock_are_changes()
     {
         Assert.False(IsRepeat(Well));
         Assert.False(IsRepeat(Sick, Sick));
         Assert.False(IsRepeat(Sick, Well));
+        Assert.False(IsRepeat(Well, Well with { Observations = [] }));
         Assert.False(IsRepeat(Well, Well with { Incarnation = Guid.NewGuid() }));
         Assert.False(IsRepeat(Well, Well with { Actions = ["reboot"] }));
         Assert.False(IsRepeat(Well, Well with { ClockOffset = TimeSpan.FromSeconds(9) }));
