@@ -1,22 +1,16 @@
-using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
-
 namespace MesosOrleans.Links;
 
 /// <summary>
-/// Tries silos one after the other without waiting long for any, and takes the first link that opens. A slow attempt goes on across
-/// rounds, so a silo that is stopped or cut off delays no other, and a busy one gets no second handshake.
-/// A silo that was down or starting and is slow now has the whole cluster at its door, and so have the others. It gets the whole attempt
-/// to itself, because each agent would otherwise begin a handshake with every silo.
+/// Tries silos one after the other, and takes the first link that opens. The first round waits long for none, so a silo that is stopped or
+/// cut off delays no other. If that round fails, all silos are down or busy with the whole cluster's return. A later attempt therefore runs
+/// alone, because each agent would otherwise keep a handshake going with every silo.
 /// </summary>
 internal sealed class LinkRace(Func<Uri, CancellationToken, Task<SiloLink>> open, TimeProvider time) : IDisposable
 {
-    /// <summary>How long an attempt has to itself.</summary>
+    /// <summary>How long the first attempt on a silo has to itself.</summary>
     private static readonly TimeSpan Stagger = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<Uri, Task> _attempts = [];
-    private readonly ConcurrentDictionary<Uri, bool> _restarting = [];
     private readonly TaskCompletionSource<SiloLink> _winner = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _end = new();
     private Exception? _problem;
@@ -40,7 +34,7 @@ internal sealed class LinkRace(Func<Uri, CancellationToken, Task<SiloLink>> open
 
             if (_attempts.GetValueOrDefault(silo) is not { IsCompleted: false })
             {
-                var patience = _restarting.ContainsKey(silo) ? Timeout.InfiniteTimeSpan : Stagger;
+                var patience = _attempts.ContainsKey(silo) ? Timeout.InfiniteTimeSpan : Stagger;
                 _attempts[silo] = Attempt(silo, _end.Token);
                 await Wait(Task.WhenAny(_attempts[silo], _winner.Task), patience, cancel);
             }
@@ -79,28 +73,13 @@ internal sealed class LinkRace(Func<Uri, CancellationToken, Task<SiloLink>> open
                 link.Channel.Close("another link was quicker");
             }
         }
+        catch (LinkRefusedException e) when (e.NeedsGateway || _problem is not LinkRefusedException)
+        {
+            Volatile.Write(ref _problem, e);
+        }
         catch (Exception e)
         {
-            RecordFailure(silo, e);
-        }
-    }
-
-    private void RecordFailure(Uri silo, Exception problem)
-    {
-        var isStarting = problem is LinkRefusedException { StatusCode: HttpStatusCode.ServiceUnavailable };
-        var isDown = problem.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
-        if (isStarting || isDown)
-        {
-            _restarting[silo] = true;
-        }
-
-        if (problem is LinkRefusedException refusal && (refusal.NeedsGateway || _problem is not LinkRefusedException))
-        {
-            Volatile.Write(ref _problem, problem);
-        }
-        else
-        {
-            Interlocked.CompareExchange(ref _problem, problem, null);
+            Interlocked.CompareExchange(ref _problem, e, null);
         }
     }
 }

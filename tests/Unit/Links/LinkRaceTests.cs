@@ -16,7 +16,7 @@ public sealed class LinkRaceTests
     private bool _areDown;
 
     [Theory, InlineData(false, 2), InlineData(true, 1)]
-    public Task A_slow_silo_is_passed_over_unless_it_has_just_come_back(bool wereDown, int attempts) => Task.Run(async () =>
+    public Task A_slow_silo_is_passed_over_only_in_the_first_round(bool wereDown, int attempts) => Task.Run(async () =>
     {
         // Without xunit's synchronization context, the race goes on within the call that advances the clock.
         using var race = new LinkRace(Open, _time);
