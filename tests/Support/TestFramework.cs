@@ -95,6 +95,17 @@ public sealed class TestFramework : IAsyncDisposable
         return taken!;
     }
 
+    /// <summary>
+    /// Waits for an offer from the session of an agent that was restarted. The agent says that it is ready before the framework hears
+    /// that its earlier offers are rescinded, and a task on one of those would be lost.
+    /// </summary>
+    public async Task AwaitOfferFrom(TestProgram agent)
+    {
+        await agent.Says("Registered as slave");
+        await Until("an offer from the agent's new session", () =>
+            _offers.Exists(offer => agent.Output.Contains($"epoch {offer.SlaveEpoch},", StringComparison.Ordinal)));
+    }
+
     /// <summary>Launches the tasks, spread over the offers that come.</summary>
     public async Task Launch(params IEnumerable<TaskInfo> tasks)
     {

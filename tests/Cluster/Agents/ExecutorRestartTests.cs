@@ -32,6 +32,7 @@ public sealed class ExecutorRestartTests
 
         var end = await framework.Reaches("waits", TaskState.Finished);
         Assert.Equal((TaskState.Finished, "done"), (end.State, end.Message));
+        await framework.AwaitOfferFrom(cluster.Agents[0]);
         await framework.Launch(TestFramework.OfExecutor("next", command, "end"));
         await framework.Reaches("next", TaskState.Finished);
         Assert.Equal(process, framework.StatusesOf("next")[0].Message);

@@ -81,6 +81,7 @@ public sealed class FullDiskTests
         {
             await cluster.Agents[0].Kill9();
             await cluster.RestartAgent(0, flags);
+            await framework.AwaitOfferFrom(cluster.Agents[0]);
         }
 
         await framework.Launch(TestFramework.Command("refused", "true"), TestFramework.OfExecutor("second", executor, ""));

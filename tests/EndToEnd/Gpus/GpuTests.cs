@@ -36,6 +36,7 @@ public sealed class GpuTests
         Assert.Equal("gpus=", await Start("none", 0));
         await agent.Kill9();
         await cluster.RestartAgent(0, flags);
+        await framework.AwaitOfferFrom(cluster.Agents[0]);
         Assert.Equal("gpus=2,", await Start("one", 1));
 
         Assert.Equal("gpus=0,1,", await Exec("two", gpus.Probe));

@@ -93,6 +93,7 @@ public sealed class CniTests
 
         await scene.Agent.Kill9();
         await scene.StartAgent();
+        await framework.AwaitOfferFrom(scene.Agent);
         await Launch(Plain("late", "disk:1") with { HealthCheck = check with { Command = fetch } });
         await Healthy("late");
         foreach (var task in new[] { "web", "side", "late" })
