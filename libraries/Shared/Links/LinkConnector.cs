@@ -28,10 +28,12 @@ internal static class LinkConnector
 {
     /// <exception cref="LinkRefusedException">The server has answered, but gives no link.</exception>
     /// <exception cref="HttpRequestException">No server has answered, or it is not trusted.</exception>
-    public static async Task<WebSocket> Connect(Uri silo, TlsIdentity? tls, CancellationToken cancel)
+    public static async Task<WebSocket> Connect(Uri silo, TlsIdentity? tls, TimeProvider time, CancellationToken cancel)
     {
         var address = new UriBuilder(silo) { Scheme = tls is null ? "ws" : "wss", Port = silo.Port, Path = LinkProtocol.Path }.Uri;
-        using var http = new HttpMessageInvoker(HttpClients.Direct(tls?.ToLink()));
+        var handler = HttpClients.Direct(tls?.ToLink());
+        handler.ConnectCallback = (to, stop) => TcpConnector.Connect(to.DnsEndPoint, time, stop);
+        using var http = new HttpMessageInvoker(handler);
         var socket = new ClientWebSocket();
         socket.Options.CollectHttpResponseDetails = true;
 

@@ -91,7 +91,7 @@ internal sealed class LinkDialer
         LinkChannel? channel = null;
         try
         {
-            var socket = await LinkConnector.Connect(silo, _tls, either.Token);
+            var socket = await LinkConnector.Connect(silo, _tls, _time, either.Token);
             channel = new LinkChannel(new LinkSocket(socket, _time), _serializer, _time);
             var link = new SiloLink(silo, channel, _receivers, _changed);
             await link.Start(either.Token);
