@@ -143,7 +143,9 @@ internal static class FilesEndpoint
     private static async Task Copy(OpenedFile opened, Stream target)
     {
         using var file = opened.File!;
-        var bytes = new byte[PageMax];
+
+        // A batch downloads two files for each task, and most are nearly empty.
+        var bytes = new byte[Math.Min(PageMax, opened.Length)];
         for (var at = 0L; at < opened.Length;)
         {
             var count = await RandomAccess.ReadAsync(file, bytes.AsMemory(0, (int)Math.Min(PageMax, opened.Length - at)), at);
