@@ -12,6 +12,7 @@ namespace MesosOrleans.Cli.Security;
 internal static class LoginCommand
 {
     private const int MaxCodeBytes = 16 << 10;
+    private const int MaxFetchAttempts = 3;
 
     private static readonly Flag<string?> Master = Flag.Optional("master", MasterLocator.Kind,
         "Silos to log in to without a code: with --sso, or with --credential and --tls_ca.").FromCommandLineOnly();
@@ -39,7 +40,7 @@ internal static class LoginCommand
 
         using var interrupt = new Interrupt();
         var (masters, login) = (code?.Masters ?? values.Get(Master)!, code?.Credential ?? SecurityFlags.CredentialOf(values));
-        var authorities = code is not null ? await JoinClient.FetchPinned(code, interrupt.Token)
+        var authorities = code is not null ? await FetchAuthority(code, interrupt.Token)
             : values.Get(TlsFlags.Authority) is { } path ? await File.ReadAllTextAsync(path)
             : null;
         using var tls = authorities is null ? null : new TlsIdentity(new(authorities));
@@ -48,6 +49,22 @@ internal static class LoginCommand
         if (code is not null) (authorities, masters) = (await silos.Send(LoginRefresh.Request, interrupt.Token)).Read<TrustAnswer>();
         await Console.Out.WriteLineAsync(TerminalText.EscapeLines(SavedLogin.Save(masters, authorities, login)));
         return ExitCodes.Ok;
+    }
+
+    /// <summary>Each attempt gives a silo only a few seconds for its handshake, which a busy machine can miss.</summary>
+    private static async Task<string> FetchAuthority(JoinToken code, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await JoinClient.FetchPinned(code, cancel);
+            }
+            catch (MasterUnreachableException e) when (e.InnerException is TimeoutException && attempt < MaxFetchAttempts)
+            {
+                await Console.Error.WriteLineAsync("no silo has answered in time; trying again");
+            }
+        }
     }
 
     private static bool UsesCode(FlagValues values) => values.Get(SignOn) || !values.IsGiven(Master);

@@ -7,6 +7,22 @@ namespace MesosOrleans.Tests.EndToEnd.Secure;
 public sealed class LoginTests
 {
     [Fact]
+    public async Task A_login_outlasts_a_silo_that_misses_the_first_handshake()
+    {
+        await using var mesos = new Operator();
+        await mesos.Run($"init {Operator.OnLoopback()} --work_dir=silo");
+        var silo = await mesos.Start("silo --work_dir=silo");
+        var code = await mesos.Run("user add ada --roles=shop --unix_users=daemon");
+
+        silo.Signal("STOP");
+        await using var login = mesos.Begin($"login {code}", "ada");
+        await login.Says("trying again");
+        silo.Signal("CONT");
+
+        Assert.Equal(0, await login.Exit());
+    }
+
+    [Fact]
     public async Task A_user_is_updated_switches_between_clusters_and_logs_out()
     {
         Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");
