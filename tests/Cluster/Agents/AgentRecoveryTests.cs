@@ -69,8 +69,10 @@ public sealed class AgentRecoveryTests
         var marks = Path.Combine(cluster.Folder, "marks");
         await using (var framework = await TestFramework.Subscribe(cluster.Master, Checkpointing))
         {
-            var stubborn = $"trap 'touch {marks}.asked' TERM; touch {marks}.ready; while true; do {tasks.Sleep(1)}; done";
+            // The trap starts no program, because the signal to the whole tree could still reach that.
+            var stubborn = $"trap ': > {marks}.asked' TERM; touch {marks}.ready; while true; do {tasks.Sleep(1)}; done";
             await framework.Launch(TestFramework.Command("t", stubborn));
+            await framework.Reaches("t", TaskState.Running);
             await Eventually.Holds("the task ignores SIGTERM", () => File.Exists($"{marks}.ready"));
         }
 

@@ -1,3 +1,4 @@
+using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Support;
 using Xunit;
@@ -22,6 +23,7 @@ public sealed class FullDiskTests
 
         disk.Fill("foreign", inodes: false);
         await Eventually.Holds("the offer of the sick agent is rescinded", async () => await Offered() == 1);
+        await framework.Sees<SchedulerEvent.OfferRescinded>();
         for (var i = 0; i < 5; i++)
         {
             await framework.Launch(TestFramework.Command($"task-{i}", "true"));
