@@ -77,7 +77,7 @@ internal sealed class DefinitionFlags
         Seconds("retryDelaySeconds", "retry_delay", "Delay before the first retry, which then doubles. Defaults to 10secs."),
         Seconds("timeLimitSeconds", "time_limit", "Kills an attempt after this time. Unlimited by default."));
 
-    public IEnumerable<Flag> Flags => _fields.Select(one => one.Flag).Distinct();
+    public IEnumerable<Flag> Flags => _fields.Select(one => one.Flag).Distinct().Concat(VariableFlags.All);
 
     /// <summary>The definition from the file or the flags, and a function that says where the user gave the field at a path.</summary>
     public (JsonNode Definition, Func<string, string> Locate) Read(FlagValues values)
@@ -85,9 +85,15 @@ internal sealed class DefinitionFlags
         var given = Array.FindAll(_fields, one => values.IsGiven(one.Flag));
         if (values.Positional is [var name])
         {
-            var file = given is [] ? DefinitionFile.Read(name)
+            var file = given is [] ? DefinitionFile.Read(name, VariableFlags.Read(values))
                 : throw Bad($"give either the file '{name}' or flags such as --{given[0].Flag.Name}; with flags, the name is --name");
+            ServiceSession.Warn(file.Warnings);
             return (file.Root, path => $"{file.Locate(path)}: {path}");
+        }
+
+        if (VariableFlags.All.FirstOrDefault(values.IsGiven) is { } setter)
+        {
+            throw Bad($"--{setter.Name} sets the variables of a file; a task's own variables are --env");
         }
 
         if (!values.IsGiven(Name) || !(values.IsGiven(TaskFlags.Command) || values.IsGiven(TaskFlags.Image)))

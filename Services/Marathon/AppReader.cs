@@ -27,6 +27,8 @@ internal static class AppReader
     {
         app.AllowReadOnly(ReadOnlyFields);
         app.Unsupported("containers", "this is a pod, so send it to /v2/pods, or list it in a group's 'pods'");
+        app.Advise("replicas", "write instances");
+        app.Advise("depends_on", "write dependencies");
         var id = ReadId(app, group);
         var task = TaskReader.Read(app, isService: true);
         var volumes = ContainerReader.ReadPersistentVolumes(app);

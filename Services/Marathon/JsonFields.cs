@@ -19,6 +19,7 @@ internal sealed class JsonFields
     private readonly FieldErrors _errors;
     private readonly HashSet<string> _known = [];
     private readonly Dictionary<string, JsonFields> _children = [];
+    private readonly Dictionary<string, string> _advice = [];
 
     public JsonFields(JsonNode? node, string path, FieldErrors errors)
     {
@@ -107,13 +108,17 @@ internal sealed class JsonFields
     public void Unsupported(string name, string advice) =>
         Check(Node(name)?.ToJsonString() is null or "false" or "\"\"" or "[]" or "{}", name, $"is not supported: {advice}");
 
+    /// <summary>Says what to write for a field of another format. The field stays unknown.</summary>
+    public void Advise(string name, string advice) => _advice[name] = advice;
+
     public void RefuseUnknown()
     {
         foreach (var name in Names.Where(name => !_known.Contains(name)))
         {
             var plain = string.Concat(name.Where(char.IsLetterOrDigit)).TrimEnd('s');
             var meant = _known.FirstOrDefault(known => known.TrimEnd('s').Equals(plain, StringComparison.OrdinalIgnoreCase));
-            Error(name, $"is not a known field: {(meant is null ? "correct or remove it" : $"did you mean '{meant}'?")}");
+            var guess = meant is null ? "correct or remove it" : $"did you mean '{meant}'?";
+            Error(name, $"is not a known field: {_advice.GetValueOrDefault(name, guess)}");
         }
 
         foreach (var child in _children.Values) child.RefuseUnknown();

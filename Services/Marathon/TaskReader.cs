@@ -16,6 +16,10 @@ internal static class TaskReader
     /// <summary>Only a service gets a port by default, and may have persistent volumes.</summary>
     public static TaskTemplate Read(JsonFields app, bool isService = false)
     {
+        app.Advise("image", "write container: {docker: {image: NAME}}");
+        app.Advise("command", "write cmd for a shell command, or args for a list of words");
+        app.Advise("environment", "write env");
+        app.Advise("variables", "declare them at the top of a file for 'mesos service run', which replaces them; a task's own are env");
         app.Unsupported("tty", "tasks have no terminal; 'mesos exec' opens one");
         app.Unsupported("storeUrls", "use fetch");
         app.Unsupported("executorResources", "commands need no executor");

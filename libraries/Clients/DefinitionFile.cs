@@ -1,9 +1,6 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Unicode;
-using MesosOrleans.Flags;
 using MesosOrleans.Services;
 using MesosOrleans.Terminal;
 
@@ -22,16 +19,20 @@ internal sealed class DefinitionFile
     private readonly Dictionary<JsonNode, int> _lines = new(ReferenceEqualityComparer.Instance);
 
     /// <exception cref="CliException">The content is malformed. The message names the line.</exception>
-    public DefinitionFile(string name, ReadOnlySpan<byte> content)
+    public DefinitionFile(string name, ReadOnlySpan<byte> content, VariableOverrides? overrides = null)
     {
         _name = name;
         if (content.Length > MaxBytes) throw TooLarge(1);
-        var text = Decode(content).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+        var text = InputText.Decode(name, content);
         var isJson = Path.GetExtension(name) is not (".yaml" or ".yml") && text.AsSpan().TrimStart() is ['{' or '[' or '/', ..]
             && (Path.GetExtension(name) == ".json" || text.AsSpan().TrimStart("{[ \t\n") is not [>= 'a' and <= 'z', ..]);
         var root = isJson ? ReadJson(Encoding.UTF8.GetBytes(text)) : new YamlToJson(text, this).Read();
-        Root = root is JsonObject or JsonArray { Count: > 0 } ? root
-            : throw new CliException($"{name} holds no definition: expected fields such as 'id: web' and 'cmd: ...'", ExitCodes.BadUsage);
+        if (root is JsonObject top && top["services"] is JsonObject services) throw ComposeRefusal(LineOf(services));
+
+        var expander = new DefinitionExpander(this, overrides ?? VariableOverrides.None);
+        Root = (root is JsonObject or JsonArray { Count: > 0 } ? expander.Expand(root) : null)
+            ?? throw new CliException($"{name} holds no definition: expected fields such as 'id: web' and 'cmd: ...'", ExitCodes.BadUsage);
+        Warnings = [.. expander.Warnings];
         if (DefinitionLimits.Check(Root) is var (path, error))
         {
             throw new CliException($"{Locate(path)}: {path}: {error}", ExitCodes.BadUsage);
@@ -41,25 +42,16 @@ internal sealed class DefinitionFile
     /// <summary>An object, or an array for a list or several YAML documents.</summary>
     public JsonNode Root { get; }
 
-    /// <param name="path">A file, or <c>-</c> for standard input.</param>
-    public static DefinitionFile Read(string path)
-    {
-        try
-        {
-            using var input = path == "-" ? Console.OpenStandardInput() : File.OpenRead(path);
-            using var content = new MemoryStream();
-            for (var chunk = new byte[1 << 16]; content.Length <= MaxBytes && input.Read(chunk) is > 0 and var count;)
-            {
-                content.Write(chunk, 0, count);
-            }
+    public string Name => _name;
 
-            return new DefinitionFile(path == "-" ? "standard input" : path, content.ToArray());
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            var reason = Directory.Exists(path) ? "it is a directory" : File.Exists(path) ? e.Message : "there is no such file";
-            throw new CliException($"cannot read '{path}': {reason}; give a YAML or JSON file, or use --name", ExitCodes.BadUsage);
-        }
+    /// <summary>What is probably not meant as it is written.</summary>
+    public IReadOnlyList<string> Warnings { get; }
+
+    /// <summary>Reads a file, or standard input for <c>-</c>.</summary>
+    public static DefinitionFile Read(string path, VariableOverrides? overrides = null)
+    {
+        var content = InputText.ReadBytes(path, "give a YAML or JSON file, or use --name");
+        return new DefinitionFile(path == "-" ? "standard input" : path, content, overrides);
     }
 
     /// <summary>FILE:LINE of a path such as <c>/apps(1)/cpus</c>. A missing field has the line of the object that lacks it.</summary>
@@ -78,8 +70,10 @@ internal sealed class DefinitionFile
             node = child;
         }
 
-        return $"{_name}:{_lines.GetValueOrDefault(node, 1)}";
+        return $"{_name}:{LineOf(node)}";
     }
+
+    public int LineOf(JsonNode node) => _lines.GetValueOrDefault(node, 1);
 
     public JsonNode? Mark(JsonNode? node, long line)
     {
@@ -99,28 +93,15 @@ internal sealed class DefinitionFile
         }
     }
 
-    public CliException Error(long line, string message) => new($"{_name}:{line}: {message}", ExitCodes.BadUsage);
+    public CliException Error(long line, string message) => InputText.Error(_name, line, message);
+
+    public CliException Error(JsonNode at, string message) => Error(LineOf(at), message);
+
+    public CliException ComposeRefusal(long line) => Error(line, "'services' belongs to a Compose file, and that format is not read: "
+        + "write a group with an 'id' and a list of 'apps'");
 
     public CliException TooLarge(long line) => Error(line, "the definition is too deep or too large: with its aliases expanded, "
         + $"it may have {MaxDepth} levels, {MaxValues} values and {MaxBytes >> 20} MiB");
-
-    private string Decode(ReadOnlySpan<byte> content)
-    {
-        const string Invalid = "this is not valid Unicode text: save the file as UTF-8";
-        try
-        {
-            content = SavedText.ToUtf8(content);
-        }
-        catch (DecoderFallbackException)
-        {
-            throw Error(1, Invalid);
-        }
-
-        var text = new char[content.Length];
-        return Utf8.ToUtf16(content, text, out var read, out var written, replaceInvalidSequences: false) == OperationStatus.Done
-            ? new string(text, 0, written)
-            : throw Error(content[..read].Count((byte)'\n') + 1, Invalid);
-    }
 
     private JsonNode? ReadJson(byte[] json)
     {

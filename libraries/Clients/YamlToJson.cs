@@ -12,18 +12,21 @@ namespace MesosOrleans.Cli.Services;
 /// </summary>
 internal sealed class YamlToJson(string text, DefinitionFile file)
 {
+    /// <summary>The stream, the document, its mapping, and a mapping in that.</summary>
+    private const int TopFieldDepth = 4;
+
     private static readonly HashSet<string> TextFields =
     [
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
         "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone", "secret", "source",
-        "uses", "host", "agents", "environment", "mountPath", "endpoint",
+        "uses", "host", "agents", "environment", "mountPath", "endpoint", DeclaredVariables.Field,
     ];
 
     /// <summary>Collections that mean the same empty as absent. A template leaves them so when it has no items.</summary>
     private static readonly HashSet<string> MayBeBlank =
     [
         "env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters", "uses",
-        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts",
+        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts", DeclaredVariables.Field,
     ];
 
     private readonly List<ParsingEvent> _events = [];
@@ -48,6 +51,9 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
 
         return documents is [var only] ? only : new JsonArray([.. documents]);
     }
+
+    /// <summary>The image of a pod's container is a mapping, whose forcePull is no text.</summary>
+    public static bool IsTextField(string name, bool isMapping) => TextFields.Contains(name) && !(name == "image" && isMapping);
 
     private static JsonNode? Convert(Scalar scalar, bool isText) => scalar.Value.ToUpperInvariant() switch
     {
@@ -106,6 +112,12 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                         break;
                 }
 
+                // This comes before all other errors, which would ask to correct lines that are right in a Compose file.
+                if (depth == TopFieldDepth && parser.Current is MappingStart && _events[^1] is Scalar { Value: "services" } key)
+                {
+                    throw file.ComposeRefusal(key.Start.Line);
+                }
+
                 _events.Add(parser.Current!);
             }
         }
@@ -116,6 +128,11 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
             var lines = text.Split('\n');
             var tab = Array.FindIndex(lines, Math.Min(line - 1, lines.Length), one => one.TrimStart(' ').StartsWith('\t'));
             if (tab >= 0 && IsValid(string.Join('\n', lines[..tab]))) line = tab + 1;
+
+            if (lines.ElementAtOrDefault(line - 1)?.Contains("${", StringComparison.Ordinal) == true)
+            {
+                throw file.Error(line, $"invalid YAML: {e.Message} Quote a value that contains ': ', or a ${{NAME}} within [] or {{}}.");
+            }
 
             throw file.Error(line,
                 $"invalid YAML: {e.Message} Indent with spaces, and quote a value that contains ': ' or starts with a sign such as '*'.");
@@ -166,9 +183,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                 throw file.Error(key.Start.Line, $"'{key.Value}' has no value: give one, write \"\" for empty text, or remove the line");
             }
 
-            // The image of a pod's container is a mapping, whose forcePull is no text.
-            var isImage = key.Value == "image" && _events[at] is MappingStart;
-            var value = Value(ref at, (TextFields.Contains(Counted(key).Value) && !isImage) || isText, depth + 1);
+            var value = Value(ref at, IsTextField(Counted(key).Value, isMapping: _events[at] is MappingStart) || isText, depth + 1);
             if (key is not { Value: "<<", Style: ScalarStyle.Plain })
             {
                 file.AddField(fields, key.Value, value, key.Start.Line);

@@ -55,12 +55,29 @@ internal static class DefinitionTargets
         id: !!str db
         """;
 
+    private const string WithVariables = """
+        variables: {STAGE: shop, NAME: "${STAGE}-web", ON: true}
+        x-base: &base {cmd: "echo $${STAGE} ${PORT0}"}
+        id: ${STAGE}
+        apps: [{<<: *base, id: "${NAME}", everyAgent: "${ON}", labels: {"${STAGE}.a": b}, env: {A: "${B}"}}]
+        """;
+
+    private const string Env = """
+        # note
+        export A=1 # why
+        B="x\n\"${A:-${C:+y}}\$"
+        C='a
+        b'
+        HOME
+        """;
+
     public static IReadOnlyList<FuzzTarget> All { get; } =
     [
         Json("app", body => Stable(body, ReadApp), App, Container, Pod),
         Json("job", body => Stable(body, ReadJob), Job),
         Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, prunes: true), Group, """{"scaleBy": 1.5}"""),
-        new("definition-file", FuzzTarget.Bytes([Yaml, Group]), ReadFile),
+        new("definition-file", FuzzTarget.Bytes([Yaml, Group, WithVariables]), ReadFile),
+        new("env-file", FuzzTarget.Bytes([Env]), ReadEnvFile),
     ];
 
     private static FuzzTarget Json(string id, Action<JsonNode?> read, params string[] seeds) => new(id, FuzzTarget.Bytes(seeds), input =>
@@ -95,6 +112,18 @@ internal static class DefinitionTargets
         if ((RuleFailure.Catch(() => second = rewrite(JsonNode.Parse(first)).ToJsonString()) ?? second) is var again && again != first)
         {
             throw new InvalidOperationException($"the reader wrote {first}, and then made this of it: {again}");
+        }
+    }
+
+    private static bool ReadEnvFile(ReadOnlySpan<byte> input)
+    {
+        try
+        {
+            return EnvFile.Parse("file", input, _ => null).Count > 0;
+        }
+        catch (CliException)
+        {
+            return false;
         }
     }
 

@@ -1,0 +1,54 @@
+using MesosOrleans.Flags;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>The flags that override the <c>variables</c> of a file.</summary>
+internal static class VariableFlags
+{
+    private static readonly Flag<string[]?> Var = Flag.Optional("var",
+        new FlagKind<string[]>("NAME=VALUE", "a name and a value, for example TAG=1.2", ParseAssignments),
+        "Sets one of the file's variables. May be repeated.").FromCommandLineOnly().AsRepeatable();
+
+    private static readonly Flag<string[]?> EnvFiles = Flag.Optional("env_file",
+        new FlagKind<string[]>("PATH", "a file with lines of NAME=VALUE", text => text.Split('\0')),
+        "Sets the file's variables from lines of NAME=VALUE. May be repeated; later files and --var win.")
+        .FromCommandLineOnly().AsRepeatable();
+
+    public static IReadOnlyList<Flag> All { get; } = [Var, EnvFiles];
+
+    public static VariableOverrides Read(FlagValues values)
+    {
+        Dictionary<string, string> fromFiles = [];
+        foreach (var path in values.Get(EnvFiles) ?? [])
+        {
+            var content = InputText.ReadBytes(path, "give --env_file a file with lines of NAME=VALUE");
+            foreach (var (name, value) in EnvFile.Parse(path, content, Environment.GetEnvironmentVariable))
+            {
+                fromFiles[name] = value;
+            }
+        }
+
+        var assignments = (values.Get(Var) ?? []).Select(one => one.Split('=', 2));
+        return new(assignments.ToDictionary(parts => parts[0], parts => parts[1]), fromFiles);
+    }
+
+    private static string[] ParseAssignments(string text)
+    {
+        var assignments = text.Split('\0');
+        HashSet<string> names = [];
+        foreach (var assignment in assignments)
+        {
+            if (assignment.Split('=', 2) is not [[_, ..] name, _])
+            {
+                throw new FormatException("expected NAME=VALUE, for example TAG=1.2");
+            }
+
+            if (!names.Add(name))
+            {
+                throw new FormatException($"{name} is given twice: remove one");
+            }
+        }
+
+        return assignments;
+    }
+}
