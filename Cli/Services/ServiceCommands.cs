@@ -21,6 +21,9 @@ internal static class ServiceCommands
     private static readonly Flag<bool> DestroyVolumes =
         Flag.Bool("destroy_volumes", false, "Allows the removal of services with persistent volumes and their data.").FromCommandLineOnly();
 
+    private static readonly Flag<bool> Prune = Flag.Bool("prune", false,
+        "Removes the services and jobs of the file's group that the file lacks. Their volumes stay.").FromCommandLineOnly();
+
     private static readonly Flag<string?> To =
         Flag.Optional("to", FlagKinds.Word, "A version from 'mesos service versions'.").FromCommandLineOnly();
 
@@ -30,8 +33,8 @@ internal static class ServiceCommands
     [
         Of("list", "Lists the services. This is the default.", List),
         Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML or Marathon's JSON.", Run,
-            [.. DefinitionFlags.Service.Flags, Force, .. Waiting]),
-        Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags]),
+            [.. DefinitionFlags.Service.Flags, Prune, Force, .. Waiting]),
+        Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags, Prune]),
         Of("status NAME", "Shows a service with its last deployment and its copies, or a group.", Named(Status, GroupCommands.Status)),
         Of("scale NAME COPIES", "Changes the number of copies.", Named(Scale), [Force, .. Waiting]),
         Of("restart NAME", "Replaces all copies of a service or group by a rolling update.", Named(Restart, RestartGroup),
@@ -52,6 +55,10 @@ internal static class ServiceCommands
         GroupCommands.OrOtherKind("service", command, forGroup);
 
     private static string Forced(ServiceSession session) => session.Values.Get(Force) ? "force=true" : "force=false";
+
+    /// <summary>A released silo refuses the parameter <c>prune</c>, so it is sent only if it is wanted.</summary>
+    private static string FileRoute(ServiceSession session, string query) =>
+        session.Values.Get(Prune) ? $"services?{query}&prune=true" : $"services?{query}";
 
     private static async Task List(ServiceSession session)
     {
@@ -91,7 +98,7 @@ internal static class ServiceCommands
     private static async Task Plan(ServiceSession session)
     {
         var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        var answer = await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate);
+        var answer = await session.Send(HttpMethod.Post, FileRoute(session, "dryRun=true"), definition, locate);
         ServiceSession.Warn(answer.Read<ChangeAnswer>().Warnings ?? []);
         session.PrintList(ServiceText.Plan(answer.Read<ChangeAnswer>().Changes ?? []), answer, "changes");
     }
@@ -111,15 +118,15 @@ internal static class ServiceCommands
     {
         try
         {
-            return await session.Send(HttpMethod.Post, $"services?{Forced(session)}", definition, locate);
+            return await session.Send(HttpMethod.Post, FileRoute(session, Forced(session)), definition, locate);
         }
         catch (SiloException e) when (e.Error?.Deployments is [_, ..] locks && !Console.IsOutputRedirected)
         {
-            var plan = await session.Send(HttpMethod.Post, "services?dryRun=true", definition, locate);
+            var plan = await session.Send(HttpMethod.Post, FileRoute(session, "dryRun=true"), definition, locate);
             if (!await Corrections.MayReplace(session, locks, plan.Read<ChangeAnswer>().Changes ?? [])) throw;
 
             ServiceSession.Report($"deployment {locks[0].Id} has not succeeded, so this one takes its place");
-            return await session.Send(HttpMethod.Post, "services?force=true", definition, locate);
+            return await session.Send(HttpMethod.Post, FileRoute(session, "force=true"), definition, locate);
         }
     }
 

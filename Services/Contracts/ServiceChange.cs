@@ -39,6 +39,14 @@ internal sealed record ServiceChange
     /// <summary>See <see cref="Deployment.RolledBackFor"/>.</summary>
     [Id(9)]
     public string? RolledBackFor { get; init; }
+
+    /// <summary>The services that this change deletes leave their volumes behind.</summary>
+    [Id(10)]
+    public bool KeepsVolumes { get; init; }
+
+    /// <summary>The jobs that the same request replaces or removes next. Their stored uses do not keep a service.</summary>
+    [Id(11)]
+    public ImmutableArray<string> ReplacedJobs { get => field.IsDefault ? [] : field; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServiceEdit")]

@@ -33,15 +33,18 @@ internal sealed class UseRules(ServiceTable table, IServiceAccess access)
         var (principal, edits) = (plan.Change.Principal, plan.Edits.DistinctBy(edit => edit.Id).ToDictionary(edit => edit.Id));
         ILookup<string, (string Name, TaskTemplate Task)>? users = null;
         ILookup<string, TaskTemplate>? olderUsers = null;
+        var replacedJobs = plan.Change.ReplacedJobs.Select(id => $"job {id}").ToHashSet();
         return plan.Edits.Select(Check).FirstOrDefault(error => error is not null) is { } first ? Refusals.Invalid("/uses", first) : null;
 
         ServiceDefinition? After(string id) => edits.TryGetValue(id, out var edit) ? edit.After : table.Find(id)?.Definition;
+
+        bool BlocksRemoval((string Name, TaskTemplate Task) user) => access.Owns(principal, user.Task) && !replacedJobs.Contains(user.Name);
 
         // Another team cannot block a removal. Its traffic must not go to whoever takes the name next, though.
         string? Check(PlannedEdit edit) => edit switch
         {
             { After: null, Before: null } => null,
-            { After: null } => UsersOf(edit.Id).FirstOrDefault(user => access.Owns(principal, user.Task)).Name is { } name
+            { After: null } => UsersOf(edit.Id).FirstOrDefault(BlocksRemoval).Name is { } name
                 ? $"{edit.Id} is used by {name}. Change that first, or run 'mesos {name.Split(' ')[0]} stop' for it."
                 : null,
             { Before: null } when UsersOf(edit.Id).Select(user => user.Task).Concat(OlderUsersOf(edit.Id))

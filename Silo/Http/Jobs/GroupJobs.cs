@@ -41,6 +41,17 @@ internal sealed class GroupJobs
         foreach (var (path, next) in _jobs) _stored[next.Id] = await _routes.Validate(next, path, beside);
     }
 
+    public void RefuseUsesOf(IReadOnlySet<string> removed)
+    {
+        foreach (var (path, next) in _jobs)
+        {
+            if (next.Task.Uses.FirstOrDefault(removed.Contains) is { } used)
+            {
+                throw MarathonException.Invalid(($"{path}/uses", $"names {used}, which the file lacks, and so would be pruned"));
+            }
+        }
+    }
+
     public async Task<List<ServiceDifference>> Apply(bool dryRun)
     {
         List<ServiceDifference> changes = [];

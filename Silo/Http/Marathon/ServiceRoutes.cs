@@ -1,3 +1,4 @@
+using MesosOrleans.Partitions;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
@@ -39,6 +40,14 @@ internal sealed class ServiceRoutes(MarathonRequest request)
     {
         var (body, dryRun) = (TeamDefaults.Apply(request, await request.Definitions()), request.Flag("dryRun"));
         var jobs = new GroupJobs(request, body);
+        var prunes = request.Flag("prune");
+        var group = GroupUpdate.IsGroup(body) ? GroupUpdate.IdOf(body, ServiceIds.Root) : ServiceIds.Root;
+        if (prunes && group == ServiceIds.Root)
+        {
+            throw MarathonException.Invalid(("/", "--prune needs a file that is one group, with an 'id' and its 'apps' or 'jobs'"));
+        }
+
+        var removed = OmittedWork.None;
         var before = new Dictionary<string, ServiceStatus>();
         string[] warnings = [];
         var result = await _scheduler.Change(async () =>
@@ -48,18 +57,24 @@ internal sealed class ServiceRoutes(MarathonRequest request)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false, isPod: null);
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
             await jobs.Validate(change);
-            warnings = await Warnings(change, jobs);
+            var looksForOmitted = group != ServiceIds.Root && (prunes || dryRun);
+            var omitted = looksForOmitted ? await OmittedWork.Find(request, group, change, jobs) : OmittedWork.None;
+            removed = prunes ? omitted : OmittedWork.None;
+            warnings = [.. await Warnings(change, jobs, removed), .. prunes ? omitted.KeptVolumes() : omitted.Reminders()];
+            if (prunes) change = omitted.AddTo(change, jobs, request.Service<PartitionSupport>());
             return change with { DryRun = dryRun };
         });
         var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
         var changes = result.Definitions.Select(app =>
             DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
         var receipt = dryRun ? new() : DeploymentWriter.Receipt(result.Deployment);
-        return Json(receipt with { Changes = [.. changes, .. await jobs.Apply(dryRun)], Warnings = warnings is [] ? null : warnings });
+        var jobChanges = await jobs.Apply(dryRun);
+        var removals = await removed.Apply(request, dryRun);
+        return Json(receipt with { Changes = [.. changes, .. jobChanges, .. removals], Warnings = warnings is [] ? null : warnings });
     }
 
     /// <summary>Hidden services count as missing, so that a warning tells nothing about another team's names.</summary>
-    private async Task<string[]> Warnings(ServiceChange change, GroupJobs jobs)
+    private async Task<string[]> Warnings(ServiceChange change, GroupJobs jobs, OmittedWork removed)
     {
         var given = change.Edits.Select(edit => edit.Definition).OfType<ServiceDefinition>().ToList();
         var ofServices = given.SelectMany(service => service.Dependencies, (service, target) => (service.Id, target));
@@ -70,8 +85,9 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var stored = (await _scheduler.Read()).Services.Select(service => service.Definition);
         var storedJobs = (await _scheduler.Ask(_ => request.Service<IGrainFactory>().Jobs().ReadAll())).Select(job => job.Definition)
             .Where(job => request.Service<ServiceAccess>().Shows(request.Principal, job.Task));
-        return DependencyWarnings.Of(
-            dependencies, stored.Concat(given).Select(service => service.Id), jobs.Ids.Concat(storedJobs.Select(job => job.Id)));
+        var serviceIds = stored.Concat(given).Select(service => service.Id).Except(removed.ServiceNames);
+        var jobIds = jobs.Ids.Concat(storedJobs.Select(job => job.Id)).Except(removed.JobNames);
+        return DependencyWarnings.Of(dependencies, serviceIds, jobIds);
     }
 
     private async Task<ServiceResult> RollBack(string id)

@@ -127,6 +127,25 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
     }
 
     [Fact]
+    public async Task A_prune_neither_names_nor_removes_the_work_of_another_team()
+    {
+        const string Empty = "{'id':'pruned','apps':[]}";
+        await _teams.Api("shop").Deploy("PUT apps/pruned/web", TeamCluster.Work("shop", "'instances':0"), 201);
+        await _teams.Api("ads").Deploy("PUT apps/pruned/guest", TeamCluster.Work("ads", "'instances':0"), 201);
+        await _teams.Api("ads").Expect(201, "PUT jobs/pruned/guest-job", TeamCluster.Work("ads"));
+        var file = $"{{'id':'pruned','apps':[{TeamCluster.Work("shop", "'id':'new','instances':0")}]}}";
+
+        await _teams.Api("viewer").Expect(403, "POST services?prune=true", Empty);
+        var plan = await _teams.Api("shop").Expect(200, "POST services?dryRun=true", file);
+        Assert.StartsWith("/pruned/web is not", (string?)Assert.Single(plan["warnings"]!.AsArray()), StringComparison.Ordinal);
+        await _teams.Api("shop").Deploy("POST services?prune=true", file);
+
+        await _teams.Api("ops").Expect(404, "GET apps/pruned/web");
+        await _teams.Api("ops").Expect(200, "GET apps/pruned/guest");
+        await _teams.Api("ops").Expect(200, "GET jobs/pruned/guest-job");
+    }
+
+    [Fact]
     public async Task A_groups_jobs_outlast_a_refused_removal_and_need_no_service_to_be_removed()
     {
         var shop = _teams.Api("shop");

@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Tests.EndToEnd.Deployment;
+using MesosOrleans.Tests.Support;
+using Xunit;
+
+namespace MesosOrleans.Tests.EndToEnd.Services;
+
+/// <summary>One file for a whole application: its variables, and what it no longer has.</summary>
+public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<LocalCluster>, IDisposable
+{
+    private const string Head = """
+        id: ${STAGE}
+        variables: {STAGE: shop}
+        x-small: &small {cpus: 0.1, mem: 32}
+        apps:
+          - {<<: *small, id: web, cmd: exec sleep 1000}
+
+        """;
+
+    private const string Database = """
+          - <<: *small
+            id: db
+            cmd: echo ${STAGE} >> data/starts; cat data/starts; exec sleep 1000
+            container: {type: MESOS, volumes: [{containerPath: data, mode: RW, persistent: {size: 8}}]}
+
+        """;
+
+    private const string Report = """
+        jobs:
+          - {<<: *small, id: report, cmd: date, uses: ["${STAGE}/db"]}
+        """;
+
+    private const string Env = """
+        # Each name is one letter.
+        A=plain value # comment
+        export B = abc#def
+        C='$2b$10$it\'s \n'
+        D="a\tb \"c\" \\ \$A \q # d" # comment
+        E="two
+        lines"
+        F=${A}-$B $$ $1
+        G=
+        H=${G:-empty}${G-set}${NO_SUCH-${B:+nested}}${G+x}${G:+y}${A:?needed}
+        I: C:\dir\new
+        J=first
+        J="=last="
+        """;
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_prune_removes_only_what_one_stages_file_lacks_and_the_data_returns_with_it()
+    {
+        var whole = _folder.File("whole.yaml", Head + Database + Report);
+        var small = _folder.File("small.yaml", Head);
+        await Expect(0, "service run", whole);
+        await Expect(0, "service run --var STAGE=shop2", whole);
+
+        var reminder = await Expect(0, "service plan", small);
+        Assert.Equal("/shop/web: no change", reminder.Printed);
+        Assert.Matches("/shop/db is not in the file.*\n.*job shop/report is not in the file.*--prune.$", reminder.Errors);
+        var plan = await Expect(0, "service plan --prune", small);
+        Assert.Equal("/shop/web: no change\n/shop/db: remove\njob shop/report: remove", plan.Printed);
+        var used = await Expect(2, "service run --prune", _folder.File("used.yaml", Head + Report));
+        Assert.Contains("used.yaml:7: /jobs(0)/uses: names /shop/db", used.Errors, StringComparison.Ordinal);
+        await Expect(0, "service status shop/db");
+
+        var pruned = await Expect(0, "service run --prune", small);
+        Assert.Contains("The volumes of /shop/db stay", pruned.Errors, StringComparison.Ordinal);
+        await Expect(1, "service status shop/db");
+        await Expect(1, "job status shop/report");
+        await Expect(0, "service status shop2/db");
+        await Expect(0, "job status shop2/report");
+
+        await Expect(0, "service run", whole);
+        await Eventually.Holds("the copy has found its first start", async () =>
+            (await Expect(0, "logs shop/db")).Printed.Contains("shop\nshop", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("id: a\ncmd: x", "--prune", "--prune needs a file that is one group")]
+    [InlineData("id: /\napps: []", "--prune", "--prune needs a file that is one group")]
+    [InlineData("id: a\nimage: b", "--json", ":2: /image: is not a known field: write container: {docker: {image: NAME}}")]
+    [InlineData("id: a\ncommand: b", "--json", "write cmd for a shell command")]
+    [InlineData("id: a\ncmd: b\nreplicas: 2", "--json", "write instances")]
+    [InlineData("id: a\ncmd: b", "--var=A", "expected NAME=VALUE")]
+    public async Task A_mistake_gets_advice(string text, string flag, string advice)
+    {
+        var refusal = await Expect(2, "service plan", flag, _folder.File("app.yaml", text));
+        Assert.Contains(advice, refusal.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_env_file_has_the_values_that_Compose_reads()
+    {
+        var env = _folder.File("values.env", Env);
+        var compose = _folder.File("compose.yaml", "name: a\nservices: {a: {image: a, env_file: values.env}}");
+        await using var config = TestProgram.StartCommand([Composer.Of(2), "-f", compose, "config", "--format=json"]);
+        Assert.True(await config.Exit() == 0, config.Output);
+        var expected = JsonNode.Parse(config.Printed.Replace("$$", "$", StringComparison.Ordinal))!["services"]!["a"]!["environment"]!;
+
+        var names = expected.AsObject().Select(one => one.Key).ToList();
+        var declared = string.Join(", ", names.Select(name => $"{name}: ~"));
+        var used = string.Join(", ", names.Select(name => $"{name}: '${{{name}}}'"));
+        var app = _folder.File("app.yaml", $"variables: {{{declared}}}\nid: values\ncmd: x\ninstances: 0\nenv: {{{used}}}");
+        var run = await Expect(0, "service run --json", $"--env_file={env}", app);
+
+        Assert.Equal(10, names.Count);
+        Assert.Equal(expected.ToJsonString(), JsonNode.Parse(run.Printed)!["services"]![0]!["env"]!.ToJsonString());
+    }
+
+    private async Task<Answer> Expect(int code, string words, params string[] more)
+    {
+        var answer = await Mesos.Run([.. words.Split(' '), .. more, $"--master={cluster.Master}"]);
+        Assert.True(answer.Code == code, $"mesos {words}: {answer}");
+        return answer;
+    }
+}
