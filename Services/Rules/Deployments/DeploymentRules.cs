@@ -242,7 +242,8 @@ internal sealed class DeploymentRules
         {
             var deleted = _table.Services[edit.Id];
             deleted.Failure = null;
-            _table.Put(deleted, deleted.Record with { IsDeleted = true, KeepsVolumes = plan.Reverts is not null || plan.Change.KeepsVolumes });
+            var keepsVolumes = plan.Reverts is not null || plan.Change.KeepsVolumes;
+            _table.Put(deleted, deleted.Record with { IsDeleted = true, KeepsVolumes = keepsVolumes });
             _table.Raise(new() { Type = ServiceEventType.ServiceTerminated, Service = edit.Before });
             return;
         }

@@ -16,7 +16,7 @@ public sealed class DefinitionVariableTests
     [InlineData("variables: {S: a}\n---\nid: ${S}\napps: []", "{'id':'a','apps':[]}")]
     [InlineData("- {variables: {S: a}, id: x}\n- id: ${S}", "[{'id':'x'},{'id':'a'}]")]
     [InlineData("{\"variables\": {\"N\": 1.10}, \"id\": \"${N}\"}", "{'id':'1.10'}")]
-    [InlineData("x-e: &e {V: 1.10}\napps: [{x-note: n, env: *e, labels: {x-a: b}}]", "{'apps':[{'env':{'V':'1.10'},'labels':{'x-a':'b'}}]}")]
+    [InlineData("x-e: &e {V: 1.10}\napps: [{x-n: n, env: *e, labels: {x-a: b}}]", "{'apps':[{'env':{'V':'1.10'},'labels':{'x-a':'b'}}]}")]
     public void Only_declared_names_are_replaced_and_only_extension_keys_are_dropped(string text, string json) =>
         Assert.Equal(json, Read(text).Root.ToJsonString().Replace('"', '\''));
 
