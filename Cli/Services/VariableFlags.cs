@@ -1,4 +1,5 @@
 using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Services;
 
@@ -22,10 +23,13 @@ internal static class VariableFlags
         foreach (var path in values.Get(EnvFiles) ?? [])
         {
             var content = InputText.ReadBytes(path, "give --env_file a file with lines of NAME=VALUE");
-            foreach (var (name, value) in EnvFile.Parse(path, content, Environment.GetEnvironmentVariable))
-            {
-                fromFiles[name] = value;
-            }
+            fromFiles = EnvFile.Parse(path, content, Environment.GetEnvironmentVariable, fromFiles);
+        }
+
+        // A failed export leaves an empty file, and the defaults may be those of another stage.
+        if (fromFiles.Count == 0 && values.Get(EnvFiles) is [var first, ..])
+        {
+            throw new CliException($"{first} sets no variable: add lines of NAME=VALUE, or leave --env_file out", ExitCodes.BadUsage);
         }
 
         var assignments = (values.Get(Var) ?? []).Select(one => one.Split('=', 2));

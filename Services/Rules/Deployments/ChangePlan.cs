@@ -131,6 +131,8 @@ internal sealed class ChangePlan
         { After.IsRecovered: true } when Reverts is null => Refusals.Invalid("/cmd", $"{edit.Id}: {RecoveredDefinitions.Advice}"),
         { Before: null } when ServiceIds.Lineage(edit.Id).Skip(1).Concat(Below(edit.Id)).FirstOrDefault(Remains) is { } other =>
             Refusals.Invalid("/id", $"{edit.Id} conflicts with {NameOf(other)}, because a service cannot also be a group."),
+        { Before: null } when Reverts is null && WouldMisuseKeptVolumes(edit.Id, edit.After) =>
+            Refusals.Invalid("/id", $"{edit.Id} is still being removed, and its volumes stay. Give it the same volumes and role."),
         { After: { Update.Canaries: > 0 } and ({ EveryAgent: true } or { Volumes.IsEmpty: false }) } =>
             Refusals.Invalid("/rollout/canaries", $"{edit.Id} has no room for canaries, because it has volumes or runs on every agent."),
         { Before: { } before } when !DefinitionComparer.HasSameVolumes(before, edit.After) =>
@@ -143,6 +145,18 @@ internal sealed class ChangePlan
             Refusals.Invalid("/portDefinitions", $"All service ports from {FirstPort} to {LastPort} are taken. Name one for {edit.Id}."),
         _ => DrainPolicy.Validate(edit.After) is { } error ? Refusals.Invalid("/labels", error) : null,
     };
+
+    /// <summary>Until a pruned service has gone, a new one of its name takes over its copies, and with them their data.</summary>
+    private bool WouldMisuseKeptVolumes(string id, ServiceDefinition after)
+    {
+        if (_table.Services.GetValueOrDefault(id) is not { Record.KeepsVolumes: true, Definition.Volumes.IsEmpty: false } leaving)
+        {
+            return false;
+        }
+
+        var paths = leaving.Definition.Volumes.Select(volume => volume.ContainerPath);
+        return leaving.Definition.Task.Role != after.Task.Role || !paths.SequenceEqual(after.Volumes.Select(one => one.ContainerPath));
+    }
 
     private PlannedEdit Plan(ServiceEdit edit)
     {

@@ -9,6 +9,12 @@ internal static class RevertTargets
     /// <summary>Returns null if the service stays as it is.</summary>
     public static ServiceEdit? AfterFailure(ServiceState service, DeploymentAction action)
     {
+        // The services that go back may need a pruned one, whatever its own policy says.
+        if (action.Type == DeploymentActionType.Stop && service.Record.KeepsVolumes)
+        {
+            return Edit(service.Served ?? service.Definition, service.Definition);
+        }
+
         if (!service.Definition.Update.AutoRevert || service.Served is not { } served
             || (!service.Record.IsDeleted && served.ConfigVersion == service.Definition.ConfigVersion))
         {

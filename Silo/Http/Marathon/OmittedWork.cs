@@ -28,11 +28,15 @@ internal sealed class OmittedWork(IReadOnlyList<ServiceStatus> services, IReadOn
         var stored = await scheduler.Read();
         var storedJobs = await scheduler.Ask(_ => request.Service<IGrainFactory>().Jobs().ReadAll());
         return new(
-            [.. stored.Services.Where(one => IsOmitted(one.Definition.Id, one.Definition.Task, named))],
-            [.. storedJobs.Where(one => IsOmitted(ServiceIds.Root + one.Definition.Id, one.Definition.Task, namedJobs))]);
+            [.. stored.Services.Where(one => IsOmitted(one.Definition.Id, named) && MayRemove(one.Definition))],
+            [.. storedJobs.Where(one => IsOmitted(ServiceIds.Root + one.Definition.Id, namedJobs) && MayChange(one.Definition.Task))]);
 
-        bool IsOmitted(string id, TaskTemplate task, HashSet<string> inFile) => ServiceIds.IsBelow(id, group) && !inFile.Contains(id)
-            && access.Shows(request.Principal, task) && access.Owns(request.Principal, task);
+        bool IsOmitted(string id, HashSet<string> inFile) => ServiceIds.IsBelow(id, group) && !inFile.Contains(id);
+
+        bool MayRemove(ServiceDefinition service) => MayChange(service.Task, hasVolumes: !service.Volumes.IsEmpty);
+
+        bool MayChange(TaskTemplate task, bool hasVolumes = false) =>
+            access.Shows(request.Principal, task) && access.Refusal(request.Principal, task, hasVolumes) is null;
     }
 
     /// <summary>What a plan says if the work stays.</summary>

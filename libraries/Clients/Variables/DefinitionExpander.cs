@@ -39,6 +39,8 @@ internal sealed class DefinitionExpander(DefinitionFile file, VariableOverrides 
         return documents.Count > 1 ? documents : documents.FirstOrDefault();
     }
 
+    private static int CountParts(string id) => id.Split('/').Count(part => part is not ("" or "." or ".."));
+
     /// <summary>Returns the node itself, or a value to put in its place.</summary>
     private JsonNode? Visit(JsonNode? node, string field, bool isText)
     {
@@ -51,7 +53,7 @@ internal sealed class DefinitionExpander(DefinitionFile file, VariableOverrides 
                 VisitItems(items, field, isText);
                 return node;
             case JsonValue when node.GetValueKind() == JsonValueKind.String:
-                return Replace(node, isText);
+                return Replace(node, field, isText);
             default:
                 return node;
         }
@@ -91,13 +93,19 @@ internal sealed class DefinitionExpander(DefinitionFile file, VariableOverrides 
         }
     }
 
-    private JsonNode? Replace(JsonNode node, bool isText)
+    private JsonNode? Replace(JsonNode node, string field, bool isText)
     {
         var written = (string)node!;
         var text = _variables.Replace(written, node);
         if (text == written)
         {
             return node;
+        }
+
+        // The ID would name the group above, and a prune would then remove all other stages.
+        if (field == "id" && CountParts(text) < CountParts(written))
+        {
+            throw file.Error(node, $"a variable leaves a part of the id '{written}' empty: give it a value");
         }
 
         // The silos take a number as text, but not a truth value.

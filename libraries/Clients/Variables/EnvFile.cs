@@ -12,7 +12,7 @@ internal sealed class EnvFile
 
     private const string Blanks = " \t";
 
-    private readonly Dictionary<string, string> _values = [];
+    private readonly Dictionary<string, string> _values;
     private readonly string _name;
     private readonly string _text;
     private readonly Func<string, string?> _shell;
@@ -20,8 +20,9 @@ internal sealed class EnvFile
     private int _at;
     private int _entryAt;
 
-    private EnvFile(string name, string text, Func<string, string?> shell)
+    private EnvFile(string name, string text, Func<string, string?> shell, Dictionary<string, string> earlier)
     {
+        _values = new(earlier);
         _name = name;
         _text = text + "\n";
         _shell = shell;
@@ -33,15 +34,17 @@ internal sealed class EnvFile
     /// <param name="name">For messages.</param>
     /// <param name="content">The file.</param>
     /// <param name="shell">The user's environment, which a value may refer to.</param>
+    /// <param name="earlier">The values of the files before this one, which the result includes.</param>
     /// <exception cref="CliException">The content is malformed. The message names the line.</exception>
-    public static Dictionary<string, string> Parse(string name, ReadOnlySpan<byte> content, Func<string, string?> shell)
+    public static Dictionary<string, string> Parse(
+        string name, ReadOnlySpan<byte> content, Func<string, string?> shell, Dictionary<string, string>? earlier = null)
     {
         if (content.Length > DefinitionFile.MaxBytes)
         {
             throw InputText.Error(name, 1, $"the file is too large: it may have {DefinitionFile.MaxBytes >> 20} MiB");
         }
 
-        var file = new EnvFile(name, InputText.Decode(name, content), shell);
+        var file = new EnvFile(name, InputText.Decode(name, content), shell, earlier ?? []);
         while (file._at < file._text.Length)
         {
             file.ReadLine();

@@ -79,6 +79,20 @@ public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<L
             (await Expect(0, "logs shop/db")).Printed.Contains("shop\nshop", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_prune_beside_a_failing_update_endangers_neither_the_service_nor_its_data()
+    {
+        await Expect(0, "service run --var STAGE=risky", _folder.File("whole.yaml", Head + Database + "    rollout: {autoRevert: false}"));
+        var failing = Head.Replace("cmd: exec sleep 1000", "cmd: exit 1, rollout: {deadlineSeconds: 3}", StringComparison.Ordinal);
+        await Expect(1, "service run --var STAGE=risky --prune", _folder.File("failing.yaml", failing));
+        await Expect(0, "service status risky/db");
+
+        var stuck = Head.Replace("id: web,", "id: web, gpus: 1,", StringComparison.Ordinal);
+        await Expect(0, "service run --var STAGE=risky --prune --no-wait", _folder.File("stuck.yaml", stuck));
+        var plain = await Expect(2, "service run --name=risky/db --command=true --force");
+        Assert.Contains("Give it the same volumes and role", plain.Errors, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("id: a\ncmd: x", "--prune", "--prune needs a file that is one group")]
     [InlineData("id: /\napps: []", "--prune", "--prune needs a file that is one group")]
@@ -86,6 +100,7 @@ public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<L
     [InlineData("id: a\ncommand: b", "--json", "write cmd for a shell command")]
     [InlineData("id: a\ncmd: b\nreplicas: 2", "--json", "write instances")]
     [InlineData("id: a\ncmd: b", "--var=A", "expected NAME=VALUE")]
+    [InlineData("id: a\ncmd: b", "--env_file=/dev/null", "/dev/null sets no variable")]
     public async Task A_mistake_gets_advice(string text, string flag, string advice)
     {
         var refusal = await Expect(2, "service plan", flag, _folder.File("app.yaml", text));

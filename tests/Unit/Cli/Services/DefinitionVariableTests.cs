@@ -36,6 +36,7 @@ public sealed class DefinitionVariableTests
     [Theory]
     [InlineData("variables: {S: ~}\nid: ${S}", "web: the variable S has no default: give --var S=VALUE")]
     [InlineData("variables: {S: a}\ncmd: ${S:-b}", "web:2: only ${S} is replaced")]
+    [InlineData("variables: {S: ''}\nid: shop/${S}", "web:2: a variable leaves a part of the id 'shop/${S}' empty")]
     [InlineData("variables: [S]\nid: a", "web:1: 'variables' needs names")]
     [InlineData("id: a\nvariables: {a-b: c}", "web:2: 'a-b' cannot name a variable")]
     [InlineData("variables: {S: {default: a}}\nid: a", "web:1: the variable S needs a text")]

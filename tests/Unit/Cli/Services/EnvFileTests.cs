@@ -39,6 +39,13 @@ public sealed class EnvFileTests
     }
 
     [Fact]
+    public void A_later_file_sees_and_overrides_an_earlier_one()
+    {
+        var values = EnvFile.Parse("later", "B=${A:-0}\nA=3\nC=$A"u8, _ => null, Parse("A=2"u8.ToArray()));
+        Assert.Equal(["A=3", "B=2", "C=3"], values.Select(one => $"{one.Key}={one.Value}"));
+    }
+
+    [Fact]
     public void Values_cannot_grow_without_bound()
     {
         var doubling = "A=x\n" + string.Concat(Enumerable.Repeat("A=$A$A\n", 60));
