@@ -57,7 +57,7 @@ internal sealed class DefinitionEditor(
             http.Request.ContentLength = http.Request.Body.Length;
             using var permit = await services.GetRequiredService<ChangeThrottle>().Enter(http);
             var answer = ViewerApi.Read<ChangeAnswer>(await new ServiceRoutes(new(http)).Answer());
-            return new(answer.Changes!, [], Warnings: answer.Warnings);
+            return new(answer.Changes!, [], Warnings: [.. file.Warnings, .. answer.Warnings ?? []]);
         }
         catch (CliException e)
         {
