@@ -157,6 +157,7 @@ internal sealed partial class AgentService(
             FormerNumber = numbers.Read(),
             NumberChosen = numbers.Write,
             NestsContainers = true,
+            PreparesTasks = true,
             Allowance = containerizers.Allowance,
             TimelineOf = (framework, task) => executors.Read(machine =>
                 Http.TaskCommandEndpoint.FindTask(new(machine, ViewRights.All), framework, task)?.Timeline.Events ?? []),

@@ -104,10 +104,20 @@ internal sealed class RouterServer : IDisposable
 
     private IEnumerable<Binding> Local(RouterSettings settings)
     {
-        foreach (var link in settings.Links)
-            yield return new(link, new(IPAddress.Parse(link.Ip), link.Port), at => new Listener(at, client => ServeLink(client, link)));
+        foreach (var link in settings.Links) yield return BindingOf(link, settings.MaxConnections);
         foreach (var dns in settings.Dns)
             yield return new(dns, IPEndPoint.Parse(dns), OpenDns);
+    }
+
+    private Binding BindingOf(ServiceLink link, int maxConnections)
+    {
+        var address = new IPEndPoint(IPAddress.Parse(link.Ip), link.Port);
+        if (link.Address is not null) return new(("names", address), address, at => new Listener(at, ServeName));
+        if (link.TaskId is null) return new(link, address, at => new Listener(at, client => ServeLink(client, link)));
+
+        return new(("tunnel", address), address, at => new Listener(at, ServeTunnel, maxConnections));
+
+        Task ServeTunnel(Socket client) => new GroupLinks(_context).ServeTunnel(client, _settings!.Links, link.Port);
     }
 
     private IEnumerable<Binding> Published(RouterSettings settings)
@@ -157,6 +167,14 @@ internal sealed class RouterServer : IDisposable
     private bool IsBalancer(Socket client) => _context.Proxies.Contains(ClientConnection.Of(client).Source.Address);
 
     private Task ServeHealth(Socket client) => HealthResponder.Serve(client, _settings!.Unready);
+
+    private Task ServeName(Socket client)
+    {
+        var who = ClientConnection.Of(client);
+        return IsLocal(who.Source.Address, who.Destination)
+            ? new GroupLinks(_context).ServeName(client, _settings!.Links)
+            : Task.CompletedTask;
+    }
 
     private Task ServeLink(Socket client, ServiceLink link)
     {

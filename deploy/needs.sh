@@ -69,6 +69,7 @@ mesos_need_for_tests() {
     mesos_need "command -v dig" "which asks the router's DNS server" bind9-dnsutils
     mesos_need "test -x /usr/sbin/nginx && command -v uwsgi_python3 && /usr/bin/python3 -c 'import grpc'" \
         "which run behind the router" nginx-light uwsgi-core uwsgi-plugin-python3 python3-grpcio
+    mesos_need "command -v redis-check-rdb" "which is the Redis of a Compose file" redis-tools
     mesos_need "command -v pebble" "which issues certificates by ACME" pebble
     mesos_need_socket_io "$MESOS_ROOT/artifacts/socket.io"
     mesos_need_oidc_provider "$MESOS_ROOT/artifacts/oidc-provider"

@@ -80,6 +80,9 @@ internal sealed record ContainerSpec
     /// <summary>The first task, if it came with stored secrets.</summary>
     public TaskInfo? SecretsOf { get; init; }
 
+    /// <summary>What the agent prepares for a service or job.</summary>
+    public TaskSetup? Setup { get; init; }
+
     /// <summary>The network that the agent has made for the container or its parent; null if it has made none.</summary>
     public Networks.ContainerNetwork? Network { get; init; }
 

@@ -51,7 +51,7 @@ internal static class AgentCoreHosting
             .AddSingleton(given => new SecretVault(
                 flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path",
                 given.GetRequiredService<FailureInstruments>()))
-            .AddSingleton<SecretFiles>()
+            .AddSingleton<SecretFiles>().AddSingleton<Tasks.TaskPreparer>()
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()
             .AddSingleton<EffectsService>()

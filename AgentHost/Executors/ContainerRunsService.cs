@@ -38,7 +38,7 @@ internal interface IContainerEvents
 /// </summary>
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
-    VolumeAttachments volumes, TimeProvider time, ExternalSettings? external = null, Secrets.SecretFiles? secrets = null,
+    VolumeAttachments volumes, TimeProvider time, ExternalSettings? external = null, TaskPreparer? preparer = null,
     Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null, Nested.NestedTable? nested = null)
     : IDisposable
 {
@@ -242,7 +242,7 @@ internal sealed partial class ContainerRunsService(
 
             if (run.Spec.Container?.TtyInfo is not null) SandboxStore.CreateInput(run.Sandbox!);
             var spec = run.Prepared is { } prepared ? await prepared : run.Spec;
-            spec = spec.SecretsOf is { } task ? secrets!.Prepare(spec, task) : spec;
+            spec = spec is { SecretsOf: null, Setup: null } ? spec : preparer!.Prepare(spec);
             spec = run.Claims.IsEmpty ? spec : spec with
             {
                 PersistentVolumes = await volumes.Attach(run.Claims, ContainerUserClient.Account(run.Spec.User), either.Token),

@@ -97,6 +97,7 @@ internal sealed record ContainerSettings
             Logs = Logs,
             Uses = Routing.RouteLabels.UsesOf(executor.Framework.Info, start.Task),
             SecretsOf = start.Task.Secrets is null ? null : start.Task,
+            Setup = start.Task.Setup,
             HasExecutor = IsProcess(executor, start.Task),
             RunsGroups = executor.Info.Type is ExecutorType.Default,
             Checkpoint = outlives,
@@ -132,6 +133,7 @@ internal sealed record ContainerSettings
             Logs = Logs,
             Uses = Routing.RouteLabels.UsesOf(framework, task),
             SecretsOf = task.Secrets is null ? null : task,
+            Setup = task.Setup,
             Checkpoint = Checkpoint && framework.Checkpoint,
             RecoveryTimeout = RecoveryTimeout,
         };

@@ -13,6 +13,9 @@ internal sealed class Iptables(NetworkPrograms programs)
     /// <summary>Adds a rule with <c>-A</c> or <c>-I</c>, unless it exists.</summary>
     public Task Ensure(string table, string how, string rule) => Ensure(table, how, rule.Split(' '));
 
+    /// <summary>Deletes a rule, if it exists.</summary>
+    public Task Remove(string table, string rule) => Run(["-t", table, "-D", .. rule.Split(' ')], mayFail: true);
+
     public async Task<NatRules> ReadNat() => new((await Run(["-t", "nat", "-S"]))!);
 
     /// <summary>Keeps packets from these devices out of a container's port mappings. The rules go with the chain of portmap.</summary>

@@ -26,6 +26,10 @@ internal static class NameFiles
         Write(network, Resolver, dns is null ? Reachable(MachineResolvers.Where(File.Exists).Select(File.ReadAllLines)) : LinesOf(dns));
     }
 
+    /// <summary>Puts an address for each name before the container's own line, which containerizers expect last.</summary>
+    public static void AddHosts(ContainerNetwork network, IEnumerable<Protocol.Label> addresses) => Write(network, Hosts,
+        [.. addresses.Select(one => $"{one.Value}\t{one.Key}"), .. File.ReadAllLines(Path.Combine(network.Directory, Hosts))]);
+
     public static void SetNameServer(ContainerNetwork network, string server) => Write(network, Resolver,
         [.. File.ReadAllLines(Path.Combine(network.Directory, Resolver)).Where(line => ServerOf(line) is null), $"nameserver {server}"]);
 

@@ -5,11 +5,18 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Routes;
 
 /// <summary>Gives a container the addresses of the services that it uses, and the router as its resolver.</summary>
-internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router)
+internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router, GroupNames names)
 {
-    public bool Concerns(ContainerSpec spec) => spec.Uses.Count > 0 || (spec.Network is not null && router.IsNeeded) || NeedsResolver(spec);
+    public bool Concerns(ContainerSpec spec) =>
+        spec.Uses.Count > 0 || (spec.Network is not null && router.IsNeeded) || NeedsResolver(spec) || GroupNames.Concerns(spec);
 
     public async Task<ContainerSpec> Prepare(ContainerSpec spec, CancellationToken cancel)
+    {
+        spec = await PrepareUses(spec, cancel);
+        return GroupNames.Concerns(spec) ? await names.Prepare(spec, cancel) : spec;
+    }
+
+    private async Task<ContainerSpec> PrepareUses(ContainerSpec spec, CancellationToken cancel)
     {
         // The router must know the network before the container listens, or it could take it for another machine's of that address.
         if (spec.Network is not null) await router.Tend();
@@ -17,7 +24,7 @@ internal sealed class ContainerRoutes(FlagValues flags, RouterSupervisor router)
 
         var gateway = spec.Network is not null || HasOwnNetwork(spec) ? await router.OpenGateway(spec.Network?.Gateway?.Address) : null;
         var added = spec.Uses.Count == 0 ? []
-            : (await router.Lease(spec.Id.Value, [.. spec.Uses], gateway ?? "127.0.0.1", cancel)).Variables;
+            : (await router.Lease(spec.Id.Value, [.. spec.Uses], spec.Setup?.Prefixes ?? [], gateway ?? "127.0.0.1", cancel)).Variables;
         var request = spec.External;
         if (request is { Task: { Command: { } command } task })
         {

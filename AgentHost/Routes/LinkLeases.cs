@@ -36,31 +36,69 @@ internal sealed class LinkLeases
     /// <summary>Makes the agent follow these services, before their ports are known.</summary>
     public void Request(string container, string[] uses) => _leases[container] = new(uses, [], []);
 
-    public LinkLease Grant(string container, RouteEntry[] services, string ip)
+    public LinkLease Grant(string container, RouteEntry[] services, string ip, IEnumerable<Protocol.Label>? prefixes = null)
     {
         var (all, own, variables) = (Links.ToList(), new List<ServiceLink>(), new Dictionary<string, string>());
         foreach (var service in services)
         {
-            var prefix = RouteLabels.PrefixOf(service.Key);
-            (variables[$"{prefix}_HOST"], variables[$"{prefix}_PORT"]) = (ip, Link(service.Key, ""));
-            foreach (var name in service.Ports.Where(name => name != "" && (name != "default" || service.Ports.Length > 1)))
-                variables.TryAdd($"{prefix}_PORT_{RouteLabels.VariablePart(name)}", Link(service.Key, name));
+            AddVariables(RouteLabels.PrefixOf(service.Key), service);
         }
 
-        var lease = new LinkLease([.. services.Select(service => service.Key)], [.. own], variables);
-        RouteStore.Write($"{_folder}/{container}.json", JsonSerializer.Serialize(lease, AgentFilesJson.Default.LinkLease));
-        return _leases[container] = lease;
+        foreach (var (prefix, id) in prefixes ?? [])
+        {
+            AddVariables(prefix, Array.Find(services, service => service.Key == id)!);
+        }
+
+        return Store(container, new([.. services.Select(service => service.Key)], [.. own], variables));
+
+        void AddVariables(string prefix, RouteEntry service)
+        {
+            (variables[$"{prefix}_HOST"], variables[$"{prefix}_PORT"]) = (ip, Link(service.Key, ""));
+            foreach (var name in RouteLabels.NamedPorts(service.Ports))
+                variables.TryAdd($"{prefix}_PORT_{RouteLabels.VariablePart(name)}", Link(service.Key, name));
+        }
 
         string Link(string service, string portName)
         {
             // One container must not use up the range (invariant 12).
             if (own.Count > Math.Max(16, (_range.Last - _range.First) / 16))
                 throw new ContainerizerException("the services in 'uses' have too many ports for this agent's --router_ports");
-            own.Add(all.Find(one => (one.Service, one.PortName, one.Ip) == (service, portName, ip))
-                ?? new(service, portName, ip, FreePort(all, ip)));
-            all.Add(own[^1]);
-            return $"{own[^1].Port}";
+            var link = all.Find(one => (one.Service, one.PortName, one.Ip) == (service, portName, ip))
+                ?? new(service, portName, ip, FreePort(all, ip));
+            if (!own.Contains(link)) own.Add(link);
+            all.Add(link);
+            return $"{link.Port}";
         }
+    }
+
+    /// <summary>Adds a virtual address for each of these services to the container's lease. They all share one port.</summary>
+    public ServiceLink[] GrantAddresses(string container, IEnumerable<string> services, string ip)
+    {
+        var all = Links.ToList();
+        var known = all.FindAll(link => link.Address is not null && link.Ip == ip);
+
+        // The port decides the block of addresses, so no agent may have it on any address of the machine.
+        var port = known is [var first, ..] ? first.Port : FreePort(all, IPAddress.Any.ToString());
+        var free = new Queue<string>(VirtualAddresses.In(port).Except(known.Select(link => link.Address!)));
+        ServiceLink[] links = [.. services.Select(service => known.Find(link => link.Service == service) ?? New(service))];
+        Extend(container, links);
+        return links;
+
+        ServiceLink New(string service) => free.TryDequeue(out var address)
+            ? new(service, ServiceLink.AnyPort, ip, port) { Address = address }
+            : throw new ContainerizerException("this agent has no address left for the services of the group");
+    }
+
+    public void Extend(string container, ServiceLink[] links)
+    {
+        var lease = Find(container) ?? new([], [], []);
+        string[] uses = [.. lease.Uses.Union(links.Select(link => link.Service))];
+        Store(container, lease with { Uses = uses, Links = [.. lease.Links, .. links] });
+    }
+
+    public void RemoveAddresses(string container)
+    {
+        if (Find(container) is { } lease) Store(container, lease with { Links = Array.FindAll(lease.Links, link => link.Address is null) });
     }
 
     public void Sweep(Func<string, bool> isAlive)
@@ -70,6 +108,12 @@ internal sealed class LinkLeases
             _leases.TryRemove(container, out _);
             RouteStore.Try(() => File.Delete($"{_folder}/{container}.json"));
         }
+    }
+
+    private LinkLease Store(string container, LinkLease lease)
+    {
+        RouteStore.Write($"{_folder}/{container}.json", JsonSerializer.Serialize(lease, AgentFilesJson.Default.LinkLease));
+        return _leases[container] = lease;
     }
 
     /// <summary>The choice is random, because several agents may share a machine.</summary>

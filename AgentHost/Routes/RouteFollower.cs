@@ -8,7 +8,8 @@ namespace MesosOrleans.AgentHost.Routes;
 /// <summary>Pulls the route table from the silos for the router, which therefore needs no login of its own.</summary>
 internal sealed partial class RouteFollower(
     FlagValues flags, AgentService agent, AgentMaster master, AgentEnd end, ContainerRunsService containers, RouterSupervisor router,
-    LinkLeases leases, RouteStore store, RouterInstruments instruments, TimeProvider time, ILogger<RouteFollower> log)
+    LinkLeases leases, RouteStore store, NameRedirects redirects, RouterInstruments instruments, TimeProvider time,
+    ILogger<RouteFollower> log)
     : BackgroundService, IRouteObserver
 {
     private const int MaxLogBytes = 256 << 10;
@@ -38,6 +39,7 @@ internal sealed partial class RouteFollower(
         router.PullSoon = () => Notify();
         await Task.WhenAll(Supervise(stoppingToken), Follow(stoppingToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (end.KillsTasks || end.HasLeft) await router.Stop();
+        await redirects.Tend(isLast: true);
     }
 
     private async Task Supervise(CancellationToken stop)
@@ -49,6 +51,7 @@ internal sealed partial class RouteFollower(
             // Until the recovery has ended, the agent does not know all of its containers.
             if (agent.Session is not null) leases.Sweep(container => containers.Has(new(container)));
             await router.Tend();
+            await redirects.Tend();
             instruments.Show(router.Traffic);
             var state = (agent.Session?.MachineLine?.Epoch, router.Problems.Count, leases.Uses.Length, FailingClients().Length);
             if (state != reported) await Notify();

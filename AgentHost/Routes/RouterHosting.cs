@@ -16,6 +16,7 @@ internal static class RouterHosting
             .AddSingleton(_ => new LinkLeases(directory, flags.Get(RouterFlags.Ports)))
             .AddSingleton(
                 given => ActivatorUtilities.CreateInstance<RouterProcess>(given, directory, flags.Get(AgentFlags.RecoveryTimeout)))
+            .AddSingleton<NameRedirects>().AddSingleton<GroupNames>()
             .AddSingleton<RouterSupervisor>().AddSingleton<ContainerRoutes>().AddSingleton<RouterInstruments>()
             .AddHostedService<RouteFollower>();
     }

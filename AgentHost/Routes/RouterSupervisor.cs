@@ -11,6 +11,7 @@ internal sealed partial class RouterSupervisor(
     ILogger<RouterSupervisor> log, Networks.NetworkTable networks) : IDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RowTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The last requests of a removed service can finish, and a restarting task finds the router still there.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
@@ -51,7 +52,8 @@ internal sealed partial class RouterSupervisor(
     }
 
     /// <summary>Returns when the router listens for all of the services.</summary>
-    public async Task<LinkLease> Lease(string container, string[] uses, string ip, CancellationToken cancel)
+    public async Task<LinkLease> Lease(
+        string container, string[] uses, IEnumerable<Protocol.Label> prefixes, string ip, CancellationToken cancel)
     {
         leases.Request(container, uses);
         PullSoon?.Invoke();
@@ -71,9 +73,34 @@ internal sealed partial class RouterSupervisor(
         RouterCommand? Grant()
         {
             if ((missing = Array.Find(uses, id => !store.Rows.ContainsKey(id))) is not null) return null;
-            lease = leases.Grant(container, [.. uses.Select(id => store.Rows[id])], ip);
+            lease = leases.Grant(container, [.. uses.Select(id => store.Rows[id])], ip, prefixes);
             return new([], [], null, Settings());
         }
+    }
+
+    /// <summary>Returns when the router listens on the links that <paramref name="grant"/> adds to the leases.</summary>
+    public async Task<ServiceLink[]> Open(Func<ServiceLink[]> grant, CancellationToken cancel)
+    {
+        ServiceLink[] links = [];
+        await Change(() =>
+        {
+            links = grant();
+            return new([], [], null, Settings());
+        });
+        PullSoon?.Invoke();
+        if (Problems.FirstOrDefault(one => one.Key == 0 || links.Any(link => link.Port == one.Key)).Value is { } problem)
+        {
+            throw new ContainerizerException(problem);
+        }
+
+        // A service may have been removed meanwhile, so the task starts without its row after a while.
+        var began = time.GetTimestamp();
+        while (time.GetElapsedTime(began) < RowTimeout && !await HasRows(links))
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), time, cancel);
+        }
+
+        return links;
     }
 
     /// <summary>Ends the router together with the agent's tasks.</summary>
@@ -86,6 +113,17 @@ internal sealed partial class RouterSupervisor(
     }
 
     public void Dispose() => _turn.Dispose();
+
+    private async Task<bool> HasRows(ServiceLink[] links)
+    {
+        var hasAll = false;
+        await Change(() =>
+        {
+            hasAll = Array.TrueForAll(links, link => store.Rows.ContainsKey(link.Service));
+            return null;
+        });
+        return hasAll;
+    }
 
     private async Task Change(Func<RouterCommand?> decide)
     {

@@ -3,14 +3,22 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Secrets;
 
+/// <summary>A file whose content has a secret in it.</summary>
+internal sealed record SecretFile(string Path, byte[] Content, bool IsExecutable = false);
+
 /// <summary>
 /// Gives a container its secret files and registry login. An image gets read-only mounts. A plain task gets links that lead out of its
 /// sandbox, which the file endpoints do not follow.
 /// </summary>
 internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
 {
+    private const UnixFileMode Runnable = UnixFileMode.UserRead | UnixFileMode.UserExecute;
+
+    private const UnixFileMode RunnableByAll =
+        Runnable | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+
     /// <summary>Call this while the sandbox is new, and no task can have put a link into it.</summary>
-    public ContainerSpec Prepare(ContainerSpec spec, TaskInfo task)
+    public ContainerSpec Prepare(ContainerSpec spec, TaskInfo task, IEnumerable<SecretFile> filled)
     {
         var isSecret = (spec.Container?.Volumes ?? []).ToLookup(volume => volume.Source?.File is not null);
         var container = isSecret[true].Any() ? spec.Container! with { Volumes = [.. isSecret[false]], Raw = [] } : spec.Container;
@@ -20,24 +28,27 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
         // The agent does not know an image's own user. That user reads through the mount, and the folder keeps out this machine's users.
         var isForImageUser = hasImage && user is null or { UserId: 0 };
         var folder = vault.CreateFolder(spec.Id.Value, isForImageUser ? SecretVault.Private : SecretVault.Passable);
-        foreach (var (index, volume) in isSecret[true].Index())
+        var stored = isSecret[true].Select(one => new SecretFile(one.ContainerPath, vault.Read(task, one.Source!.File!.Reference!)));
+        foreach (var (index, secret) in stored.Concat(filled).Index())
         {
-            if (TaskSecrets.ValidatePath(volume.ContainerPath, hasImage) is { } problem)
+            if (TaskSecrets.ValidatePath(secret.Path, hasImage) is { } problem)
             {
-                throw new ContainerizerException($"the secret's container_path '{volume.ContainerPath}' {problem}");
+                throw new ContainerizerException($"the secret's container_path '{secret.Path}' {problem}");
             }
 
             var file = $"{folder}/{index}";
-            Write(file, vault.Read(task, volume.Source!.File!.Reference!), isForImageUser);
+            Write(file, secret.Content, isForImageUser);
+            if (secret.IsExecutable) File.SetUnixFileMode(file, isForImageUser ? RunnableByAll : Runnable);
             if (user is not null) UserAccountClient.Give(file, user);
             if (hasImage)
             {
-                var mount = new Volume { ContainerPath = volume.ContainerPath, HostPath = file, Mode = VolumeMode.Ro };
-                container = container! with { Volumes = container.Volumes.Add(mount) };
+                var mount = new Volume { ContainerPath = secret.Path, HostPath = file, Mode = VolumeMode.Ro };
+                container ??= new() { Type = ContainerType.Mesos };
+                container = container with { Volumes = container.Volumes.Add(mount), Raw = [] };
             }
             else
             {
-                Link(spec.Directory, volume.ContainerPath, file, user);
+                Link(spec.Directory, secret.Path, file, user);
             }
         }
 

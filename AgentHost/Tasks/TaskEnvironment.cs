@@ -99,6 +99,12 @@ internal static class TaskEnvironment
         var variables = Of(settings, executor, task);
         foreach (var name in ExecutorVariables.MeansOfControl) variables.Remove(name);
         foreach (var (name, value) in settings.Leases?.Find(executor.Container.Value)?.Variables ?? []) variables.TryAdd(name, value);
+        if (task.Setup is { Templates.IsEmpty: false } setup)
+        {
+            var hasImage = settings.HasImage(task.Command, task.Container);
+            new TaskTemplates(setup, variables, hasImage, task, settings.Vault).AddVariablesTo(variables);
+        }
+
         if (executor.Info.Type is ExecutorType.Default)
         {
             foreach (var variable in settings.Vault.Resolve(task).Command?.Environment ?? [])

@@ -104,7 +104,7 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, ILogger<Volum
     private IEnumerable<VolumeClaim> Holders(string directory) => _claims.Where(one => one.IsAttached && one.Use.Directory == directory);
 
     private bool MustWait(VolumeClaim claim) =>
-        _erasing.Contains(claim.Use.Directory) || (!claim.Use.IsShared && Holders(claim.Use.Directory).Any());
+        _erasing.Contains(claim.Use.Directory) || (!claim.Use.IsShared && Holders(claim.Use.Directory).Any(one => !one.Use.IsBorrowed));
 
     // Tasks of one executor may name a shared volume at the same place, and then share the link.
     private bool HasTwin(VolumeClaim claim) => Holders(claim.Use.Directory)
@@ -113,7 +113,8 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, ILogger<Volum
     private Volume? Link(VolumeClaim claim, UserAccount? user)
     {
         var use = claim.Use;
-        var takesOwnership = !use.IsShared || (!use.IsReadOnly && Holders(use.Directory).All(one => one.Use.IsReadOnly));
+        var takesOwnership = !use.IsShared
+            || (!use.IsReadOnly && !use.IsBorrowed && Holders(use.Directory).All(one => one.Use.IsReadOnly));
         claim.IsAttached = true;
         if (HasTwin(claim)) return null;
         try

@@ -24,9 +24,34 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
     public ImmutableArray<VolumeUse> UsesOf(ExecutorInfo executor) => UsesOf(executor.Resources, null, "");
 
     /// <summary>The volumes of a task. The default executor gives each task a directory of its own.</summary>
-    public ImmutableArray<VolumeUse> UsesOf(TaskInfo task) => !task.Resources.HasDetails || task.Isolation == GroupIsolation.Container
-        ? []
-        : UsesOf(task.Resources, task.TaskId, task.Executor?.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : "");
+    public ImmutableArray<VolumeUse> UsesOf(TaskInfo task)
+    {
+        var uses = !task.Resources.HasDetails || task.Isolation == GroupIsolation.Container
+            ? []
+            : UsesOf(task.Resources, task.TaskId, task.Executor?.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : "");
+        if (task.Setup is not { Mounts.IsEmpty: false } setup) return uses;
+
+        // A containerizer may have to create the data's directory, and makes its own mount of that read-only.
+        var hasImage = task.Container is { Docker: not null } or { Mesos.Image: not null };
+        foreach (var (index, mount) in setup.Mounts.Index())
+        {
+            uses = uses.Add(new VolumeUse(mount.VolumeId, DirectoryOf(mount), PlaceOfShared(index))
+            {
+                Task = task.TaskId,
+                IsReadOnly = mount.IsReadOnly && !hasImage,
+                IsShared = true,
+                IsBorrowed = true,
+            });
+        }
+
+        return uses;
+    }
+
+    public string DirectoryOf(SharedMount mount) =>
+        Path.Combine(DefaultDisk, Checked(mount.Role.Replace('/', ' ')), Checked(mount.VolumeId));
+
+    /// <summary>Where the volume of a task's mount appears in the sandbox.</summary>
+    public static string PlaceOfShared(int index) => $".volumes/{index}";
 
     /// <summary>The volumes of a task with a nested container, which appear in that container's sandbox.</summary>
     public ImmutableArray<VolumeUse> NestedUsesOf(TaskInfo task) => UsesOf(task.Resources, task.TaskId, "");

@@ -14,6 +14,9 @@ internal sealed record VolumeUse(string Id, string Directory, string Place)
     public bool IsReadOnly { get; init; }
 
     public bool IsShared { get; init; }
+
+    /// <summary>Another task holds the volume as its resource, and decides who owns it.</summary>
+    public bool IsBorrowed { get; init; }
 }
 
 /// <summary>Disks or volumes cannot be used. The message says why and what to do.</summary>

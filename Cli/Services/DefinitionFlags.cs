@@ -16,7 +16,8 @@ internal sealed class DefinitionFlags
 
     private static readonly FlagKind<TimeSpan> Duration = FlagKinds.Duration(TimeSpan.Zero, TimeSpan.MaxValue, TimeSpan.FromMinutes(10));
 
-    private static readonly Flag<string?> Name = Word("name", "Name, in lower case. The definition replaces any other of that name.");
+    private static readonly Flag<string?> Name = Word("name",
+        "Name, in lower case. The definition replaces any other of that name. With a Compose file, it names the group.");
 
     private static readonly Flag<int?> Port = Flag.OptionalValue("port", FlagKinds.Integer(1, 65535, 31080),
         "Fixed host port, which the agents must offer. By default each copy gets a free one in $PORT0.").FromCommandLineOnly();
@@ -77,20 +78,46 @@ internal sealed class DefinitionFlags
         Seconds("retryDelaySeconds", "retry_delay", "Delay before the first retry, which then doubles. Defaults to 10secs."),
         Seconds("timeLimitSeconds", "time_limit", "Kills an attempt after this time. Unlimited by default."));
 
-    public IEnumerable<Flag> Flags => _fields.Select(one => one.Flag).Distinct().Concat(VariableFlags.All);
+    /// <summary>The flags that go with a file.</summary>
+    public static IEnumerable<Flag> FileFlags => [Name, .. VariableFlags.All, .. ComposeFlags.All];
 
-    /// <summary>The definition from the file or the flags, and a function that says where the user gave the field at a path.</summary>
-    public (JsonNode Definition, Func<string, string> Locate) Read(FlagValues values)
+    public IEnumerable<Flag> Flags =>
+        _fields.Select(one => one.Flag).Distinct().Concat(VariableFlags.All).Concat(ReadsCompose ? ComposeFlags.All : []);
+
+    private bool ReadsCompose => this == Service;
+
+    /// <summary>Reads the file that the first argument names. Only a Compose file takes <c>--name</c>.</summary>
+    public DefinitionInput ReadFile(FlagValues values)
     {
-        var given = Array.FindAll(_fields, one => values.IsGiven(one.Flag));
-        if (values.Positional is [var name])
+        var path = ReadsCompose ? ComposeFlags.Find(values.Positional[0]) : values.Positional[0];
+        if (values.IsGiven(Name) && path != "-" && !File.Exists(path)) throw Mixed(path, Name);
+
+        var name = InputText.NameOf(path);
+        var content = InputText.ReadBytes(path, "give a YAML or JSON file, or use --name");
+        if (ReadsCompose && content.Length <= DefinitionFile.MaxBytes && InputText.Decode(name, content) is var text
+            && Compose.ComposeYaml.IsCompose(text))
         {
-            var file = given is [] ? DefinitionFile.Read(name, VariableFlags.Read(values))
-                : throw Bad($"give either the file '{name}' or flags such as --{given[0].Flag.Name}; with flags, the name is --name");
-            ServiceSession.Warn(file.Warnings);
-            return (file.Root, path => $"{file.Locate(path)}: {path}");
+            return ComposeFlags.Read(values, path, text, values.Get(Name));
         }
 
+        if (values.IsGiven(Name)) throw Mixed(path, Name);
+        if (ReadsCompose) ComposeFlags.RefuseFlags(values);
+
+        var file = new DefinitionFile(name, content, VariableFlags.Read(values), LocalFiles.Beside(path));
+        ServiceSession.Warn(file.Warnings);
+        return new(file.Root, field => $"{file.Locate(field)}: {field}");
+    }
+
+    /// <summary>The definition from the file or the flags.</summary>
+    public DefinitionInput Read(FlagValues values)
+    {
+        var given = Array.FindAll(_fields, one => values.IsGiven(one.Flag));
+        if (values.Positional is [var file])
+        {
+            return Array.Find(given, one => one.Flag != Name) is { } other ? throw Mixed(file, other.Flag) : ReadFile(values);
+        }
+
+        if (ReadsCompose) ComposeFlags.RefuseFlags(values);
         if (VariableFlags.All.FirstOrDefault(values.IsGiven) is { } setter)
         {
             throw Bad($"--{setter.Name} sets the variables of a file; a task's own variables are --env");
@@ -111,7 +138,9 @@ internal sealed class DefinitionFlags
             }
         }
 
-        return DefinitionLimits.Check(definition) is var (field, error) ? throw Bad($"{Locate(field)}: {error}") : (definition, Locate);
+        if (DefinitionLimits.Check(definition) is var (field, error)) throw Bad($"{Locate(field)}: {error}");
+
+        return new(definition, Locate);
 
         string Locate(string path) =>
             Array.FindLast([.. _fields, .. given], one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
@@ -120,6 +149,9 @@ internal sealed class DefinitionFlags
     }
 
     private static CliException Bad(string message) => new(message, ExitCodes.BadUsage);
+
+    private static CliException Mixed(string path, Flag flag) =>
+        Bad($"give either the file '{path}' or flags such as --{flag.Name}; with flags, the name is --name");
 
     private static Flag<string?> Word(string name, string help) => Flag.Optional(name, FlagKinds.Word, help).FromCommandLineOnly();
 

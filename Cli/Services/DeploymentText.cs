@@ -32,6 +32,11 @@ internal static class DeploymentText
                 var healthy = progress is null ? "-" : $"{progress.Healthy}/{progress.Wanted}";
                 steps.Add($"{index + 1}", Verb(action), Shown.Service(ServiceOf(action)), healthy);
             }
+
+            foreach (var job in (deployment.Jobs ?? []).Where(job => job.Step == index + 1))
+            {
+                steps.Add($"{job.Step}", "run", job.Id, job.State);
+            }
         }
 
         return Lines(
@@ -57,7 +62,8 @@ internal static class DeploymentText
         var named = actions.Take(MaxNamed).GroupBy(action => isRollback ? "roll back" : Verb(action))
             .Select(same => $"{same.Key} {string.Join(", ", same.Select(action => Shown.Service(ServiceOf(action))))}");
         var rest = actions.Count > MaxNamed ? $" and {actions.Count - MaxNamed} more" : "";
-        return actions is [] ? "no service" : string.Join("; ", named) + rest;
+        var onlyJobs = deployment.Jobs is [var first, ..] ? $"run {first.Id}" : "no service";
+        return actions is [] ? onlyJobs : string.Join("; ", named) + rest;
     }
 
     private static string ServiceOf(ActionAnswer action) => action.App ?? action.Pod!;

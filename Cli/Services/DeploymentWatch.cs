@@ -68,7 +68,7 @@ internal static class DeploymentWatch
         var outcome = $"deployment {ServiceText.Outcome(deployment)}";
         if (deployment.State is "succeeded" or "running")
         {
-            if (deployment.AffectedServices() is not [])
+            if (deployment.AffectedServices() is not [] || deployment.Jobs is not null)
             {
                 ServiceSession.Report(outcome);
             }
@@ -96,13 +96,25 @@ internal static class DeploymentWatch
                 : (deployment.Progress ?? []).Where(one => polls % PollsPerDiagnosis == 0 && one.Healthy < one.Wanted)
                     .Select(one => one.Id);
             foreach (var service in unfinished.Take(MaxDiagnosed)) await session.ReportProblems("service", service);
+            var jobs = deployment.Jobs ?? [];
+            foreach (var job in jobs.Where(one => one.State == "failed")) await ReportFailure(session, job);
             if (deployment.State != "running" || deployment.AwaitsPromotion is true)
             {
+                if (deployment.Jobs is not null) await log.Show([.. ServiceText.JobProgress(deployment)], [], WaitQuery.ForJob);
                 return answer;
             }
 
             var waiting = (deployment.Progress ?? []).Where(one => one.Waiting > 0).Select(one => one.Id);
-            await log.Show([.. ServiceText.Progress(deployment)], [.. waiting], WaitQuery.ForService);
+            var waitingJobs = jobs.Where(one => one.State == "waiting").Select(one => one.Id).ToList();
+            await log.Show(
+                [.. ServiceText.Progress(deployment), .. ServiceText.JobProgress(deployment)], [.. waiting, .. waitingJobs],
+                name => waitingJobs.Contains(name) ? WaitQuery.ForJob(name) : WaitQuery.ForService(name));
         }
+    }
+
+    private static async Task ReportFailure(ServiceSession session, DeploymentJobAnswer job)
+    {
+        await session.ReportProblems("job", job.Id);
+        if (job.TaskId is { } task) ServiceSession.Report($"job {job.Id}: 'mesos logs {task}' shows all of its output");
     }
 }

@@ -32,9 +32,10 @@ internal static class ServiceCommands
     public static readonly Command[] All =
     [
         Of("list", "Lists the services. This is the default.", List),
-        Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML or Marathon's JSON.", Run,
-            [.. DefinitionFlags.Service.Flags, Prune, Force, .. Waiting]),
+        Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML, Marathon's JSON or Compose's format.",
+            Run, [.. DefinitionFlags.Service.Flags, Prune, Force, .. Waiting]),
         Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags, Prune]),
+        ConvertCommand.Command,
         Of("status NAME", "Shows a service with its last deployment and its copies, or a group.", Named(Status, GroupCommands.Status)),
         Of("scale NAME COPIES", "Changes the number of copies.", Named(Scale), [Force, .. Waiting]),
         Of("restart NAME", "Replaces all copies of a service or group by a rolling update.", Named(Restart, RestartGroup),
@@ -97,21 +98,35 @@ internal static class ServiceCommands
 
     private static async Task Plan(ServiceSession session)
     {
-        var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        var answer = await session.Send(HttpMethod.Post, FileRoute(session, "dryRun=true"), definition, locate);
+        var input = DefinitionFlags.Service.Read(session.Values);
+        var answer = await DryRun(session, input);
+        new ComposeSecrets(session, input).Announce();
         ServiceSession.Warn(answer.Read<ChangeAnswer>().Warnings ?? []);
         session.PrintList(ServiceText.Plan(answer.Read<ChangeAnswer>().Changes ?? []), answer, "changes");
     }
 
     private static async Task Run(ServiceSession session)
     {
-        var (definition, locate) = DefinitionFlags.Service.Read(session.Values);
-        var result = await Submit(session, definition, locate);
+        var input = DefinitionFlags.Service.Read(session.Values);
+        if (input.Secrets.Count > 0)
+        {
+            // A file that is refused must not change the secrets of what runs.
+            await DryRun(session, input);
+            await new ComposeSecrets(session, input).Store();
+        }
+
+        var result = await Submit(session, input.Definition, input.Locate);
         var changes = result.Read<ChangeAnswer>().Changes ?? [];
         Array.ForEach(changes, change => ServiceSession.Report(ServiceText.Change(change)));
         ServiceSession.Warn(result.Read<ChangeAnswer>().Warnings ?? []);
         await DeploymentWatch.Show(
             session, DeploymentOf(result), changes.Where(change => change.IsJob is null).Select(change => change.Id));
+    }
+
+    private static async Task<SiloAnswer> DryRun(ServiceSession session, DefinitionInput input)
+    {
+        var definition = await new ComposeSecrets(session, input).WithoutMissing();
+        return await session.Send(HttpMethod.Post, FileRoute(session, "dryRun=true"), definition, input.Locate);
     }
 
     private static async Task<SiloAnswer> Submit(ServiceSession session, JsonNode definition, Func<string, string> locate)

@@ -86,7 +86,7 @@ internal static class ServiceText
         $"{(change.IsJob is true ? "job " : "")}{Shown.Service(change.Id)}: " + change.Describe();
 
     public static string Plan(IEnumerable<ServiceDifference> changes) => string.Concat(
-        changes.SelectMany(change => change.Fields.Select(Difference).Prepend(Change(change)))
+        changes.SelectMany(change => change.Fields.SelectMany(Differences).Prepend(Change(change)))
             .Select(line => TerminalText.Escape(line) + "\n"));
 
     public static IEnumerable<string> Progress(DeploymentAnswer deployment)
@@ -103,6 +103,11 @@ internal static class ServiceText
 
         static string? Some(int count, string what) => count > 0 ? $"{count} {what}" : null;
     }
+
+    public static IEnumerable<string> JobProgress(DeploymentAnswer deployment) =>
+        (deployment.Jobs ?? []).Where(job => (job.RunId ?? job.BlockedBy) is not null).Select(job => job.BlockedBy is { } other
+            ? $"job {job.Id}: waits for run {other}; 'mesos job stop {job.Id} --run={other}' ends that one"
+            : $"job {job.Id}: run {job.RunId} {job.State}");
 
     public static string Outcome(DeploymentAnswer deployment) => deployment.State switch
     {
@@ -134,6 +139,10 @@ internal static class ServiceText
         : "down";
 
     private static string Failure(FailureAnswer task) => Join(": ", $"{task.State} on {task.Host}", task.Message)!;
+
+    /// <summary>A file is long, so only its changed lines are shown.</summary>
+    private static IEnumerable<string> Differences(FieldDifference field) =>
+        field.Path.StartsWith("/files(", StringComparison.Ordinal) ? FileDifference.Lines(field) : [Difference(field)];
 
     private static string Difference(FieldDifference field) => (field.From, field.To) switch
     {

@@ -32,9 +32,13 @@ internal static class VariableFlags
             throw new CliException($"{first} sets no variable: add lines of NAME=VALUE, or leave --env_file out", ExitCodes.BadUsage);
         }
 
-        var assignments = (values.Get(Var) ?? []).Select(one => one.Split('=', 2));
-        return new(assignments.ToDictionary(parts => parts[0], parts => parts[1]), fromFiles);
+        return new(Given(values), fromFiles);
     }
+
+    public static Dictionary<string, string> Given(FlagValues values) =>
+        (values.Get(Var) ?? []).Select(one => one.Split('=', 2)).ToDictionary(parts => parts[0], parts => parts[1]);
+
+    public static string[] Files(FlagValues values) => values.Get(EnvFiles) ?? [];
 
     private static string[] ParseAssignments(string text)
     {

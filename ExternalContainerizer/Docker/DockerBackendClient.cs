@@ -33,6 +33,9 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         if (plan.GainsNoPrivileges || HiddenVolumes.Concerns(plan))
             plan = await Examine(plan, image, () => CheckMounts(plan, image, cancellation), cancellation);
 
+        var seeds = plan.Seeds.RemoveAll(seed => !new VolumeSeeder(plan, seed).IsNeeded);
+        if (!seeds.IsEmpty) await Examine(plan, image, () => FillVolumes(plan, seeds, cancellation), cancellation);
+
         var name = DockerRequest.NameOf(plan.Id);
         var entry = self.RunsInImages ? self.Path : null;
         var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), entry);
@@ -120,6 +123,35 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         finally
         {
             await Delete(name, CancellationToken.None);
+        }
+    }
+
+    private async Task<bool> FillVolumes(ContainerPlan plan, IEnumerable<VolumeSeed> seeds, CancellationToken cancellation)
+    {
+        foreach (var seed in seeds)
+        {
+            await Asked(() => FillVolume(plan, seed, cancellation), $"the directory '{seed.Target}' of the image cannot be read");
+        }
+
+        return true;
+    }
+
+    private async Task<bool> FillVolume(ContainerPlan plan, VolumeSeed seed, CancellationToken cancellation)
+    {
+        try
+        {
+            // The dot makes the engine follow a link at the end of the path.
+            return await _engine.ReadArchive(DockerRequest.NameOf(plan.Id), seed.Target + "/.", Fill, cancellation);
+        }
+        catch (DockerRefusalException e) when (e.Code == HttpStatusCode.NotFound)
+        {
+            return await Fill(null);
+        }
+
+        Task<bool> Fill(Stream? archive)
+        {
+            new VolumeSeeder(plan, seed).Fill(archive);
+            return Task.FromResult(true);
         }
     }
 

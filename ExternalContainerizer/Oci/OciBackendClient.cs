@@ -37,6 +37,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
                 throw new ContainerizerException(refusal);
 
             BundleStore.Make(bundle, WithSafeGroups(plan, root), root, image, CgroupStore.CountsSwap);
+            FillVolumes(plan, root, bundle);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
             if (new FileInfo(bundle.Spec).LinkTarget is not null) EraseCopiedVariables(Path.Combine(_layout.State, plan.Id, "config.json"));
@@ -49,6 +50,32 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             _own.Dispose();
             Remove(plan.Id);
             throw;
+        }
+    }
+
+    private void FillVolumes(ContainerPlan plan, string root, Bundle bundle)
+    {
+        foreach (var seed in plan.Seeds)
+        {
+            var seeder = new VolumeSeeder(plan, seed);
+            var source = RootPath.Of(root, seed.Target, path => new FileInfo(path).LinkTarget, followsLast: true);
+            if (!seeder.IsNeeded) continue;
+
+            // Root reads the image by its paths, which the owner of a plain directory could turn into links meanwhile.
+            if (plan.Image.IsRootFilesystem)
+            {
+                log.WriteLine($"the volume at '{seed.Target}' stays empty, because the image is a directory of the task's user");
+                continue;
+            }
+
+            using var archive = Directory.Exists(source) ? File.Create(bundle.Folder + "/seed.tar", 0, FileOptions.DeleteOnClose) : null;
+            if (archive is not null)
+            {
+                DirectoryArchive.Write(source!, archive);
+                archive.Position = 0;
+            }
+
+            seeder.Fill(archive);
         }
     }
 

@@ -85,6 +85,8 @@ internal sealed record ContainerPlan
     /// <summary>Paths on this machine of the persistent volumes that the container's user is to own.</summary>
     public ImmutableArray<string> OwnedVolumes { get; init; } = [];
 
+    public ImmutableArray<VolumeSeed> Seeds { get; init; } = [];
+
     /// <summary><c>host</c>, <c>none</c>, <c>bridge</c> or what else a backend knows; null for the backend's own choice.</summary>
     public string? Network { get; init; }
 

@@ -49,7 +49,8 @@ internal static class LaunchRules
             User = launch.User is null ? command.User : null,
             Network = launch.TaskInfo is null ? "host" : null,
             NetworkDirectory = variable(ContainerNetworks.Variable),
-            OwnPorts = PortsOf(resources),
+            OwnPorts = PortsOf(resources).RemoveAll(port => $"{port}" == variable(ContainerSupport.RouterPortVariable)),
+            Seeds = VolumeSeed.Parse(variable(SharedMount.SeedsVariable) ?? ""),
             Volumes = [new VolumeMount(launch.Directory, ContainerPlan.Sandbox)],
             OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id))
                 .AddRange(OwnedVolumes(container, Path.Combine(VolumeLink.SharedRoot(settings.WorkDirectory), id))),

@@ -77,6 +77,7 @@ public sealed partial class AgentSession
                 TakesSecrets = TakesSecrets,
                 Allowance = Allowance,
                 NestsContainers = NestsContainers,
+                PreparesTasks = PreparesTasks,
             };
         }
 

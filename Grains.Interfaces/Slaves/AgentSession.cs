@@ -105,6 +105,8 @@ public sealed partial class AgentSession : IAgentObserver, ITimelineObserver, IA
 
     internal bool NestsContainers { get; init; }
 
+    internal bool PreparesTasks { get; init; }
+
     internal AgentAllowance? Allowance { get; init; }
 
     internal Func<FrameworkId, TaskId, ImmutableArray<TaskEvent>>? TimelineOf { get; init; }

@@ -155,6 +155,10 @@ public sealed record AgentRegistration
     [Id(76)]
     internal bool NestsContainers { get; init; }
 
+    /// <summary>Any other agent would start a task without its <see cref="TaskSetup"/>.</summary>
+    [Id(78)]
+    internal bool PreparesTasks { get; init; }
+
     /// <summary>Null for an agent of a release that does not tell.</summary>
     [Id(77)]
     internal AgentAllowance? Allowance { get; init; }

@@ -28,6 +28,9 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
     /// <summary>An older service scheduler would destroy the volumes of a pruned service. Links came in the same release.</summary>
     internal bool Prunes => TakesLinks;
 
+    /// <summary>An older silo would drop files, templates and mounts, and start no job for a deployment.</summary>
+    internal bool PreparesTasks => TakesLinks;
+
     /// <summary>An older silo does not say which slaves have changed, so readers must ask them all.</summary>
     internal bool LogsSlaveChanges => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_changesMarker));
 

@@ -132,6 +132,8 @@ internal sealed class TcpRelay(RouterContext context, Upstream upstream, Balance
         try
         {
             copy.BecomeSession();
+            var address = target.Backend.Address;
+            if (address.TunnelTo != 0) await Sockets.SendAll(copy.Socket, Tunnel.WriteHeader(address.TaskId, address.TunnelTo));
             if (target.Route.SendsProxyHeader) await Sockets.SendAll(copy.Socket, ProxyProtocol.Write(who));
             return copy;
         }

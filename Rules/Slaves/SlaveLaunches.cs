@@ -80,6 +80,7 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
             ? "The task uses another service, and this agent has no router; upgrade it"
             : null;
         refusal ??= slave.NestsContainers ? null : GroupValidation.RefuseNested(framework, tasks);
+        refusal ??= RefuseSetups(framework, tasks);
         refusal ??= Authorization.GatedLaunches.Admit(ref tasks, framework, slave.Grants, slave.Info, slave.Allowance);
         if (refusal is null)
         {
@@ -133,6 +134,22 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, b
         }
 
         return twin;
+    }
+
+    /// <summary>A setup names volumes and services, and only the service scheduler checks whose those are.</summary>
+    private string? RefuseSetups(FrameworkInfo framework, ReadOnlySpan<TaskInfo> tasks)
+    {
+        foreach (var task in tasks)
+        {
+            if (task.Setup is null) continue;
+            if (!Authentication.WorkOwner.IsShared(framework)) return "Only services and jobs can have files, templates and mounts";
+            if (task.Setup.IsRequired && !slave.PreparesTasks)
+            {
+                return "This agent cannot give a task files, templates, mounts, group names or relative uses; upgrade it";
+            }
+        }
+
+        return null;
     }
 
     private static Guid? FormerEndOf(FrameworkCall.Accept accept, TaskId task)

@@ -88,6 +88,8 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
     internal bool NestsContainers { get; private set; }
 
+    internal bool PreparesTasks { get; private set; }
+
     internal ForeignWork? Foreign { get; private set; }
 
     internal SlaveWork Work => field ??= new(Id, _ledger, newUuid);
@@ -115,6 +117,7 @@ public sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func<O
 
         (_enforcesLimits, TakesSecrets) = (registration.EnforcesLimits, registration.TakesSecrets);
         NestsContainers = registration.NestsContainers;
+        PreparesTasks = registration.PreparesTasks;
         Allowance = registration.Allowance;
         _ledger.Reset(registration.Total ?? Info.Resources);
         Operations.Register(registration, effects);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Services.Jobs;
 
 namespace MesosOrleans.Services;
 
@@ -56,7 +57,32 @@ internal sealed record Deployment
     [Id(13)]
     public string? RolledBackFor { get; init; }
 
-    public int TotalSteps => Actions.IsEmpty ? 0 : Actions[^1].Step;
+    /// <summary>The jobs that must succeed for the deployment to go on, sorted by step.</summary>
+    [Id(14)]
+    public ImmutableArray<DeploymentJob> Jobs { get => field.IsDefault ? [] : field; init; }
+
+    public int TotalSteps => Math.Max(Actions.IsEmpty ? 0 : Actions[^1].Step, Jobs.IsEmpty ? 0 : Jobs[^1].Step);
+}
+
+/// <summary>One job of a deployment. The run is stored in the same write as this record, so it starts once.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.DeploymentJob")]
+internal sealed record DeploymentJob([property: Id(0)] string JobId, [property: Id(1)] int Step)
+{
+    /// <summary>Null until the run has started.</summary>
+    [Id(2)]
+    public long? RunId { get; init; }
+
+    [Id(3)]
+    public JobRunState? State { get; init; }
+
+    [Id(4)]
+    public string? TaskId { get; init; }
+
+    /// <summary>Another run of the job, which must end first.</summary>
+    [Id(5)]
+    public long? BlockedBy { get; init; }
+
+    public bool HasSucceeded => State == JobRunState.Succeeded;
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.DeploymentAction")]

@@ -47,6 +47,10 @@ internal sealed record ServiceChange
     /// <summary>The jobs that the same request replaces or removes next. Their stored uses do not keep a service.</summary>
     [Id(11)]
     public ImmutableArray<string> ReplacedJobs { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The jobs that are put together with the services, because they depend on each other.</summary>
+    [Id(12)]
+    public ImmutableArray<Jobs.JobChange> Jobs { get => field.IsDefault ? [] : field; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServiceEdit")]

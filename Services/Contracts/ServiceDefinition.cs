@@ -84,6 +84,9 @@ internal sealed record ServiceDefinition
     public ImmutableArray<Publication> Publish { get => field.IsDefault ? [] : field; init; }
 
     public bool IsPod => Task.Pod is not null;
+
+    /// <summary>Its own volumes, or those of its group, keep each copy on its machine.</summary>
+    public bool HasData => !Volumes.IsEmpty || !Task.Mounts.IsEmpty;
 }
 
 /// <summary>A check whose result is reported and never judged. With an index, each copy's own port replaces the check's.</summary>

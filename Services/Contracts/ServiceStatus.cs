@@ -92,6 +92,10 @@ internal sealed record ServiceStatus
     /// <summary>The instance IDs of the copies in <see cref="Reserved"/> that have never run, so that their volumes hold no data.</summary>
     [Id(14)]
     public ImmutableArray<string> NeverRun { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Set if the volumes of its group decide where the service runs.</summary>
+    [Id(15)]
+    public VolumeHome? Home { get; init; }
 }
 
 /// <summary>One copy of a service.</summary>

@@ -76,9 +76,42 @@ internal sealed record TaskTemplate
     [Id(19)]
     public PodTemplate? Pod { get; init; }
 
+    /// <summary>For each of <see cref="Uses"/> that was named from the group, its ID and the way it was written.</summary>
+    [Id(20)]
+    public ImmutableArray<Label> RelativeUses { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The variables that the agent fills, with their templates.</summary>
+    [Id(21)]
+    public ImmutableArray<Label> Templates { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Sorted by path.</summary>
+    [Id(22)]
+    public ImmutableArray<TaskFile> Files { get => field.IsDefault ? [] : field; init; }
+
+    [Id(23)]
+    public ImmutableArray<GroupMount> Mounts { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Whether a container with its own network gets the host names of its group. Null gives them where that works.</summary>
+    [Id(24)]
+    public bool? GroupNames { get; init; }
+
+    /// <summary>Further host names of a service within its group.</summary>
+    [Id(25)]
+    public ImmutableArray<string> Aliases { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Whether a silo of release 0.2.0 would drop a part of this.</summary>
+    public bool NeedsSetup => RelativeUses.Length + Templates.Length + Files.Length + Mounts.Length + Aliases.Length > 0
+        || GroupNames is not null || Ports.Any(port => port.IsTunnel);
+
     /// <summary>Every user that the work runs as. Null stands for the default user.</summary>
     public IEnumerable<string?> Users() => (Pod?.Containers ?? []).Select(one => one.Task.User ?? User).Prepend(User).Distinct();
 }
+
+/// <summary>A volume of the task's group, by its name there.</summary>
+[GenerateSerializer, Immutable, Alias("mesos.GroupMount")]
+internal sealed record GroupMount(
+    [property: Id(0)] string Volume, [property: Id(1)] string Path, [property: Id(2)] bool IsReadOnly,
+    [property: Id(3)] bool IsFilledFromImage);
 
 [GenerateSerializer, Immutable, Alias("mesos.ServicePort")]
 internal sealed record ServicePort
@@ -108,6 +141,9 @@ internal sealed record ServicePort
     /// <summary>The network on which the host port is mapped, if the container has several.</summary>
     [Id(9)]
     public string? NetworkName { get; init; }
+
+    /// <summary>The router listens on this host port for <c>allPorts</c>. It is always the last one.</summary>
+    public bool IsTunnel => Protocol == Routing.Tunnel.Protocol;
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.PlacementConstraint")]

@@ -30,7 +30,7 @@ internal static class AppReader
         app.Advise("replicas", "write instances");
         app.Advise("depends_on", "write dependencies");
         var id = ReadId(app, group);
-        var task = TaskReader.Read(app, isService: true);
+        var task = TaskReader.Read(app, id, isService: true);
         var volumes = ContainerReader.ReadPersistentVolumes(app);
         var defaults = new ServiceDefinition { Id = id, Task = task };
         var service = defaults with
@@ -52,7 +52,7 @@ internal static class AppReader
             Verbatim = app.Bool("requirePorts") is true ? RequiresPorts : null,
         };
         Validate(app, service, "instances", "upgradeStrategy");
-        return WithDeadline(app, service);
+        return WithDeadline(app, SetupFields.Complete(app, service));
     }
 
     public static ServiceDefinition WithDeadline(JsonFields app, ServiceDefinition service)

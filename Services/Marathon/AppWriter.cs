@@ -45,7 +45,7 @@ internal static class AppWriter
     public static JsonObject WithExtras(JsonObject json, ServiceDefinition app)
     {
         var update = app.Update;
-        return json.With(
+        return SetupFields.Write(json, app.Task).With(
             ("everyAgent", app.EveryAgent), ("uses", RoutingFields.WriteUses(app.Task)), ("publish", RoutingFields.WritePublish(app)),
             ("rollout", Fields(
                 ("canaries", update.Canaries), ("autoPromote", update.AutoPromote), ("deadlineSeconds", update.DeadlineSeconds ?? 0),
@@ -55,12 +55,15 @@ internal static class AppWriter
     public static JsonObject Write(ServiceHealthCheck check) => Fields(
         ("protocol", (check.OnAgent && check.Command is null ? CheckReader.AgentPrefix : "") + Upper(check.Protocol)),
         ("path", check.Path), ("portIndex", check.PortIndex), ("port", check.Port),
-        ("command", check.Command is null ? null : Fields(("value", check.Command))),
+        ("command", check.Command is null ? null : Fields(("value", check.Command), ("argv", Argv(check)))),
         ("gracePeriodSeconds", check.GracePeriodSeconds), ("intervalSeconds", check.IntervalSeconds),
         ("timeoutSeconds", check.TimeoutSeconds), ("delaySeconds", check.DelaySeconds),
         ("maxConsecutiveFailures", check.MaxConsecutiveFailures),
         ("ignoreHttp1xx", check.OnAgent || check.Command is not null ? null : check.IgnoreHttp1xx),
         ("ipProtocol", check.Command is not null ? null : check.IpProtocol == NetworkProtocol.Version6 ? "IPv6" : "IPv4"));
+
+    private static JsonArray? Argv(ServiceHealthCheck check) =>
+        check is { Container: null, Exec.Shell: false } ? check.Exec.Arguments.ToJson(word => word) : null;
 
     private static JsonObject Write(CheckInfo check, int? index)
     {

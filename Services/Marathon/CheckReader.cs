@@ -77,6 +77,7 @@ internal static class CheckReader
         }
 
         var defaults = new ServiceHealthCheck();
+        var exec = protocol == ProbeProtocol.Command ? ReadArgv(check.Object("command")) : null;
         return new ServiceHealthCheck
         {
             Protocol = protocol,
@@ -86,7 +87,10 @@ internal static class CheckReader
             Path = ReadPath(check),
             Port = port,
             PortIndex = index,
-            Command = protocol == ProbeProtocol.Command ? check.Object("command").RequiredText("value") : null,
+            Command = exec is not null ? string.Join(' ', exec.Arguments)
+                : protocol == ProbeProtocol.Command ? check.Object("command").RequiredText("value")
+                : null,
+            Exec = exec,
             GracePeriodSeconds = check.Integer("gracePeriodSeconds") ?? defaults.GracePeriodSeconds,
             IntervalSeconds = check.Integer("intervalSeconds", 1, MaxWaitSeconds) ?? defaults.IntervalSeconds,
             TimeoutSeconds = check.Integer("timeoutSeconds", 1, MaxWaitSeconds) ?? defaults.TimeoutSeconds,
@@ -94,6 +98,16 @@ internal static class CheckReader
             MaxConsecutiveFailures = check.Integer("maxConsecutiveFailures") ?? defaults.MaxConsecutiveFailures,
             IpProtocol = check.Choice("ipProtocol", "IPv4", "IPv6") == "IPv6" ? NetworkProtocol.Version6 : null,
         };
+    }
+
+    /// <summary>An image need not have a shell. Answers repeat the words as <c>value</c>, which Marathon's clients expect.</summary>
+    private static CommandInfo? ReadArgv(JsonFields command)
+    {
+        if (command.Texts("argv") is not [var program, ..] argv) return null;
+
+        var agrees = command.Text("value") is not { } value || value == string.Join(' ', argv);
+        command.Check(agrees, "value", "differs from argv: give one");
+        return new() { Value = program, Shell = false, Arguments = argv };
     }
 
     private static ReadinessCheck ReadReadinessCheck(JsonFields check, TaskTemplate task)

@@ -28,7 +28,7 @@ internal static class JobJson
             !id.Split('/').Skip(1).Any(IsRoute), "id", "must not have runs, pause or resume after a slash, because they are routes");
         if (ServiceIds.Validate(id) is { } error) fields.Error("id", error);
 
-        var job = new JobDefinition { Id = id, Task = TaskReader.Read(fields) };
+        var job = new JobDefinition { Id = id, Task = TaskReader.Read(fields, ServiceIds.Root + id) };
         var (cron, zone) = ReadSchedule(fields);
         job = job with
         {
@@ -42,6 +42,8 @@ internal static class JobJson
             RetryDelaySeconds = fields.Number("retryDelaySeconds") ?? job.RetryDelaySeconds,
             TimeLimitSeconds = fields.Number("timeLimitSeconds", min: 1),
             HistoryLimit = fields.Integer("historyLimit", 1, MaxHistory) ?? job.HistoryLimit,
+            Dependencies = ServiceIds.ReadDependencies(fields, ServiceIds.Root + id),
+            RunsOnChange = fields.Bool("runOnChange") ?? false,
         };
         ValidateSchedule(fields, job, now);
         fields.Unsupported("run", "put cmd, cpus and the other fields of the task beside id");
@@ -66,7 +68,10 @@ internal static class JobJson
     public static JsonObject Write(Job job, int history = MaxHistory, SchedulePreview? preview = null)
     {
         var definition = job.Definition;
-        var json = TaskWriter.Write(definition.Task).With(("uses", RoutingFields.WriteUses(definition.Task)));
+        var json = SetupFields.Write(TaskWriter.Write(definition.Task), definition.Task).With(
+            ("uses", RoutingFields.WriteUses(definition.Task)),
+            ("dependencies", definition.Dependencies.IsEmpty ? null : definition.Dependencies.ToJson(id => id)),
+            ("runOnChange", definition.RunsOnChange ? true : null));
         json.Insert(0, "id", definition.Id);
         return json.WithAnswer(new JobAnswer(
             definition.Id, definition.Cron, definition.TimeZone, definition.Enabled, Lower(definition.Overlap), Lower(definition.Missed),

@@ -31,7 +31,8 @@ internal static class PodReader
         var (id, scheduling, scaling) = (AppReader.ReadId(pod, group), pod.Object("scheduling"), pod.Object("scaling"));
         var (volumes, persistent) = ReadVolumes(pod);
         var reader = new PodContainerReader(pod, id, volumes);
-        var task = ReadTask(pod, reader, volumes);
+        var task = RoutingFields.WithUses(pod, id, ReadTask(pod, reader, volumes));
+        SetupFields.RefuseInPod(pod);
         var (defaults, backoff) = (new ServiceDefinition { Id = id, Task = task }, scheduling.Object("backoff"));
         var service = defaults with
         {
@@ -94,7 +95,6 @@ internal static class PodReader
             Pod = template,
             Env = TaskReader.ReadEnvironment(pod, pod, "environment"),
             Secrets = SecretAliases.Read(pod),
-            Uses = RoutingFields.ReadUses(pod),
             Labels = PodContainerReader.ReadLabels(pod),
 
             // The pod's user owns its volumes. If no container needs the default user, the author need not have the right to it.

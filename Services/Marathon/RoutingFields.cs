@@ -8,18 +8,34 @@ namespace MesosOrleans.Services.Marathon;
 /// <summary>Reads and writes <c>uses</c> and <c>publish</c>.</summary>
 internal static class RoutingFields
 {
-    public static ImmutableArray<string> ReadUses(JsonFields app)
+    /// <summary>Reads <c>uses</c>. A name that begins with a dot starts at the group of <paramref name="owner"/>.</summary>
+    public static TaskTemplate WithUses(JsonFields app, string owner, TaskTemplate task)
     {
         foreach (var label in TaskReader.ReadLabels(app).Where(RouteLabels.IsOne))
             app.Error($"labels/{label.Key}", "is reserved: remove it");
-        var (ids, prefixes) = (app.Texts("uses").Select(name => ServiceIds.Resolve(name)).ToList(), new HashSet<string>());
-        foreach (var (index, id) in ids.Index())
+
+        List<string> ids = [];
+        List<Label> relative = [];
+        HashSet<string> prefixes = [];
+        foreach (var (index, name) in app.Texts("uses").Index())
         {
+            var isRelative = RelativeUses.IsRelative(name) && ServiceIds.Parent(owner) != ServiceIds.Root;
+            var id = ServiceIds.Resolve(name, isRelative ? ServiceIds.Parent(owner) : ServiceIds.Root);
             if (ServiceIds.Validate(id) is { } error) app.Error($"uses({index})", error);
-            app.Check(prefixes.Add(RouteLabels.PrefixOf(id)), $"uses({index})", $"would set {RouteLabels.PrefixOf(id)}_HOST a second time");
+
+            string[] own = isRelative ? [RouteLabels.PrefixOf(id), RelativeUses.PrefixOf(name)] : [RouteLabels.PrefixOf(id)];
+            foreach (var prefix in own.Distinct())
+                app.Check(prefixes.Add(prefix), $"uses({index})", $"would set {prefix}_HOST a second time");
+
+            ids.Add(id);
+            if (isRelative) relative.Add(new(id, name));
         }
 
-        return [.. ids.Order(StringComparer.Ordinal)];
+        return task with
+        {
+            Uses = [.. ids.Order(StringComparer.Ordinal)],
+            RelativeUses = [.. relative.OrderBy(use => use.Key, StringComparer.Ordinal)],
+        };
     }
 
     public static ImmutableArray<Publication> ReadPublish(JsonFields app, TaskTemplate task)
@@ -48,12 +64,13 @@ internal static class RoutingFields
     }
 
     public static IEnumerable<string> TcpPorts(TaskTemplate task) =>
-        task.Ports.Where(port => port.Protocol != "udp").Select(port => port.Name ?? "");
+        task.Ports.Where(port => port is { Protocol: not "udp", IsTunnel: false }).Select(port => port.Name ?? "");
 
     private static IEnumerable<string> UdpPorts(TaskTemplate task) =>
         task.Ports.Where(port => port.Protocol.Contains("udp", StringComparison.Ordinal)).Select(port => port.Name ?? "");
 
-    public static JsonArray? WriteUses(TaskTemplate task) => task.Uses.IsEmpty ? null : task.Uses.ToJson(id => id);
+    public static JsonArray? WriteUses(TaskTemplate task) =>
+        task.Uses.IsEmpty ? null : task.Uses.ToJson(id => task.RelativeUses.FirstOrDefault(use => use.Key == id)?.Value ?? id);
 
     public static JsonArray? WritePublish(ServiceDefinition app) =>
         app.Publish.IsEmpty ? null : app.Publish.ToJson(one => MarathonJson.Fields(

@@ -14,7 +14,7 @@ internal static class TaskReader
         Enum.GetValues<ConstraintOperator>().ToDictionary(one => MarathonJson.Upper(one), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Only a service gets a port by default, and may have persistent volumes.</summary>
-    public static TaskTemplate Read(JsonFields app, bool isService = false)
+    public static TaskTemplate Read(JsonFields app, string id, bool isService = false)
     {
         app.Advise("image", "write container: {docker: {image: NAME}}");
         app.Advise("command", "write cmd for a shell command, or args for a list of words");
@@ -34,13 +34,12 @@ internal static class TaskReader
         var defaults = new TaskTemplate();
         var (cpus, mem) = (app.Number("cpus", 0.001) ?? defaults.Cpus, app.Number("mem") ?? defaults.Mem);
         var limits = app.Object("resourceLimits");
-        return new TaskTemplate
+        var task = new TaskTemplate
         {
             Cmd = cmd,
             Args = args,
-            Env = ReadEnvironment(app, app, "env"),
+            Env = ReadEnvironment(app, app, "env", allowsTemplates: true),
             Secrets = SecretAliases.Read(app),
-            Uses = RoutingFields.ReadUses(app),
             Labels = ReadLabels(app),
             User = app.NonEmptyText("user"),
             Role = role,
@@ -56,6 +55,7 @@ internal static class TaskReader
             Constraints = [.. app.Items("constraints").Select(c => ReadConstraint(app, c.Node, c.Name)).OfType<PlacementConstraint>()],
             KillGracePeriodSeconds = app.Number("taskKillGracePeriodSeconds"),
         };
+        return SetupFields.Read(app, id, RoutingFields.WithUses(app, id, task), isService);
     }
 
     public static ImmutableArray<Label> ReadLabels(JsonFields owner) => [.. owner.Map("labels").Select(l => new Label(l.Key, l.Value))];
@@ -69,17 +69,20 @@ internal static class TaskReader
         return (role, accepted);
     }
 
-    public static ImmutableArray<EnvironmentVariable> ReadEnvironment(JsonFields app, JsonFields owner, string field)
+    public static ImmutableArray<EnvironmentVariable> ReadEnvironment(
+        JsonFields app, JsonFields owner, string field, bool allowsTemplates = false)
     {
         var env = owner.Object(field);
         foreach (var name in env.Names)
         {
             env.Check(!name.Contains('='), name, "must not have '=' in its name");
+            env.Check(allowsTemplates || !TemplateFields.IsTemplate(env, name), name, "is a template, which only an app or a job can have");
         }
 
         return
         [
-            .. owner.Map(field, allowsObjects: true).Select(one => env.Node(one.Key) is JsonObject
+            .. owner.Map(field, allowsObjects: true).Where(one => !TemplateFields.IsTemplate(env, one.Key))
+                .Select(one => env.Node(one.Key) is JsonObject
                 ? new(one.Key, "") { Type = EnvironmentVariableType.Secret, Secret = SecretAliases.ReadUse(app, env.Object(one.Key)) }
                 : new EnvironmentVariable(one.Key, one.Value)),
         ];

@@ -10,17 +10,18 @@ internal static class TaskWriter
     public static JsonObject Write(TaskTemplate task, params IReadOnlyList<PersistentVolume> volumes)
     {
         var isHost = TaskNetworks.ModeOf(task.Container) == DockerNetwork.Host;
+        var mapped = task.Ports.RemoveAll(port => port.IsTunnel);
         return Fields(
             ("cmd", task.Cmd), ("args", task.Args.IsEmpty ? null : task.Args.ToJson(arg => arg)), ("user", task.User), ("role", task.Role),
             ("acceptedResourceRoles", task.AcceptedResourceRoles.IsEmpty ? null : task.AcceptedResourceRoles.ToJson(role => role)),
             ("cpus", task.Cpus), ("mem", task.Mem), ("disk", task.Disk), ("gpus", task.Gpus),
             ("resourceLimits", WriteLimits(task)),
-            ("env", WriteEnvironment(task, task.Env)),
+            ("env", TemplateFields.AddTo(WriteEnvironment(task, task.Env), task)),
             ("secrets", SecretAliases.Write(task)),
             ("labels", Write(task.Labels)),
             ("fetch", task.Fetch.ToJson(Write)),
             ("constraints", task.Constraints.ToJson(c => new[] { c.Field, Upper(c.Operator), c.Value }.OfType<string>().ToJson(s => s))),
-            ("container", Write(task, task.Container, volumes)?.With(("portMappings", isHost ? null : task.Ports.ToJson(WriteMapping)))),
+            ("container", Write(task, task.Container, volumes)?.With(("portMappings", isHost ? null : mapped.ToJson(WriteMapping)))),
             ("networks", WriteNetworks(task.Container)),
             ("portDefinitions", isHost ? task.Ports.ToJson(port => WritePort(port, "port")) : null),
             ("requirePorts", isHost && task.Ports.Any(port => port.HostPort > 0)),

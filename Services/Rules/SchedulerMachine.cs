@@ -31,8 +31,8 @@ internal sealed class SchedulerMachine
     {
         (_settings, _recovery) = (settings, new(stored, turn));
         Services = new(stored, access, settings.Principal, _recovery, turn);
-        _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses }];
-        Services.Uses.Jobs = () => Jobs.Definitions;
+        _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses, Setups = Services.Setups }];
+        Services.Attach(Jobs);
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
         Jobs.CorrectTimes(turn);
         if (_recovery.IsNew)
@@ -63,12 +63,15 @@ internal sealed class SchedulerMachine
     public void Decide(Turn turn)
     {
         Array.ForEach(_workloads, workload => workload.Advance(turn));
+        FollowJobs(turn);
         var offers = Session.OffersToMatch(turn).Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
         foreach (var workload in offers.Count == 0 ? [] : _workloads)
         {
             offers.ForEach(offer => workload.Offer(offer, turn));
             workload.Advance(turn);
         }
+
+        FollowJobs(turn);
     }
 
     /// <summary>The frameworks that a restore has left over. The host tears each down and calls <see cref="FrameworkEnded"/>.</summary>
@@ -118,6 +121,12 @@ internal sealed class SchedulerMachine
 
         Services.Observe(facts);
         Jobs.Observe(facts, Session.FrameworkId, _settings.AgentTimeout, turn);
+    }
+
+    /// <summary>A step that has just begun starts its jobs, and a job's end begins the next step.</summary>
+    private void FollowJobs(Turn turn)
+    {
+        if (Services.FollowsJobs) Services.Advance(turn);
     }
 
     private List<(TaskId Task, SlaveId Agent)> Tasks() => [.. _workloads.SelectMany(workload => workload.Tasks)];

@@ -38,7 +38,8 @@ internal sealed class ServiceBook : IWorkload
         _deployments = new(_table, access);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         (Publishing, Uses) = (new(_table, stored, access), new(_table, access));
-        Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses);
+        Setups = new(_table, access.DefaultUser);
+        Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses, Setups.Volumes);
         Adoption = new(_table, _deployments, _orphans, _releases, access);
         _copies.HoldKills();
     }
@@ -50,6 +51,11 @@ internal sealed class ServiceBook : IWorkload
     public PublishRules Publishing { get; }
 
     public UseRules Uses { get; }
+
+    public TaskSetups Setups { get; }
+
+    /// <summary>A deployment waits for a job, so <see cref="Advance"/> must follow each change of the jobs.</summary>
+    public bool FollowsJobs => _table.WithJobs.Count > 0;
 
     public bool NeedsRouters => _table.Routed.Count > 0;
 
@@ -86,6 +92,12 @@ internal sealed class ServiceBook : IWorkload
     public DateTimeOffset? NextWake => _table.NextWake;
 
     private bool NeedsCandidates => _table.Waiting.Any(service => service.SpreadWait is { Expected: null });
+
+    public void Attach(Jobs.JobBook jobs)
+    {
+        _table.Jobs = jobs;
+        Uses.Jobs = () => jobs.Definitions;
+    }
 
     /// <summary>All calls until <see cref="Publish"/> belong to this turn.</summary>
     public void Begin(Turn turn) => _table.Turn = turn;
@@ -154,6 +166,12 @@ internal sealed class ServiceBook : IWorkload
         }
 
         _table.FireTimers();
+        if (FollowsJobs && _recovery.ExclusiveHold is null)
+        {
+            _deployments.FollowJobs();
+            _deployments.Advance();
+        }
+
         Plan();
         if (_offers.Count > 0)
         {
@@ -240,6 +258,7 @@ internal sealed class ServiceBook : IWorkload
         hold ??= result.Queue is not null && !service.Definition.Volumes.IsEmpty ? _recovery.NewVolumesHold : null;
         service.HoldReason = hold ?? result.HoldReason;
         service.Progress = hold is null ? service.Progress : service.Progress with { At = _table.Now };
+        service.Home = result.Queue is null ? null : Setups.Volumes.HomeOf(service.Definition);
         Apply(service, result);
         _deployments.Report(service, result.Progress);
         if (service is { Record.IsDeleted: true, Lock: null })

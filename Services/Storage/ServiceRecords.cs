@@ -77,7 +77,16 @@ internal sealed record ServiceRecord
     /// <summary>An undo has deleted the service, so nobody has asked to destroy its data.</summary>
     [Id(8)]
     public bool KeepsVolumes { get; init; }
+
+    /// <summary>Set while the newest version waits for a job. It outlasts the deployment, however that ends.</summary>
+    [Id(9)]
+    public JobHold? Hold { get; init; }
 }
+
+/// <param name="JobId">A job that the service depends on, directly or not.</param>
+/// <param name="Version">The version that runs meanwhile. Null for a new service.</param>
+[GenerateSerializer, Immutable, Alias("mesos.JobHold")]
+internal sealed record JobHold([property: Id(0)] string JobId, [property: Id(1)] DateTimeOffset? Version);
 
 [GenerateSerializer, Immutable, Alias("mesos.ServiceCopyRecord")]
 internal sealed record CopyRecord

@@ -18,6 +18,7 @@ internal static class RouteChecks
     public static async Task Validate(ApiRequest request, string id, TaskTemplate task, IReadOnlyList<Publication> publish)
     {
         if (task.Uses.Length + publish.Count > 0) DemandSupport(request);
+        if (task.NeedsSetup) DemandSetups(request, id);
         if (publish.Any(one => one.NeedsEdgeFeatures) && !request.Service<PartitionSupport>().HasEdgeFeatures)
             throw new ApiException(409, $"Upgrade all silos for the fields that {id} has in 'publish'");
         if (publish.Any(one => one.UsesAcme) && request.Service<FlagValues>().Get(AcmeFlags.Directory) is null)
@@ -28,6 +29,12 @@ internal static class RouteChecks
             if (RouteCertificates.Read(await request.Service<SecretStore>().Refresh(), task.Role, name).Problem is { } problem)
                 throw MarathonException.Invalid(("/publish", $"{id}: {problem}"));
         }
+    }
+
+    public static void DemandSetups(ApiRequest request, string id)
+    {
+        if (!request.Service<PartitionSupport>().PreparesTasks)
+            throw new ApiException(409, $"Upgrade all silos, because an older one would drop fields of {id}");
     }
 
     /// <summary>A scheduler of an earlier release would drop the fields without a word.</summary>

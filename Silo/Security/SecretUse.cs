@@ -42,6 +42,7 @@ internal sealed class SecretUse(SecretStore store, ServiceAccess access, Authori
     {
         var declared = task.Secrets.Select(one => new SecretReference(one.Value!));
         var variables = task.Env.AddRange((task.Pod?.Containers ?? []).SelectMany(container => container.Task.Env));
-        return catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(variables), declared).Problem;
+        var inTemplates = TemplateScope.SecretsIn(task).Select(one => new SecretReference(one.Value!));
+        return catalog.Resolve(task.Role, isService: true, TaskSecrets.InVariables(variables).Concat(inTemplates), declared).Problem;
     }
 }

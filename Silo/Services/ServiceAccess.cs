@@ -47,7 +47,8 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
 
     /// <summary>A principal also sees its own deployments of services that no longer exist.</summary>
     public static bool Shows(string? principal, Deployment deployment, Func<string, bool> showsService) =>
-        (principal is not null && deployment.Principal == principal) || deployment.Actions.All(action => showsService(action.ServiceId));
+        (principal is not null && deployment.Principal == principal)
+        || (deployment is not { Actions: [], Jobs: [_, ..] } && deployment.Actions.All(action => showsService(action.ServiceId)));
 
     public ServicesView Filter(string? principal, ServicesView view)
     {

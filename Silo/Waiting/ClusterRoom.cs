@@ -29,7 +29,7 @@ internal sealed class ClusterRoom(Supply supply, string? frameworkId, ViewFilter
 
     public WaitExplanation Explain(ServiceStatus service) => Explain(WaitingWork.Of(service, IsLeaving));
 
-    public WaitExplanation Explain(Job job) => Explain(WaitingWork.Of(job.Definition, job.Active));
+    public WaitExplanation Explain(Job job) => Explain(WaitingWork.Of(job.Definition, job.Active, job.Home));
 
     public string ExplainShortage(WaitingWork work)
     {

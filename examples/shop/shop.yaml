@@ -1,15 +1,33 @@
-# A database, three web servers at one address, and a nightly job. The agents need Debian's postgresql and python3.
-id: shop
+# A database, a migration, three web servers at one address, and a nightly job. The agents need Debian's postgresql and python3.
+id: ${STAGE}
+variables: {STAGE: shop, PORT: 8080, COPIES: 3, GREETING: Welcome}
+
+x-secrets: &secrets
+  password: {source: "${STAGE}-password"}
+
+# libpq reads these variables, so no command has to put them together.
+x-database: &database
+  PGHOST: {template: "{{ DB_HOST }}"}
+  PGPORT: {template: "{{ DB_PORT }}"}
+  PGUSER: shop
+  PGDATABASE: postgres
+  PGPASSWORD: {secret: password}
 
 apps:
   - id: db
     cpus: 0.3
     mem: 256
-    secrets: &secrets
-      password: {source: shop-password}
-    env: &login
-      PGUSER: shop
-      PGDATABASE: postgres
+    args: [sh, start-db.sh]
+    files:
+      - {path: start-db.sh, source: ./start-db.sh}
+      - path: settings.conf
+        template: |
+          listen_addresses = '{{ LIBPROCESS_IP }}'
+          port = {{ PORT0 }}
+          unix_socket_directories = ''
+          dynamic_shared_memory_type = mmap
+    secrets: *secrets
+    env:
       PGPASSWORD: {secret: password}
     container:
       type: MESOS
@@ -17,80 +35,46 @@ apps:
         - {containerPath: data, mode: RW, persistent: {size: 256}}
     healthChecks:
       - {protocol: TCP, delaySeconds: 0, intervalSeconds: 2}
-    cmd: |
-      set -e
-      PATH=$(ls -dv /usr/lib/postgresql/*/bin | tail -1):$PATH
-      # PostgreSQL refuses to run as root.
-      if [ "$(id -u)" = 0 ]; then
-        chown nobody . data/
-        as="setpriv --reuid=nobody --regid=nogroup --clear-groups"
-      fi
-      if [ ! -d data/db ]; then
-        rm -rf data/new
-        $as sh -c 'printenv PGPASSWORD | initdb data/new --username=shop --pwfile=/dev/stdin --auth=scram-sha-256 --locale=C.UTF-8'
-        echo 'host all all all scram-sha-256' >> data/new/pg_hba.conf
-        echo 'CREATE TABLE orders (at timestamptz DEFAULT now())' | $as postgres --single -D data/new postgres
-        mv data/new data/db
-      fi
-      exec $as postgres -D data/db -h "$LIBPROCESS_IP" -p "$PORT0" -k '' -c dynamic_shared_memory_type=mmap
 
   - id: web
-    instances: 3
+    instances: ${COPIES}
     cpus: 0.1
     mem: 64
-    dependencies: [db]
-    uses: [shop/db]
+    args: [python3, web.py]
+    files:
+      - {path: web.py, source: ./web.py}
+    dependencies: [migrate]
+    uses: [./db]
     publish:
-      - {port: 8080, protocol: http}
+      - {port: "${PORT}", protocol: http}
     secrets: *secrets
     env:
-      <<: *login
-      GREETING: Welcome
+      <<: *database
+      GREETING: ${GREETING}
     healthChecks:
       - {protocol: HTTP, path: /, delaySeconds: 0, intervalSeconds: 2}
     rollout: {deadlineSeconds: 120}
-    args:
-      - python3
-      - -c
-      - |
-        import http.server, subprocess
-        from os import environ as env
-
-        def sql(query):
-            psql = ["psql", "-XqAt", "-h", env["SHOP_DB_HOST"], "-p", env["SHOP_DB_PORT"], "-c", query]
-            return subprocess.check_output(psql, text=True).strip()
-
-        class Shop(http.server.BaseHTTPRequestHandler):
-            def do_GET(self):
-                if self.path == "/":
-                    self.answer(f"{env['GREETING']} from copy {env['MESOS_COPY_INDEX']}")
-                elif self.path == "/orders":
-                    self.answer("orders: " + sql("SELECT count(*) FROM orders"))
-                else:
-                    self.send_error(404)
-
-            def do_POST(self):
-                self.answer("orders: " + sql("INSERT INTO orders DEFAULT VALUES; SELECT count(*) FROM orders"))
-
-            def answer(self, text):
-                self.send_response(200)
-                self.end_headers()
-                self.wfile.write(f"{text}\n".encode())
-
-        # A copy that cannot log in to the database must not become healthy.
-        try:
-            print("starting with", sql("SELECT count(*) FROM orders"), "orders", flush=True)
-        except subprocess.CalledProcessError:
-            raise SystemExit(1)
-        http.server.ThreadingHTTPServer.request_queue_size = 128
-        http.server.ThreadingHTTPServer((env["LIBPROCESS_IP"], int(env["PORT0"])), Shop).serve_forever()
 
 jobs:
+  - id: migrate
+    cpus: 0.1
+    mem: 32
+    args: [psql, -X, --set=ON_ERROR_STOP=1, --file=schema.sql]
+    files:
+      - {path: schema.sql, source: ./schema.sql}
+    dependencies: [db]
+    uses: [./db]
+    secrets: *secrets
+    env: *database
+    # PostgreSQL opens its port a moment before it takes logins.
+    retries: 3
+    retryDelaySeconds: 1
+
   - id: report
     cron: 30 2 * * *
     cpus: 0.1
     mem: 32
-    uses: [shop/db]
+    args: [psql, -XqAt, -c, "SELECT 'orders so far', count(*) FROM orders"]
+    uses: [./db]
     secrets: *secrets
-    env: *login
-    cmd: psql -XqAt -h "$SHOP_DB_HOST" -p "$SHOP_DB_PORT" -c "SELECT 'orders so far', count(*) FROM orders"
+    env: *database

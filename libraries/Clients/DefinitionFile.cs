@@ -19,7 +19,7 @@ internal sealed class DefinitionFile
     private readonly Dictionary<JsonNode, int> _lines = new(ReferenceEqualityComparer.Instance);
 
     /// <exception cref="CliException">The content is malformed. The message names the line.</exception>
-    public DefinitionFile(string name, ReadOnlySpan<byte> content, VariableOverrides? overrides = null)
+    public DefinitionFile(string name, ReadOnlySpan<byte> content, VariableOverrides? overrides = null, LocalFiles? local = null)
     {
         _name = name;
         if (content.Length > MaxBytes) throw TooLarge(1);
@@ -33,6 +33,7 @@ internal sealed class DefinitionFile
         Root = (root is JsonObject or JsonArray { Count: > 0 } ? expander.Expand(root) : null)
             ?? throw new CliException($"{name} holds no definition: expected fields such as 'id: web' and 'cmd: ...'", ExitCodes.BadUsage);
         Warnings = [.. expander.Warnings];
+        new FileSources(this, local ?? LocalFiles.None).Embed(Root);
         if (DefinitionLimits.Check(Root) is var (path, error))
         {
             throw new CliException($"{Locate(path)}: {path}: {error}", ExitCodes.BadUsage);
@@ -51,7 +52,7 @@ internal sealed class DefinitionFile
     public static DefinitionFile Read(string path, VariableOverrides? overrides = null)
     {
         var content = InputText.ReadBytes(path, "give a YAML or JSON file, or use --name");
-        return new DefinitionFile(path == "-" ? "standard input" : path, content, overrides);
+        return new DefinitionFile(InputText.NameOf(path), content, overrides, LocalFiles.Beside(path));
     }
 
     /// <summary>FILE:LINE of a path such as <c>/apps(1)/cpus</c>. A missing field has the line of the object that lacks it.</summary>
@@ -97,8 +98,8 @@ internal sealed class DefinitionFile
 
     public CliException Error(JsonNode at, string message) => Error(LineOf(at), message);
 
-    public CliException ComposeRefusal(long line) => Error(line, "'services' belongs to a Compose file, and that format is not read: "
-        + "write a group with an 'id' and a list of 'apps'");
+    public CliException ComposeRefusal(long line) => Error(line, "'services' belongs to a Compose file, which only 'mesos service' reads: "
+        + "use its commands run and plan, or the output of 'mesos service convert'");
 
     public CliException TooLarge(long line) => Error(line, "the definition is too deep or too large: with its aliases expanded, "
         + $"it may have {MaxDepth} levels, {MaxValues} values and {MaxBytes >> 20} MiB");

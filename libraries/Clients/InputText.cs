@@ -32,6 +32,8 @@ internal static class InputText
         }
     }
 
+    public static string NameOf(string path) => path == "-" ? "standard input" : path;
+
     /// <summary>Returns the text with Unix line ends.</summary>
     public static string Decode(string name, ReadOnlySpan<byte> content)
     {

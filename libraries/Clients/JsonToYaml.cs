@@ -8,7 +8,7 @@ namespace MesosOrleans.Cli.Services;
 /// <summary>Writes a definition as YAML that <see cref="DefinitionFile"/> reads back unchanged.</summary>
 internal static class JsonToYaml
 {
-    public static string Write(JsonObject definition)
+    public static string Write(JsonNode definition)
     {
         using var text = new StringWriter();
         new YamlStream(new YamlDocument(Convert(definition))).Save(text, assignAnchors: false);

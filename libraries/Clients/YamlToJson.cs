@@ -19,14 +19,16 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     [
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
         "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone", "secret", "source",
-        "uses", "host", "agents", "environment", "mountPath", "endpoint", DeclaredVariables.Field,
+        "uses", "host", "agents", "environment", "mountPath", "endpoint", "content", "base64", "volume", "aliases", "argv",
+        DeclaredVariables.Field,
     ];
 
     /// <summary>Collections that mean the same empty as absent. A template leaves them so when it has no items.</summary>
     private static readonly HashSet<string> MayBeBlank =
     [
         "env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters", "uses",
-        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts", DeclaredVariables.Field,
+        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts", "files", "mounts", "aliases",
+        DeclaredVariables.Field,
     ];
 
     private readonly List<ParsingEvent> _events = [];
@@ -66,23 +68,6 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         _ => scalar.Value,
     };
 
-    private static bool IsSyntaxError(Exception e) => e is YamlException or InvalidOperationException or ArgumentException;
-
-    private static bool IsValid(string yaml)
-    {
-        using var reader = new StringReader(yaml);
-        var parser = new Parser(reader);
-        try
-        {
-            while (parser.MoveNext()) continue;
-            return true;
-        }
-        catch (Exception e) when (IsSyntaxError(e))
-        {
-            return false;
-        }
-    }
-
     private void Parse()
     {
         using var reader = new StringReader(text);
@@ -121,21 +106,9 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
                 _events.Add(parser.Current!);
             }
         }
-        catch (Exception e) when (IsSyntaxError(e))
+        catch (Exception e) when (YamlErrors.IsSyntaxError(e))
         {
-            var line = (int)Math.Max((e as YamlException)?.End.Line ?? 1, parser.Current?.End.Line ?? 1);
-            // For a tab, the parser names an earlier line or none. The tab is the cause if the lines before it are valid.
-            var lines = text.Split('\n');
-            var tab = Array.FindIndex(lines, Math.Min(line - 1, lines.Length), one => one.TrimStart(' ').StartsWith('\t'));
-            if (tab >= 0 && IsValid(string.Join('\n', lines[..tab]))) line = tab + 1;
-
-            if (lines.ElementAtOrDefault(line - 1)?.Contains("${", StringComparison.Ordinal) == true)
-            {
-                throw file.Error(line, $"invalid YAML: {e.Message} Quote a value that contains ': ', or a ${{NAME}} within [] or {{}}.");
-            }
-
-            throw file.Error(line,
-                $"invalid YAML: {e.Message} Indent with spaces, and quote a value that contains ': ' or starts with a sign such as '*'.");
+            throw YamlErrors.Explain(file.Name, text, parser, e);
         }
     }
 

@@ -1,7 +1,11 @@
 namespace MesosOrleans.Routing;
 
 /// <summary>Where one port of one copy listens.</summary>
-public sealed record CopyAddress(string TaskId, string AgentIp, string Host, int Port);
+public sealed record CopyAddress(string TaskId, string AgentIp, string Host, int Port)
+{
+    /// <summary>If not 0, this address is a <see cref="Tunnel"/>, and the copy listens on this port behind it.</summary>
+    public int TunnelTo { get; init; }
+}
 
 /// <summary>Decides which port of which copies gets the traffic of an address.</summary>
 public static class CopyPorts
@@ -13,6 +17,25 @@ public static class CopyPorts
         var port = Array.Find(task.Ports, one => one.Protocol == protocol && (portName == "" || one.Name == portName));
         var host = port is { IsOnHost: true } ? task.AgentIp : task.ContainerIp;
         return port is null || host is null ? null : new(task.TaskId, task.AgentIp, host, port.Number);
+    }
+
+    /// <summary>Where a connection to <c>NAME:number</c> goes. Null if this machine has no way to that port of the copy.</summary>
+    public static CopyAddress? FindByNumber(TaskEndpoint task, int number)
+    {
+        var hasOwnAddress = task.ContainerIp is not null && task.ContainerIp != task.AgentIp;
+        var direct = hasOwnAddress ? new CopyAddress(task.TaskId, task.AgentIp, task.ContainerIp!, number) : null;
+        if (direct is not null && task.IsAddressLocal)
+        {
+            return direct;
+        }
+
+        if (Array.Find(task.Ports, port => port is { Protocol: "tcp", IsOnHost: true } && port.Declared == number) is { } mapped)
+        {
+            return new(task.TaskId, task.AgentIp, task.AgentIp, mapped.Number);
+        }
+
+        var tunnel = Array.Find(task.Ports, port => port.Protocol == Tunnel.Protocol);
+        return tunnel is null ? direct : new(task.TaskId, task.AgentIp, task.AgentIp, tunnel.Number) { TunnelTo = number };
     }
 
     /// <summary>

@@ -34,7 +34,11 @@ public sealed record CopyRoute(int Port, RouteProtocol Protocol, string Host, st
 }
 
 /// <summary>A port on the agent's address, or else on the container's.</summary>
-public sealed record TaskPort(string Name, string Protocol, int Number, bool IsOnHost);
+public sealed record TaskPort(string Name, string Protocol, int Number, bool IsOnHost)
+{
+    /// <summary>The number by which the service's group asks for this port, or 0.</summary>
+    public int Declared { get; init; }
+}
 
 /// <summary>A name below <c>mesos</c>, and the name of the SRV record that points to it.</summary>
 public sealed record HostName(string Name, string Ip, string? Service = null, int Port = 0, bool IsFramework = false);

@@ -47,7 +47,17 @@ public sealed record RouterMachine(string? AgentId, string Ip, int Port);
 
 public sealed record PortRange(int First, int Last);
 
-public sealed record ServiceLink(string Service, string PortName, string Ip, int Port);
+public sealed record ServiceLink(string Service, string PortName, string Ip, int Port)
+{
+    /// <summary>The port name of a link that leads to whichever port its client asks for.</summary>
+    public const string AnyPort = "*";
+
+    /// <summary>The service's virtual address. The firewall sends all its ports to this link, which several services share.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>Set if the link is the far end of a <see cref="Tunnel"/> to this task.</summary>
+    public string? TaskId { get; init; }
+}
 
 public sealed record RouterStatus(string Build, PortProblem[] Problems, ServiceTraffic[] Traffic);
 

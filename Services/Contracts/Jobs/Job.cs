@@ -52,6 +52,14 @@ internal sealed record Job
     /// <summary>Why no run can start now. It is set in answers, and not stored.</summary>
     [Id(12)]
     public string? HoldReason { get; init; }
+
+    /// <summary>A deployment has wanted a run that has not succeeded, so applying the same file tries again.</summary>
+    [Id(13)]
+    public bool OwesRun { get; init; }
+
+    /// <summary>Set in answers for a job with mounts, and not stored.</summary>
+    [Id(14)]
+    public VolumeHome? Home { get; init; }
 }
 
 /// <summary>One run of a job. The task, agent and message are those of its latest attempt.</summary>

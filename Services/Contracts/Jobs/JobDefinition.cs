@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MesosOrleans.Services.Jobs;
 
 /// <summary>A task that runs to completion, on a schedule or on request.</summary>
@@ -57,4 +59,12 @@ internal sealed record JobDefinition
     /// <inheritdoc cref="ServiceDefinition.IsRecovered"/>
     [Id(14)]
     public bool IsRecovered { get; init; }
+
+    /// <summary>The absolute IDs of the services, groups and jobs that come first in a deployment.</summary>
+    [Id(15)]
+    public ImmutableArray<string> Dependencies { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>A file that changes the job runs it, even if nothing depends on it.</summary>
+    [Id(16)]
+    public bool RunsOnChange { get; init; }
 }

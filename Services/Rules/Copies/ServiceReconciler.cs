@@ -40,6 +40,14 @@ internal sealed class ServiceReconciler(ServiceState service, AgentDirectory age
             return new(0, 0, all.TrueForAll(copy => copy.Task.State == TaskState.Unreachable));
         }
 
+        if (service.Record.Hold is { } hold && target.Instances > 0)
+        {
+            if (service.Find(hold.Version) is { } held) Plan(held, held.Instances, all);
+
+            result.HoldReason = $"job {hold.JobId} has not succeeded, so this version does not start; apply the file again";
+            return default;
+        }
+
         if (canaryBase is null)
         {
             return Plan(target, target.Instances, all);

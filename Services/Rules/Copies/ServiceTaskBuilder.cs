@@ -53,5 +53,8 @@ internal static class ServiceTaskBuilder
         return [.. all.Where(one => one.Value is not null).Select(one => new EnvironmentVariable("MARATHON_APP_" + one.Name, one.Value!))];
     }
 
+    public static IEnumerable<string> VariableNames(TaskTemplate task) =>
+        Variables(new() { Id = "", Task = task }).Select(variable => variable.Name).Append("MESOS_COPY_INDEX");
+
     public static string Number(double value) => value.ToString("0.0##", CultureInfo.InvariantCulture);
 }

@@ -19,6 +19,8 @@ internal sealed class ChangePlan
     private readonly Dictionary<string, PlannedEdit> _edits = [];
     private readonly SortedSet<string> _ids = new(StringComparer.Ordinal);
     private readonly HashSet<int> _namedPorts;
+    private readonly HashSet<string> _putIds;
+    private readonly Dictionary<string, string?> _awaitedJobs = [];
     private int _nextPort = FirstPort;
 
     public ChangePlan(ServiceTable table, IServiceAccess access, ServiceChange change, string? reverts = null)
@@ -37,12 +39,16 @@ internal sealed class ChangePlan
                 .Select(group => group with { Version = Version, Principal = change.Principal }),
         ];
         Groups = kept.SetItems(ChangedGroups.Select(group => KeyValuePair.Create(group.Id, group)));
+        _putIds = [.. change.Edits.Where(edit => edit.Definition is not null).Select(edit => edit.Id)];
         Edits = [.. change.Edits.Select(edit => _edits[edit.Id] = Plan(edit))];
         _ids.UnionWith(_edits.Keys);
+        Jobs = new(table, this, access.DefaultUser);
+        var changedJobs = Jobs.Changed.Select(job => job.Id).ToHashSet();
+        var ofJobs = table.WithJobs.Where(one => one.Record.Jobs.Any(job => !job.HasSucceeded && changedJobs.Contains(job.JobId)));
         Locks =
         [
             .. Edits.Where(edit => edit.Action is not null).Select(edit => table.Services.GetValueOrDefault(edit.Id)?.Lock?.Deployment)
-                .OfType<RunningDeployment>().Distinct(),
+                .OfType<RunningDeployment>().Concat(ofJobs).Distinct(),
         ];
     }
 
@@ -62,15 +68,49 @@ internal sealed class ChangePlan
 
     public ImmutableArray<RunningDeployment> Locks { get; }
 
-    public bool ChangesNothing => DeletedGroups.IsEmpty && ChangedGroups.IsEmpty && Edits.All(edit => edit.Action is null);
+    public JobPlan Jobs { get; }
+
+    public bool ChangesNothing =>
+        DeletedGroups.IsEmpty && ChangedGroups.IsEmpty && Edits.All(edit => edit.Action is null) && Jobs.Runs.Count == 0;
+
+    /// <summary>A service as it is after the change.</summary>
+    public ServiceDefinition? After(string id) => _edits.TryGetValue(id, out var edit) ? edit.After : _table.Find(id)?.Definition;
+
+    /// <summary>The services and jobs of a group as they are after the change and the rest of its request.</summary>
+    public IEnumerable<Work> WorkAfterIn(string group)
+    {
+        var services = Below(group).Distinct().Select(After).OfType<ServiceDefinition>().Select(Work.Of);
+        var replaced = Change.Jobs.Select(job => job.Id).Concat(Change.ReplacedJobs);
+        var stored = (_table.Jobs?.Definitions ?? []).ExceptBy(replaced, job => job.Id).Select(Work.Of)
+            .Where(job => !Change.DeleteGroups.Any(deleted => ServiceIds.IsBelow(job.Id, deleted)));
+        return services.Concat(stored).Concat(Change.Jobs.Select(job => Work.Of(job.Definition!))).Where(work => work.Group == group);
+    }
+
+    /// <summary>What a service and the groups above it name as their dependencies.</summary>
+    public IEnumerable<string> TargetsOf(ServiceDefinition service) => ServiceIds.Lineage(service.Id)
+        .SelectMany(group => (Remains(service.Id) ? Groups : _table.Draft.Groups).GetValueOrDefault(group)?.Dependencies ?? [])
+        .Where(target => target != service.Id).Concat(service.Dependencies);
+
+    /// <summary>What keeps a service at the version in force until its step. The change must have passed <see cref="Result"/>.</summary>
+    public JobHold? HoldOf(PlannedEdit edit)
+    {
+        if (Jobs.Runs.Count > 0 && AwaitedJob(edit.Id) is { } job) return new(job, VersionInForce(edit));
+
+        // A suspension runs no job, so the service still waits when it resumes.
+        var isSuspension = Reverts is null && edit is { Action: DeploymentActionType.Scale, After.Instances: 0 };
+        return isSuspension ? _table.Services[edit.Id].Record.Hold : null;
+    }
 
     /// <summary>The refusal, or the deployment that would carry the change out.</summary>
     public ServiceResult Result()
     {
-        var order = new DependencyOrder(DependenciesOf, id => _edits.GetValueOrDefault(id)?.Action is not null, NameOf);
+        var order = new DependencyOrder(DependenciesOf, id => _edits.GetValueOrDefault(id)?.Action is not null || Jobs.IsRun(id), NameOf);
         var steps = Edits.Where(edit => edit.Action is not null)
             .GroupBy(edit => edit.After is null ? int.MaxValue - order.LevelOf(edit.Id) : order.LevelOf(edit.Id))
             .OrderBy(step => step.Key).ToList();
+        var runs = Jobs.Runs.ToLookup(job => order.LevelOf(JobPlan.NodeOf(job)));
+        var levels = steps.Select(step => step.Key).Union(runs.Select(step => step.Key)).Order().ToList();
+
         foreach (var id in Change.PutGroups.Where(group => !group.Dependencies.IsEmpty).SelectMany(group => Below(group.Id)))
         {
             order.LevelOf(id);
@@ -86,11 +126,12 @@ internal sealed class ChangePlan
                 Principal = Change.Principal,
                 Reverts = Reverts,
                 RolledBackFor = Change.RolledBackFor,
+                Jobs = [.. levels.SelectMany((level, index) => runs[level].Select(job => new DeploymentJob(job.Id, index + 1)))],
                 Actions =
                 [
-                    .. steps.SelectMany((step, index) => step.Select(edit => new DeploymentAction
+                    .. steps.SelectMany(step => step.Select(edit => new DeploymentAction
                     {
-                        ServiceId = edit.Id, Type = edit.Action!.Value, Step = index + 1, From = VersionInForce(edit),
+                        ServiceId = edit.Id, Type = edit.Action!.Value, Step = levels.IndexOf(step.Key) + 1, From = VersionInForce(edit),
                         IsPod = (edit.After ?? edit.Before)?.IsPod ?? false,
                     })),
                 ],
@@ -102,6 +143,7 @@ internal sealed class ChangePlan
     private DateTimeOffset? VersionInForce(PlannedEdit edit)
     {
         if (edit.Before is not { } before) return null;
+        if (_table.Services[edit.Id].Record.Hold is { } hold) return hold.Version;
         if (_table.Services[edit.Id].Lock is not var (deployment, action)) return before.Version;
 
         return action.Step > deployment.Record.CurrentStep ? action.From ?? before.Version : before.Version;
@@ -170,7 +212,7 @@ internal sealed class ChangePlan
         var after = given with
         {
             Id = edit.Id,
-            Task = given.Task with
+            Task = RelativeUses.FallBack(given.Task, before?.Task, id => _putIds.Contains(id) || _table.Find(id) is not null) with
             {
                 Role = given is { Volumes.IsEmpty: false, Task.Role: "*" } ? VolumeRole : given.Task.Role,
                 Ports = AssignPorts(given.Task.Ports, before?.Task.Ports ?? []),
@@ -224,14 +266,36 @@ internal sealed class ChangePlan
 
     private bool Remains(string id) => _edits.TryGetValue(id, out var edit) ? edit.After is not null : _table.Find(id) is not null;
 
-    private IEnumerable<string> DependenciesOf(string id) =>
-        (_edits.GetValueOrDefault(id)?.After ?? _table.Find(id)?.Definition) is not { } definition
-            ? []
-            : ServiceIds.Lineage(id)
-                .SelectMany(group => (Remains(id) ? Groups : _table.Draft.Groups).GetValueOrDefault(group)?.Dependencies ?? [])
-                .Where(target => target != id).Concat(definition.Dependencies)
-                .SelectMany(target => Below(target).Where(other => other != id).Append(target))
-                .Where(other => Remains(other) || !Remains(id));
+    /// <summary>The services and jobs that come before a service, or before the node of a job.</summary>
+    private IEnumerable<string> DependenciesOf(string node)
+    {
+        if (Jobs.FindNode(node) is { } job) return Expand(node, Work.Of(job), job.Dependencies);
+
+        var definition = _edits.GetValueOrDefault(node)?.After ?? _table.Find(node)?.Definition;
+        if (definition is null) return [];
+
+        var earlier = Expand(node, Work.Of(definition), [.. TargetsOf(definition)]);
+        return Remains(node) ? earlier.Where(other => Remains(other) || Jobs.FindNode(other) is not null) : earlier;
+    }
+
+    /// <summary>A volume waits for nothing, because whatever its group depends on may mount it.</summary>
+    private IEnumerable<string> Expand(string node, Work work, IReadOnlyList<string> targets)
+    {
+        if (After(node) is { } service && GroupVolumes.IsHolder(service)) return [];
+
+        var services = targets.SelectMany(target => Below(target).Where(other => other != node).Append(target));
+        var jobs = Jobs.JobsAmong(work, targets).Select(JobPlan.NodeOf);
+        return services.Concat(GroupVolumes.HoldersOf(work)).Concat(jobs);
+    }
+
+    /// <summary>A job of this change that the node depends on, directly or not.</summary>
+    private string? AwaitedJob(string node)
+    {
+        if (_awaitedJobs.TryGetValue(node, out var known)) return known;
+
+        var jobs = DependenciesOf(node).Select(other => Jobs.IsRun(other) ? Jobs.FindNode(other)!.Id : AwaitedJob(other));
+        return _awaitedJobs[node] = jobs.FirstOrDefault(job => job is not null);
+    }
 
     /// <summary>The services in a group.</summary>
     private IEnumerable<string> Below(string group) =>

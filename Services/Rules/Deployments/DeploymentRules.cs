@@ -8,12 +8,14 @@ internal sealed class DeploymentRules
     private readonly ServiceTable _table;
     private readonly IServiceAccess _access;
     private readonly DeploymentHistory _ended = new();
+    private readonly DeploymentJobs _jobs;
     private readonly HashSet<RunningDeployment> _touched = [];
 
     public DeploymentRules(ServiceTable table, IServiceAccess access)
     {
         _table = table;
         _access = access;
+        _jobs = new(table);
         var stored = table.Draft.Deployments.Values.OrderBy(one => (one.EndedAt, one.Version)).ToLookup(one => one.EndedAt is null);
         stored[false].ToList().ForEach(_ended.Add);
         foreach (var record in stored[true])
@@ -32,12 +34,14 @@ internal sealed class DeploymentRules
             return result;
         }
 
+        _table.Jobs?.Put(plan.Change, _table.Turn);
         if (record.EndedAt is not null)
         {
             _table.Raise(new() { Type = ServiceEventType.DeploymentSucceeded, Deployment = record });
             return result;
         }
 
+        var holds = plan.Edits.Where(edit => edit is { Action: not null, After: not null }).ToDictionary(edit => edit.Id, plan.HoldOf);
         foreach (var other in plan.Locks.Where(other => other.Record.Id != plan.Reverts))
         {
             End(other, DeploymentState.Cancelled, $"Deployment {record.Id} took its place.");
@@ -46,11 +50,16 @@ internal sealed class DeploymentRules
         StoreGroups(plan);
         foreach (var edit in plan.Edits.Where(edit => edit.Action is not null))
         {
-            Store(edit, plan);
+            Store(edit, plan, holds.GetValueOrDefault(edit.Id));
+        }
+
+        foreach (var job in record.Jobs)
+        {
+            _table.Jobs!.SetOwesRun(job.JobId, true, _table.Turn);
         }
 
         var deployment = Run(record);
-        if (record.Actions.IsEmpty)
+        if (record.TotalSteps == 0)
         {
             End(deployment, DeploymentState.Succeeded, null);
         }
@@ -120,18 +129,30 @@ internal sealed class DeploymentRules
         }
     }
 
+    /// <summary>Starts the runs that are due, and notes those that have ended. <see cref="Advance"/> must follow.</summary>
+    public void FollowJobs()
+    {
+        foreach (var deployment in _table.WithJobs.ToList())
+        {
+            foreach (var entry in OpenJobs(deployment.Record).TakeWhile(_ => deployment.Record.EndedAt is null))
+            {
+                Follow(deployment, entry);
+            }
+        }
+    }
+
     /// <summary>Call this after a round of <see cref="Report"/>.</summary>
     public void Advance()
     {
         foreach (var deployment in _touched.Where(one => one.Record.EndedAt is null))
         {
             var record = deployment.Record;
-            if (deployment.Pending.Count > 0)
+            if (deployment.Pending.Count > 0 || OpenJobs(record).Any())
             {
                 // These two are not stored, because a new scheduler works them out again.
                 Show(deployment, record with
                 {
-                    AwaitsPromotion = deployment.Promotable.Count == deployment.Pending.Count,
+                    AwaitsPromotion = deployment.Promotable.Count == deployment.Pending.Count && !OpenJobs(record).Any(),
                     Deadline = deployment.Pending.Except(deployment.Promotable).Min(DeadlineOf),
                 });
                 continue;
@@ -172,6 +193,8 @@ internal sealed class DeploymentRules
         var type = succeeded ? ServiceEventType.DeploymentSucceeded : ServiceEventType.DeploymentFailed;
         _table.Raise(new() { Type = type, Deployment = deployment.Record });
         Running.Remove(deployment.Record.Id);
+        _table.WithJobs.Remove(deployment);
+        _jobs.CallOff(deployment.Record);
         _ended.Add(deployment.Record);
         while (_ended.Evict() is { } id)
         {
@@ -183,9 +206,27 @@ internal sealed class DeploymentRules
     public IEnumerable<ServiceState> ServicesOf(RunningDeployment deployment) =>
         deployment.Record.Actions.Select(action => _table.Services[action.ServiceId]);
 
+    private static IEnumerable<DeploymentJob> OpenJobs(Deployment record) =>
+        record.Jobs.Where(job => job.Step == record.CurrentStep && !job.HasSucceeded);
+
     private static DateTimeOffset? DeadlineOf(ServiceState service) =>
         service is { Record.IsDeleted: false, Definition.Update.DeadlineSeconds: { } seconds }
             ? service.Progress.At + Seconds.Of(seconds) : null;
+
+    private void Follow(RunningDeployment deployment, DeploymentJob entry)
+    {
+        var (next, failure) = _jobs.Follow(entry);
+        if (next != entry)
+        {
+            Put(deployment, deployment.Record with { Jobs = deployment.Record.Jobs.Replace(entry, next), Deadline = null });
+            _touched.Add(deployment);
+        }
+
+        if (failure is not null)
+        {
+            Fail(deployment, failure);
+        }
+    }
 
     private void Fail(RunningDeployment deployment, ServiceState late, RolloutProgress progress)
     {
@@ -197,6 +238,11 @@ internal sealed class DeploymentRules
                 : late.Queue is { } queue ? $" No offer fits {queue.Count} of them."
                 : progress.Wanted == 0 && late.Definition.EveryAgent ? " No agent meets its constraints and is large enough."
                 : "");
+        Fail(deployment, message);
+    }
+
+    private void Fail(RunningDeployment deployment, string message)
+    {
         // A deletion that has not begun is called off too, because it was meant to follow the other changes.
         var targets = deployment.Record.Actions.Select(action => RevertTargets.AfterFailure(_table.Services[action.ServiceId], action))
             .OfType<ServiceEdit>().ToList();
@@ -236,7 +282,7 @@ internal sealed class DeploymentRules
         }
     }
 
-    private void Store(PlannedEdit edit, ChangePlan plan)
+    private void Store(PlannedEdit edit, ChangePlan plan, JobHold? hold)
     {
         if (edit.After is not { } after)
         {
@@ -258,8 +304,9 @@ internal sealed class DeploymentRules
             && running is not null && service.Copies.Any(copy => copy.IsLive);
         service.Backoffs.Clear();
         (service.Queue, service.Failure, service.FailedAfter) = (null, null, default);
-        _table.Put(service, isNew ? new() { NumberEnd = 0 } : service.Record with
+        _table.Put(service, isNew ? new() { NumberEnd = 0, Hold = hold } : service.Record with
         {
+            Hold = hold,
             IsDeleted = false,
             KeepsVolumes = false,
             CanaryBase = hasCanaries ? running!.Version : null,
@@ -285,7 +332,12 @@ internal sealed class DeploymentRules
             _table.Services[action.ServiceId].Lock = (deployment, action);
         }
 
-        if (!record.Actions.IsEmpty)
+        if (!record.Jobs.IsEmpty)
+        {
+            _table.WithJobs.Add(deployment);
+        }
+
+        if (record.TotalSteps > 0)
         {
             BeginStep(deployment, record.CurrentStep);
         }
@@ -299,11 +351,19 @@ internal sealed class DeploymentRules
         _table.Raise(new() { Type = ServiceEventType.DeploymentStepStarted, Deployment = deployment.Record });
         foreach (var service in ServicesOf(deployment).Where(service => service.Lock?.Action.Step == step))
         {
+            if (service.Record.Hold is not null && IsReleased(service, deployment.Record))
+            {
+                _table.Put(service, service.Record with { Hold = null });
+            }
+
             deployment.Pending.Add(service);
             service.Progress = (0, _table.Now);
             _table.Touch(service);
         }
     }
+
+    private static bool IsReleased(ServiceState service, Deployment record) =>
+        record.Jobs.Any(job => job.JobId == service.Record.Hold!.JobId && job.HasSucceeded);
 
     private void Put(RunningDeployment deployment, Deployment record)
     {

@@ -3,7 +3,7 @@ namespace MesosOrleans.Services;
 /// <summary>Checks the rights of users' requests, and carries them out.</summary>
 internal sealed class ServiceRequests(
     ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access,
-    PublishRules publishing, UseRules uses)
+    PublishRules publishing, UseRules uses, GroupVolumes volumes)
 {
     /// <param name="change">The request.</param>
     /// <param name="sizeError">Says why the new definitions are too large to store.</param>
@@ -102,7 +102,8 @@ internal sealed class ServiceRequests(
 
     private ServiceResult Steer(string id, string? principal, Func<RunningDeployment, ServiceResult> act) =>
         deployments.Running.TryGetValue(id, out var deployment)
-            ? Forbidden(principal, deployments.ServicesOf(deployment).SelectMany(InUse)) ?? act(deployment)
+            ? Forbidden(principal, deployments.ServicesOf(deployment).SelectMany(InUse))
+                ?? ForbiddenJobs(principal, JobsOf(deployment)) ?? act(deployment)
             : Refusals.UnknownDeployment(id);
 
     private ServiceResult Start(ChangePlan plan, IReadOnlyDictionary<string, string>? gateRefusals = null)
@@ -111,10 +112,21 @@ internal sealed class ServiceRequests(
             .Concat(plan.Change.Force ? plan.Locks.SelectMany(deployments.ServicesOf) : []);
         var stored = touched.SelectMany(InUse).Concat(plan.Reverts is null ? [] : plan.Edits.Select(edit => edit.After));
         return Forbidden(plan.Change.Principal, stored) ?? ForbiddenToRun(plan)
+            ?? ForbiddenJobs(plan.Change.Principal, plan.Jobs.Runs.Concat(plan.Change.Force ? plan.Locks.SelectMany(JobsOf) : []))
+            ?? table.Jobs?.Refusal(plan.Change, table.Now)
             ?? Unlaunchable(plan) ?? RefusedByGate(plan, gateRefusals)
-            ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) : null) ?? publishing.Refusal(plan)
+            ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) ?? volumes.Refusal(plan) : null) ?? publishing.Refusal(plan)
             ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)
             ?? deployments.Start(plan);
+    }
+
+    private IEnumerable<Jobs.JobDefinition> JobsOf(RunningDeployment deployment) =>
+        deployment.Record.Jobs.Select(entry => table.Jobs?.Find(entry.JobId)?.Definition).OfType<Jobs.JobDefinition>();
+
+    private ServiceResult? ForbiddenJobs(string? principal, IEnumerable<Jobs.JobDefinition> jobs)
+    {
+        var refusals = jobs.Select(job => access.RefusalForStored(principal, job.Task, hasVolumes: false));
+        return refusals.FirstOrDefault(refusal => refusal is not null) is { } first ? Refusals.Of(ServiceRefusal.Forbidden, first) : null;
     }
 
     private ServiceResult? OverLimit(ChangePlan plan)

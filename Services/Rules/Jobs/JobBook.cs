@@ -47,6 +47,8 @@ internal sealed class JobBook : IWorkload
 
     public UseRules? Uses { get; init; }
 
+    public TaskSetups? Setups { get; init; }
+
     public IEnumerable<JobDefinition> Definitions => _jobs.Values.Where(job => !job.Deleting).Select(job => job.Definition);
 
     public IEnumerable<string> Roles => _jobs.Values.Select(job => job.Definition.Task.Role);
@@ -64,6 +66,57 @@ internal sealed class JobBook : IWorkload
 
     public ImmutableArray<Job> Read(string? id) =>
         id is null ? [.. _jobs.Values.Select(Shown)] : _jobs.TryGetValue(id, out var job) ? [Shown(job)] : [];
+
+    public Job? Find(string id) => _jobs.GetValueOrDefault(id);
+
+    /// <summary>Checks the jobs that come with a change of services, which may be the ones that they use and mount.</summary>
+    public ServiceResult? Refusal(ServiceChange beside, DateTimeOffset now)
+    {
+        List<(string, IEnumerable<Holding>)> holdings = [];
+        foreach (var change in beside.Jobs.Select(job => job with { Principal = beside.Principal }))
+        {
+            var stored = Find(change.Id);
+            JobResult result = null!;
+            var error = RuleFailure.Catch(() => result = Decide(change, stored, now, isBesideServices: true));
+            if (error is not null) return Refusals.Invalid("/jobs", error);
+            if (result.Job is not { } job) return Refusals.Of(result.Refusal!.Value, result.Message!) with { Path = "/jobs" };
+
+            if (!ReferenceEquals(job, stored)) holdings.Add((Holding.KeyOfJob(change.Id), Holding.Of(job.Definition)));
+        }
+
+        return holdings.Count > 1 && _capacity.Refusal(beside.Principal, holdings) is { } full ? Refusals.Invalid("/jobs", full) : null;
+    }
+
+    /// <summary>The change must have passed <see cref="Refusal"/> in this turn.</summary>
+    public void Put(ServiceChange beside, Turn turn)
+    {
+        foreach (var change in beside.Jobs)
+        {
+            var stored = Find(change.Id);
+            var next = change.Definition! with { Principal = beside.Principal };
+            var isSame = stored is { Failure: null } && DefinitionComparer.HasSameConfig(stored.Definition, next);
+            if (!isSame) Store(JobRules.Put(stored, next, turn.Now), turn);
+        }
+    }
+
+    public JobRun StartRun(string id, Turn turn)
+    {
+        Store(JobRules.Start(_jobs[id], turn.Now, manual: true, turn.Now), turn);
+        return _jobs[id].Active[^1];
+    }
+
+    public void StopIfWaiting(string id, long runId, string reason, Turn turn)
+    {
+        if (Find(id) is { } job && job.Active.FirstOrDefault(run => run.Id == runId) is { State: JobRunState.Waiting } waiting)
+        {
+            Store(JobRules.WithRun(job, RunRules.Stop(waiting, reason, turn.Now)), turn);
+        }
+    }
+
+    public void SetOwesRun(string id, bool owes, Turn turn)
+    {
+        if (Find(id) is { } job && job.OwesRun != owes) Store(job with { OwesRun = owes }, turn);
+    }
 
     public void Restored(Turn turn) => _jobs.Values.ToList().ForEach(job => Apply(job, () => RunAdoption.Restored(job, turn.Now), turn));
 
@@ -209,8 +262,11 @@ internal sealed class JobBook : IWorkload
     private Job Shown(Job job) => job with
     {
         HoldReason = _recovery.ExclusiveHold,
+        Home = HomeOf(job),
         Failure = job.Definition.IsRecovered ? RecoveredDefinitions.Advice : job.Failure,
     };
+
+    private VolumeHome? HomeOf(Job job) => Setups?.Volumes.HomeOf(Work.Of(job.Definition));
 
     private (Job Job, JobRun Run)? RunOf(string task) =>
         _jobOfTask.TryGetValue(task, out var id) ? (_jobs[id], Launched(_jobs[id]).First(run => run.TaskId == task)) : null;
@@ -223,6 +279,7 @@ internal sealed class JobBook : IWorkload
     {
         var end = turn.Bytes + TurnBudget.MaxBytes;
         while (turn.Bytes < end && _jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
+            && FitRule.CheckHome(HomeOf(job), offer.AgentId) is null
             && OfferMatcher.Match(WorkNeeds.OfRun(job.Definition, job.Active), offer) is { } placement)
         {
             var launched = RunRules.Launch(job.Definition, run, offer.Offer, turn.Now);
@@ -232,12 +289,13 @@ internal sealed class JobBook : IWorkload
                 new("MESOS_JOB_PLANNED_AT", $"{run.PlannedAt.UtcDateTime:s}Z"),
             ];
             var name = string.Join('.', Enumerable.Reverse(id.Split('/')));
-            offer.Launch(TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), name, _access.DefaultUser, variables));
+            var task = TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), name, _access.DefaultUser, variables);
+            offer.Launch(Setups?.AddTo(task, Work.Of(job.Definition), placement) ?? task);
             Store(JobRules.WithRun(job, launched), turn);
         }
     }
 
-    private JobResult Decide(JobChange change, Job? job, DateTimeOffset now)
+    private JobResult Decide(JobChange change, Job? job, DateTimeOffset now, bool isBesideServices = false)
     {
         if (job is null && change.Action != JobAction.Put)
         {
@@ -260,7 +318,7 @@ internal sealed class JobBook : IWorkload
             _ when job is { Deleting: true } =>
                 JobResult.Refused(ServiceRefusal.Locked, $"Job '{change.Id}' is being removed: wait until its runs have ended"),
             JobAction.StartRun when job!.Definition.IsRecovered => JobResult.Refused(ServiceRefusal.Locked, RecoveredDefinitions.Advice),
-            JobAction.Put when Uses?.Validate(change.Principal, change.Id, change.Definition!.Task, job?.Definition.Task) is { } unknown =>
+            JobAction.Put when !isBesideServices && FindUnknown(change, job) is { } unknown =>
                 JobResult.Refused(ServiceRefusal.Invalid, unknown),
             JobAction.Put => Put(job, change.Definition! with { Principal = change.Principal }, now),
             JobAction.StartRun => JobRules.BlockingRun(job!) is { } active
@@ -275,6 +333,11 @@ internal sealed class JobBook : IWorkload
         string? Denial(JobDefinition? definition) =>
             definition is null ? null : _access.Refusal(change.Principal, definition.Task, hasVolumes: false);
     }
+
+    /// <summary>Says which service or volume the job names in vain.</summary>
+    private string? FindUnknown(JobChange change, Job? job) =>
+        Uses?.Validate(change.Principal, change.Id, change.Definition!.Task, job?.Definition.Task)
+        ?? Setups?.Volumes.Validate(Work.Of(change.Definition!));
 
     /// <summary>A principal that has used its share can still pause a job.</summary>
     private JobResult Put(Job? job, JobDefinition next, DateTimeOffset now)

@@ -3,6 +3,8 @@ namespace MesosOrleans.Services;
 /// <summary>Adds a placed copy's tasks to its offer, and the copy to the table.</summary>
 internal sealed class CopyLauncher(ServiceTable table, string defaultUser)
 {
+    public TaskSetups Setups { get; } = new(table, defaultUser);
+
     public CopyState Launch(LaunchDemand demand, OfferPool pool, Placement placement, string instance, int number, CopyState? former)
     {
         var service = demand.Definition;
@@ -25,7 +27,8 @@ internal sealed class CopyLauncher(ServiceTable table, string defaultUser)
             VolumeIds = VolumeMatcher.VolumeIds(service, instance),
         };
         task = task with { Containers = PodTaskBuilder.ContainersOf(service.Task.Pod, task.Id) };
-        ServiceTaskBuilder.Build(service, task, placement, defaultUser).ForEach(pool.Launch);
+        var built = ServiceTaskBuilder.Build(service, task, placement, defaultUser);
+        built.ConvertAll(one => Setups.AddTo(one, Work.Of(service), placement)).ForEach(pool.Launch);
         demand.Count--;
         demand.Numbers.Remove(number);
         demand.Peers.Add(pool.Place);

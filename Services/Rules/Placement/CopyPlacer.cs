@@ -90,6 +90,13 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
             return misfit;
         }
 
+        // A holder returns to its volume, wherever the others are.
+        var isReturningHolder = needs.Instance is not null && needs.Task.Mounts.IsEmpty;
+        if (!isReturningHolder && FitRule.CheckHome(launcher.Setups.Volumes.HomeOf(demand.Definition), pool.AgentId) is { } elsewhere)
+        {
+            return elsewhere;
+        }
+
         return demand.Agents?.Contains(pool.AgentId) == false ? new Misfit.HasCopy() : null;
     }
 

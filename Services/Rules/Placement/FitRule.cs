@@ -85,6 +85,10 @@ internal static class FitRule
         }
     }
 
+    /// <summary>The part of step one that the volumes of a group decide.</summary>
+    public static Misfit? CheckHome(VolumeHome? home, string agentId) =>
+        home is null || home.AgentId == agentId ? null : new Misfit.NotHome(home);
+
     /// <summary>The part of step one that constraints and regions decide.</summary>
     public static IEnumerable<Misfit> CheckPlace(TaskTemplate task, AgentPlace place, Peers peers)
     {

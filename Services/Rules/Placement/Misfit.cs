@@ -55,6 +55,11 @@ internal abstract record Misfit(OfferMismatch Mismatch)
         }
     }
 
+    public sealed record NotHome(VolumeHome Home) : Misfit(OfferMismatch.NoCorrespondingReservationFound)
+    {
+        public override MisfitText Describe() => MisfitText.Has("resource", "volume", Home.Lack);
+    }
+
     /// <summary>The offer was made to another role.</summary>
     public sealed record OtherRole() : Misfit(OfferMismatch.UnfulfilledRole)
     {

@@ -52,7 +52,7 @@ internal sealed class MoveForecast
     /// <summary>Moves the service's copies off these agents.</summary>
     public Moves Move(ServiceStatus service, IReadOnlySet<string> agents)
     {
-        if (service.Definition is { EveryAgent: true } or { Volumes.IsEmpty: false })
+        if (service.Definition is { EveryAgent: true } or { HasData: true })
         {
             return new(0, null);
         }
@@ -77,7 +77,7 @@ internal sealed class MoveForecast
     public Dictionary<string, string> Move(Job job, IReadOnlySet<string> agents)
     {
         var isEvicted = job.Active.Where(run => run.HasTask).ToLookup(run => agents.Contains(run.AgentId!));
-        var work = WaitingWork.Of(job.Definition, isEvicted[false]);
+        var work = WaitingWork.Of(job.Definition, isEvicted[false], job.Home);
         Dictionary<string, string> sequels = [];
         foreach (var run in isEvicted[true])
         {

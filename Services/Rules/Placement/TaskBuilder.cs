@@ -39,6 +39,10 @@ internal static partial class TaskBuilder
 
     public static string? ImageOf(TaskTemplate task) => task.Container?.Docker?.Image ?? task.Container?.Mesos?.Image?.Docker?.Name;
 
+    /// <summary>The names do not depend on the ports that a task gets.</summary>
+    public static IEnumerable<string> PortVariableNames(TaskTemplate task) =>
+        PortVariables([.. task.Ports.Select(port => new BoundPort(port, port.HostPort))]).Select(variable => variable.Name);
+
     public static string VariableName(string text) => OtherCharacters().Replace(text, "_").ToUpperInvariant();
 
     private static IEnumerable<DiscoveryPort> Discovery(BoundPort port) => port.Protocols.Select(protocol =>
@@ -51,6 +55,7 @@ internal static partial class TaskBuilder
 
     private static IEnumerable<EnvironmentVariable> PortVariables(BoundPort[] ports)
     {
+        ports = Array.FindAll(ports, port => !port.Declared.IsTunnel);
         foreach (var (index, port) in ports.Index())
         {
             yield return new($"PORT{index}", $"{port.Outside}");

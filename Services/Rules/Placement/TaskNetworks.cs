@@ -40,7 +40,7 @@ internal static class TaskNetworks
     private static ImmutableArray<PortMapping> Mappings(IEnumerable<BoundPort> ports) =>
     [
         .. from port in ports
-           where port.Host is not null
+           where port.Host is not null && !port.Declared.IsTunnel
            from protocol in port.Protocols
            select new PortMapping { HostPort = (uint)port.Outside, ContainerPort = (uint)port.Inside, Protocol = protocol },
     ];

@@ -11,13 +11,15 @@ internal sealed class WaitingWork
     private readonly Dictionary<string, WorkNeeds> _returning = [];
     private readonly HashSet<string> _served = [];
     private Misfit? _noNewCopy;
+    private VolumeHome? _home;
 
     private WaitingWork(WorkNeeds fresh) => Fresh = fresh;
 
     /// <summary>The needs of a copy or run that has no data yet.</summary>
     public WorkNeeds Fresh { get; }
 
-    public static WaitingWork Of(JobDefinition job, IEnumerable<JobRun> active) => new(WorkNeeds.OfRun(job, active));
+    public static WaitingWork Of(JobDefinition job, IEnumerable<JobRun> active, VolumeHome? home = null) =>
+        new(WorkNeeds.OfRun(job, active)) { _home = home };
 
     /// <param name="service">The service.</param>
     /// <param name="isLeaving">Whether a copy is being moved off its agent.</param>
@@ -25,7 +27,7 @@ internal sealed class WaitingWork
     {
         var definition = service.Definition;
         var peers = PeersOf(service, isLeaving).Select(copy => new AgentPlace(copy.Host, copy.Attributes));
-        var work = new WaitingWork(WorkNeeds.OfNewCopy(definition, new Peers(peers)));
+        var work = new WaitingWork(WorkNeeds.OfNewCopy(definition, new Peers(peers))) { _home = service.Home };
         foreach (var copy in service.Reserved)
         {
             var hasNeverRun = service.NeverRun.Contains(copy.InstanceId);
@@ -62,6 +64,11 @@ internal sealed class WaitingWork
         if (_returning.TryGetValue(agentId, out var returning))
         {
             return FitRule.CheckAgent(returning, agent);
+        }
+
+        if (FitRule.CheckHome(_home, agentId) is { } elsewhere)
+        {
+            return [elsewhere];
         }
 
         if (_served.Contains(agentId))

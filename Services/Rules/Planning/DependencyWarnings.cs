@@ -7,19 +7,18 @@ internal static class DependencyWarnings
 {
     private const int MaxWarnings = 20;
 
-    /// <param name="dependencies">Each service or group of a change, with one of its dependencies.</param>
+    /// <param name="dependencies">Each service, job or group of a change, with one of its dependencies.</param>
     /// <param name="services">The IDs of all services after the change.</param>
-    /// <param name="jobs">The IDs of the jobs, which have no leading slash.</param>
+    /// <param name="isOwnJob">Whether the second ID is a job with the same owner as the first.</param>
     public static string[] Of(
-        IEnumerable<(string Owner, string Target)> dependencies, IEnumerable<string> services, IEnumerable<string> jobs)
+        IEnumerable<(string Owner, string Target)> dependencies, IEnumerable<string> services, Func<string, string, bool> isOwnJob)
     {
         var known = services.SelectMany(ServiceIds.Lineage).ToHashSet();
-        var knownJobs = jobs.Select(id => ServiceIds.Root + id).ToHashSet();
-        return [.. dependencies.Where(one => !known.Contains(one.Target)).Take(MaxWarnings).Select(Describe)];
-
-        string Describe((string Owner, string Target) one) => knownJobs.Contains(one.Target)
-            ? $"{one.Owner} depends on {one.Target}, which is a job. A deployment neither starts a job nor waits for it; "
-                + $"run 'mesos job start {one.Target[1..]}' first."
-            : $"{one.Owner} depends on {one.Target}, but you have no such service or group, so the deployment does not wait for it.";
+        var unknown = dependencies.Where(one => !known.Contains(one.Target) && !isOwnJob(one.Owner, one.Target));
+        return [.. unknown.Take(MaxWarnings).Select(one => Describe(one.Owner, one.Target))];
     }
+
+    private static string Describe(string owner, string target) =>
+        $"{owner} depends on {target}, but you have no such service or group, and no such job in the same role, "
+        + "so the deployment does not wait for it.";
 }

@@ -25,7 +25,7 @@ internal static class DrainPolicy
 
     /// <summary>A copy with volumes cannot move, and the strategy 0 / 0 says that no extra copy may ever run.</summary>
     public static bool StopsFirst(ServiceDefinition service) =>
-        !service.Volumes.IsEmpty || service.Update is { MinimumHealthCapacity: 0, MaximumOverCapacity: 0 };
+        service.HasData || service.Update is { MinimumHealthCapacity: 0, MaximumOverCapacity: 0 };
 
     public static RolloutLimits Apply(RolloutLimits limits, ServiceDefinition service, bool hasNoRoom)
     {

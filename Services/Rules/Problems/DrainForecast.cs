@@ -26,7 +26,7 @@ internal static class DrainForecast
         var staying = isPartial ? unmoved + moves.Placed : unmoved;
         var obstacle = isPartial && moves.Placed > 0 ? $"only {moves.Placed} can move; for the rest, {moves.Obstacle}" : moves.Obstacle;
         var budget = DrainPolicy.Budget(definition, service.Wanted) ?? 0;
-        var stuck = service.Failure ?? (definition.Volumes.IsEmpty ? obstacle : "its data is on this machine, so it cannot move");
+        var stuck = service.Failure ?? (!definition.HasData ? obstacle : "its data is on this machine, so it cannot move");
         var (effect, reason) = definition switch
         {
             { EveryAgent: true } => ("stops", "it runs on every agent"),
@@ -89,6 +89,6 @@ internal static class DrainForecast
 
     /// <summary>The new version may fail or find no room, and the scheduler then starts the old one, with other needs.</summary>
     private static bool DependsOnUpdate(ServiceStatus service, IReadOnlySet<string> agents) =>
-        service.Definition is { EveryAgent: false, Volumes.IsEmpty: true } definition
+        service.Definition is { EveryAgent: false, HasData: false } definition
         && service.Tasks.Any(copy => agents.Contains(copy.AgentId) && copy.ConfigVersion != definition.ConfigVersion);
 }

@@ -14,6 +14,12 @@ internal sealed class CopyAdoption(
     /// <summary>A deletion that the backup shows as under way may have been undone since, so it must not go on to destroy data.</summary>
     public void Restored()
     {
+        // Such a job may have run since the backup, and only a person may decide to repeat it (invariant 11).
+        foreach (var deployment in table.WithJobs.FindAll(one => one.Record.Jobs.Any(job => !job.HasSucceeded)))
+        {
+            deployments.End(deployment, DeploymentState.Cancelled, "The cluster was restored. Apply the file again to run its jobs.");
+        }
+
         foreach (var service in table.Services.Values.Where(service => service.Record.IsDeleted))
         {
             if (service.Lock is var (deployment, _))

@@ -69,7 +69,10 @@ internal sealed class RouteExport(ServiceTable table)
             .. from index in Enumerable.Range(0, copy.Definition.Task.Ports.Length)
                let port = HealthRules.PortAt(copy.Definition, copy.Task, index)!.Value
                from protocol in port.Protocols
-               select new TaskPort(port.Declared.Name ?? "", protocol, port.Outside, port.Host is not null),
+               select new TaskPort(port.Declared.Name ?? "", protocol, port.Outside, port.Host is not null)
+            {
+                Declared = port.Declared.ContainerPort is > 0 and var inside ? inside : port.Declared.Port,
+            },
         ])
     {
         Routes = [.. copy.Definition.Publish.Select(one => one.ToCopyRoute())],

@@ -18,14 +18,15 @@ internal sealed class UseRules(ServiceTable table, IServiceAccess access)
             if (find(name) is not { } used)
             {
                 return $"{id} uses {name}, but there is no such service. " + (find(ServiceIds.Parent(id) + name) is { } near
-                    ? $"Give the whole name, as in {near.Id[1..]}."
+                    ? $"Give the whole name, as in {near.Id[1..]}, or write .{name}."
                     : "Create it first, or in the same file.");
             }
 
             if (!RoutingFields.TcpPorts(used.Task).Any()) return $"{id} uses {name}, which has no TCP port. Give it one.";
         }
 
-        return null;
+        var port = TemplateScope.FindMissingPort(task, name => find(name) is { } used ? [.. RoutingFields.TcpPorts(used.Task)] : null);
+        return port is null ? null : $"A template of {id} names {port}, but the service that it uses has no TCP port of that name.";
     }
 
     public ServiceResult? Refusal(ChangePlan plan)

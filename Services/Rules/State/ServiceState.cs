@@ -58,6 +58,8 @@ internal sealed class ServiceState(string id)
 
     public string? HoldReason { get; set; }
 
+    public VolumeHome? Home { get; set; }
+
     public ImmutableArray<DateTimeOffset> Crashes { get; set; } = [];
 
     public ServiceTask? LastUnhealthy { get; set; }
@@ -93,6 +95,7 @@ internal sealed class ServiceState(string id)
             ServedConfigs = Record.ServedConfigs,
             Failure = Definition.IsRecovered ? RecoveredDefinitions.Advice : Failure?.Reason,
             HoldReason = HoldReason,
+            Home = Home,
             Crashes = Crashes,
             LastUnhealthy = LastUnhealthy,
         };

@@ -70,6 +70,12 @@ internal sealed class ServiceTable
     /// <summary>The services of which any version uses or publishes something.</summary>
     public HashSet<ServiceState> Routed { get; } = [];
 
+    /// <summary>The running deployments that have jobs.</summary>
+    public List<RunningDeployment> WithJobs { get; } = [];
+
+    /// <summary>Null while the services are loaded.</summary>
+    public Jobs.JobBook? Jobs { get; set; }
+
     public RouteExport Routes => field ??= new(this);
 
     /// <summary>How many services have each service port.</summary>
@@ -89,6 +95,17 @@ internal sealed class ServiceTable
     public DateTimeOffset? NextWake => Deferred.Count > 0 ? Now : _timers.TryPeek(out _, out var at) ? at : null;
 
     public ServiceState? Find(string id) => Services.GetValueOrDefault(id) is { Record.IsDeleted: false } service ? service : null;
+
+    /// <summary>The services of a group, without those of the groups below it.</summary>
+    public IEnumerable<ServiceDefinition> ServicesIn(string group)
+    {
+        var prefix = group.TrimEnd('/') + "/";
+        var ids = Ids.GetViewBetween(prefix, prefix + "\uffff").Where(id => id.LastIndexOf('/') < prefix.Length);
+        return ids.Select(id => Find(id)?.Definition).OfType<ServiceDefinition>();
+    }
+
+    public IEnumerable<Work> WorkIn(string group) =>
+        ServicesIn(group).Select(Work.Of).Concat((Jobs?.Definitions ?? []).Select(Work.Of).Where(job => job.Group == group));
 
     public CopyState? FindTask(string id) => id.LastIndexOf("._app.", StringComparison.Ordinal) is > 0 and var end
         && Copies.GetValueOrDefault(id[..end]) is { } copy
@@ -217,7 +234,8 @@ internal sealed class ServiceTable
         return Draft;
     }
 
-    private static bool IsRouted(ServiceDefinition version) => version.Publish.Length + version.Task.Uses.Length > 0;
+    private static bool IsRouted(ServiceDefinition version) =>
+        version.Publish.Length + version.Task.Uses.Length > 0 || version.Task.GroupNames is true;
 
     private CopyState Index(CopyRecord record)
     {

@@ -8,12 +8,16 @@ using MesosOrleans.Silo.Http.Marathon;
 
 namespace MesosOrleans.Silo.Http.Jobs;
 
-/// <summary>The <c>jobs</c> of a group's file. They are checked before the services change, and stored after them.</summary>
+/// <summary>
+/// The <c>jobs</c> of a group's file. They are checked before the services change. Those that take part in deployments are stored
+/// together with the services, and the others afterwards.
+/// </summary>
 internal sealed class GroupJobs
 {
     private readonly JobRoutes _routes;
     private readonly List<(string Path, JobDefinition Next)> _jobs = [];
     private readonly Dictionary<string, Job?> _stored = [];
+    private HashSet<string> _inChange = [];
 
     /// <summary>Takes the jobs out of the document.</summary>
     public GroupJobs(MarathonRequest request, JsonNode? body)
@@ -34,11 +38,31 @@ internal sealed class GroupJobs
     /// <summary>The file has nothing but jobs, so it changes no group.</summary>
     public bool IsAlone { get; }
 
+    public IEnumerable<JobDefinition> Definitions => _jobs.Select(job => job.Next);
+
     public IEnumerable<string> Ids => _jobs.Select(job => job.Next.Id);
 
     public async Task Validate(ServiceChange beside)
     {
-        foreach (var (path, next) in _jobs) _stored[next.Id] = await _routes.Validate(next, path, beside);
+        foreach (var (index, (path, given)) in _jobs.Index().ToList())
+        {
+            var (next, old) = await _routes.Validate(given, path, beside);
+            _jobs[index] = (path, next);
+            _stored[next.Id] = old;
+        }
+    }
+
+    /// <param name="change">The change of the services.</param>
+    /// <param name="awaited">The IDs that any service, job or group depends on.</param>
+    public ServiceChange AddTo(ServiceChange change, IReadOnlySet<string> awaited)
+    {
+        var jobs = Definitions.Where(job => job.RunsOnChange || !job.Task.Mounts.IsEmpty || awaited.Contains(ServiceIds.Root + job.Id));
+        change = change with { Jobs = [.. jobs.Select(ChangeOf)] };
+        _inChange = [.. change.Jobs.Select(job => job.Id)];
+        return change;
+
+        JobChange ChangeOf(JobDefinition job) =>
+            new(JobAction.Put, job.Id) { Definition = job, ExpectedVersion = _stored[job.Id]?.Definition.Version };
     }
 
     public void RefuseUsesOf(IReadOnlySet<string> removed)
@@ -52,7 +76,7 @@ internal sealed class GroupJobs
         }
     }
 
-    public async Task<List<ServiceDifference>> Apply(bool dryRun)
+    public async Task<List<ServiceDifference>> Apply(bool dryRun, Deployment deployment)
     {
         List<ServiceDifference> changes = [];
         foreach (var (path, next) in _jobs)
@@ -60,7 +84,7 @@ internal sealed class GroupJobs
             var old = _stored[next.Id];
             try
             {
-                if (!dryRun) await _routes.Change(old, new(JobAction.Put, next.Id) { Definition = next });
+                if (!dryRun && !_inChange.Contains(next.Id)) await _routes.Change(old, new(JobAction.Put, next.Id) { Definition = next });
             }
             catch (ApiException e)
             {
@@ -70,6 +94,13 @@ internal sealed class GroupJobs
             FieldDifference[] fields = old is null ? []
                 : [.. DeploymentWriter.Differences("", JobJson.WriteSettings(old.Definition), JobJson.WriteSettings(next))];
             changes.Add(new(next.Id, old is null ? "create" : fields is [] ? "none" : "change", fields, IsJob: true));
+        }
+
+        foreach (var run in deployment.Jobs)
+        {
+            var index = changes.FindIndex(change => change.Id == run.JobId);
+            if (index < 0) changes.Add(new(run.JobId, "none", [], IsJob: true, Runs: true));
+            else changes[index] = changes[index] with { Runs = true };
         }
 
         return changes;

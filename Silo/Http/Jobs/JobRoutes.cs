@@ -76,14 +76,15 @@ internal sealed class JobRoutes(MarathonRequest request)
         }
     }
 
-    /// <summary>Returns the job that the definition would replace. It may use the services of the change beside it.</summary>
-    public async Task<Job?> Validate(JobDefinition definition, string path = "", ServiceChange? beside = null)
+    /// <summary>Returns the definition to store, and the job that it replaces. It may use the services of the change beside it.</summary>
+    public async Task<(JobDefinition Next, Job? Old)> Validate(JobDefinition definition, string path = "", ServiceChange? beside = null)
     {
         var (id, task) = (definition.Id, definition.Task);
         if (_access.ValidateRole(task.Role) is { } error) throw MarathonException.Invalid(($"{path}/role", error));
         await request.Service<Security.SecretUse>().Validate(request.Principal, id, task);
         await request.Service<PatternTrial>().Run([(id, task)]);
         await Routes.RouteChecks.Validate(request, id, task, []);
+        if (definition.RunsOnChange || !definition.Dependencies.IsEmpty) Routes.RouteChecks.DemandSetups(request, id);
         var old = (await Read(id)).FirstOrDefault();
         if ((Denial(old?.Definition.Task ?? task) ?? Denial(task)) is { } denial) throw new MarathonException(403, denial);
 
@@ -92,17 +93,18 @@ internal sealed class JobRoutes(MarathonRequest request)
 
         var stored = task.Uses.IsEmpty ? [] : (await new SchedulerClient(request).Read()).Services;
         var services = (beside?.Edits ?? []).Select(edit => edit.Definition!).Concat(stored.Select(one => one.Definition));
+        task = RelativeUses.FallBack(task, old?.Definition.Task, name => services.Any(one => one.Id == name));
         return UseRules.Validate(id, task, old?.Definition.Task, name => services.FirstOrDefault(one => one.Id == name)) is { } unknown
             ? throw MarathonException.Invalid(($"{path}/uses", unknown))
-            : old;
+            : (definition with { Task = task }, old);
 
         string? Denial(TaskTemplate work) => _access.Refusal(request.Principal, work, hasVolumes: false);
     }
 
     private async Task<IResult> Put(string? routeId)
     {
-        var definition = JobJson.Read(TeamDefaults.Apply(request, await request.Definitions()), routeId, request.Now);
-        var old = await Validate(definition);
+        var given = JobJson.Read(TeamDefaults.Apply(request, await request.Definitions()), routeId, request.Now);
+        var (definition, old) = await Validate(given);
         if (old is not null && request.Method == HttpMethods.Post)
         {
             throw new MarathonException(409, $"Job '{definition.Id}' already exists");

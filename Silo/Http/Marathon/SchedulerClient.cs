@@ -150,6 +150,8 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
             if (_access.ValidateRole(app.Task.Role) is { } error) throw MarathonException.Invalid(("/role", $"{app.Id}: {error}"));
             if (app.IsPod && !request.Service<PartitionSupport>().TakesChosenIds)
                 throw new MarathonException(409, "Upgrade all silos before you run pods");
+            if (app is { IsPod: false } && app.HealthChecks.Any(check => check.Exec is not null))
+                Routes.RouteChecks.DemandSetups(request, app.Id);
             await request.Service<Security.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
             await Routes.RouteChecks.Validate(request, app.Id, app.Task, app.Instances == 0 ? [] : app.Publish);
         }

@@ -1,10 +1,8 @@
 using MesosOrleans.Partitions;
 using MesosOrleans.Services;
-using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
 using MesosOrleans.Silo.Http.Jobs;
 using MesosOrleans.Silo.Routes;
-using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
@@ -38,7 +36,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
 
     private async Task<IResult> Apply()
     {
-        var (body, dryRun) = (TeamDefaults.Apply(request, await request.Definitions()), request.Flag("dryRun"));
+        var (body, dryRun) = (TeamDefaults.Apply(request, VolumeHolders.Expand(await request.Definitions())), request.Flag("dryRun"));
         var jobs = new GroupJobs(request, body);
         var prunes = request.Flag("prune");
         var group = GroupUpdate.IsGroup(body) ? GroupUpdate.IdOf(body, ServiceIds.Root) : ServiceIds.Root;
@@ -60,7 +58,9 @@ internal sealed class ServiceRoutes(MarathonRequest request)
             var looksForOmitted = group != ServiceIds.Root && (prunes || dryRun);
             var omitted = looksForOmitted ? await OmittedWork.Find(request, group, change, jobs) : OmittedWork.None;
             removed = prunes ? omitted : OmittedWork.None;
-            warnings = [.. await Warnings(change, jobs, removed), .. prunes ? omitted.KeptVolumes() : omitted.Reminders()];
+            var dependencies = await GroupDependencies.Read(request, change, jobs);
+            if (request.Service<PartitionSupport>().PreparesTasks) change = jobs.AddTo(change, dependencies.Awaited);
+            warnings = [.. dependencies.Warnings(removed), .. prunes ? omitted.KeptVolumes() : omitted.Reminders()];
             if (prunes) change = omitted.AddTo(change, jobs, request.Service<PartitionSupport>());
             return change with { DryRun = dryRun };
         });
@@ -68,26 +68,9 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var changes = result.Definitions.Select(app =>
             DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
         var receipt = dryRun ? new() : DeploymentWriter.Receipt(result.Deployment);
-        var jobChanges = await jobs.Apply(dryRun);
+        var jobChanges = await jobs.Apply(dryRun, result.Deployment);
         var removals = await removed.Apply(request, dryRun);
         return Json(receipt with { Changes = [.. changes, .. jobChanges, .. removals], Warnings = warnings is [] ? null : warnings });
-    }
-
-    /// <summary>Hidden services count as missing, so that a warning tells nothing about another team's names.</summary>
-    private async Task<string[]> Warnings(ServiceChange change, GroupJobs jobs, OmittedWork removed)
-    {
-        var given = change.Edits.Select(edit => edit.Definition).OfType<ServiceDefinition>().ToList();
-        var ofServices = given.SelectMany(service => service.Dependencies, (service, target) => (service.Id, target));
-        var ofGroups = change.PutGroups.SelectMany(group => group.Dependencies, (group, target) => (group.Id, target));
-        var dependencies = ofServices.Concat(ofGroups).ToList();
-        if (dependencies is []) return [];
-
-        var stored = (await _scheduler.Read()).Services.Select(service => service.Definition);
-        var storedJobs = (await _scheduler.Ask(_ => request.Service<IGrainFactory>().Jobs().ReadAll())).Select(job => job.Definition)
-            .Where(job => request.Service<ServiceAccess>().Shows(request.Principal, job.Task));
-        var serviceIds = stored.Concat(given).Select(service => service.Id).Except(removed.ServiceNames);
-        var jobIds = jobs.Ids.Concat(storedJobs.Select(job => job.Id)).Except(removed.JobNames);
-        return DependencyWarnings.Of(dependencies, serviceIds, jobIds);
     }
 
     private async Task<ServiceResult> RollBack(string id)

@@ -29,22 +29,28 @@ internal sealed class EnvFile
         _room = text.Length + MaxGrowth;
     }
 
+    private Action<int>? OnUnset { get; init; }
+
+    private int Line => _text.AsSpan(0, _entryAt).Count('\n') + 1;
+
     private ReadOnlySpan<char> RestOfLine => _text.AsSpan(_at, _text.IndexOf('\n', _at) - _at);
 
     /// <param name="name">For messages.</param>
     /// <param name="content">The file.</param>
     /// <param name="shell">The user's environment, which a value may refer to.</param>
     /// <param name="earlier">The values of the files before this one, which the result includes.</param>
+    /// <param name="onUnset">Gets the line of a reference to an unset variable, which is then empty and no error.</param>
     /// <exception cref="CliException">The content is malformed. The message names the line.</exception>
     public static Dictionary<string, string> Parse(
-        string name, ReadOnlySpan<byte> content, Func<string, string?> shell, Dictionary<string, string>? earlier = null)
+        string name, ReadOnlySpan<byte> content, Func<string, string?> shell, Dictionary<string, string>? earlier = null,
+        Action<int>? onUnset = null)
     {
         if (content.Length > DefinitionFile.MaxBytes)
         {
             throw InputText.Error(name, 1, $"the file is too large: it may have {DefinitionFile.MaxBytes >> 20} MiB");
         }
 
-        var file = new EnvFile(name, InputText.Decode(name, content), shell, earlier ?? []);
+        var file = new EnvFile(name, InputText.Decode(name, content), shell, earlier ?? []) { OnUnset = onUnset };
         while (file._at < file._text.Length)
         {
             file.ReadLine();
@@ -177,7 +183,8 @@ internal sealed class EnvFile
     {
         try
         {
-            return new Interpolation(used => _shell(used) ?? _values.GetValueOrDefault(used), _room).Expand(value);
+            Action<string>? note = OnUnset is null ? null : _ => OnUnset(Line);
+            return new Interpolation(used => _shell(used) ?? _values.GetValueOrDefault(used), _room, note).Expand(value);
         }
         catch (FormatException e)
         {
@@ -187,5 +194,5 @@ internal sealed class EnvFile
 
     private void Skip(string characters) => _at += _text.AsSpan(_at).IndexOfAnyExcept(characters);
 
-    private CliException Error(string message) => InputText.Error(_name, _text.AsSpan(0, _entryAt).Count('\n') + 1, message);
+    private CliException Error(string message) => InputText.Error(_name, Line, message);
 }

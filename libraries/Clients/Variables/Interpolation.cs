@@ -4,11 +4,12 @@ namespace MesosOrleans.Cli.Services;
 
 /// <summary>
 /// Expands <c>$NAME</c>, <c>${NAME}</c>, <c>$$</c> and the operators <c>-</c>, <c>+</c> and <c>?</c>, as Compose does. Compose makes an
-/// unset variable empty, which cuts a password with a dollar sign short, so here that is an error. No message quotes the text.
+/// unset variable empty, which cuts a password with a dollar sign short, so here that is an error unless <paramref name="onUnset"/> takes
+/// note of it. No message quotes a value.
 /// </summary>
-internal sealed class Interpolation(Func<string, string?> find, int maxLength)
+internal sealed class Interpolation(Func<string, string?> find, int maxLength, Action<string>? onUnset = null)
 {
-    private const string Advice = "; put a literal '$' in single quotes, or write '$$'";
+    private const string Advice = "; write a literal '$' as '$$', or in an env file put it in single quotes";
 
     /// <exception cref="FormatException">The text is malformed or too long, or needs a variable that is not set.</exception>
     public string Expand(string text) => Expand(text, depth: 0);
@@ -48,9 +49,18 @@ internal sealed class Interpolation(Func<string, string?> find, int maxLength)
         throw new FormatException("has a '${' without its '}'" + Advice);
     }
 
-    private static FormatException Unset() => new("uses a variable that is not set" + Advice);
-
     private static FormatException Malformed() => new("has a malformed '${...}'" + Advice);
+
+    private string Unset(ReadOnlySpan<char> name)
+    {
+        if (onUnset is null) throw new FormatException("uses a variable that is not set" + Advice);
+
+        onUnset(name.ToString());
+        return "";
+    }
+
+    private string Required(ReadOnlySpan<char> name, ReadOnlySpan<char> message) =>
+        onUnset is null ? Unset(name) : throw new FormatException($"needs the variable {name}{(message.IsEmpty ? "" : ": ")}{message}");
 
     private string Expand(ReadOnlySpan<char> text, int depth)
     {
@@ -91,7 +101,7 @@ internal sealed class Interpolation(Func<string, string?> find, int maxLength)
         }
 
         var length = NameLength(text);
-        return length == 0 ? ("$", 0) : (find(text[..length].ToString()) ?? throw Unset(), length);
+        return length == 0 ? ("$", 0) : (find(text[..length].ToString()) ?? Unset(text[..length]), length);
     }
 
     private string Evaluate(ReadOnlySpan<char> expression, int depth)
@@ -112,7 +122,8 @@ internal sealed class Interpolation(Func<string, string?> find, int maxLength)
 
         return operation switch
         {
-            [] or ['?', ..] => value ?? throw Unset(),
+            [] => value ?? Unset(expression[..length]),
+            ['?', .. var message] => value ?? Required(expression[..length], message),
             ['-', .. var otherwise] => value ?? Expand(otherwise, depth + 1),
             ['+', .. var instead] => value is null ? "" : Expand(instead, depth + 1),
             _ => throw Malformed(),

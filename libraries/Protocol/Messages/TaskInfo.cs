@@ -90,6 +90,9 @@ public sealed record TaskInfo
     /// <summary>The masters set this for a task that needs privileges, whatever its scheduler has sent.</summary>
     [Id(113)]
     internal LaunchGrant? Grant { get; init; }
+
+    [Id(114)]
+    internal TaskSetup? Setup { get; init; }
 }
 
 /// <summary>A limit of a task: an entry of the map that <see cref="TaskInfo.Limits"/> is on the wire.</summary>

@@ -9,6 +9,9 @@ internal static class ContainerSupport
     /// <summary>Tells a containerizer program the DNS server of a container that names none.</summary>
     public const string ResolverVariable = "MESOS_CONTAINER_RESOLVER";
 
+    /// <summary>Tells a containerizer program of a port in the task's resources on which the router listens.</summary>
+    public const string RouterPortVariable = "MESOS_CONTAINER_ROUTER_PORT";
+
     /// <summary>Tells a containerizer program the directory that is the <c>/dev/shm</c> of all containers of a pod.</summary>
     public const string SharedMemoryVariable = "MESOS_CONTAINER_SHARED_MEMORY";
 

@@ -13,11 +13,13 @@ internal static class TaskSecrets
 
     /// <summary>Allocates nothing, because every launch asks.</summary>
     public static bool AreUsedBy(TaskInfo task) => Any(task.Command) || Any(task.Executor?.Command) || Any(task.HealthCheck?.Command)
-        || Any(task.Check?.Command?.Command) || Any(task.Container) || Any(task.Executor?.Container);
+        || Any(task.Check?.Command?.Command) || Any(task.Container) || Any(task.Executor?.Container)
+        || task.Setup is { Secrets.IsEmpty: false };
 
     public static IEnumerable<SecretReference> InVariables(TaskInfo task) => InVariables(
         new[] { task.Command, task.Executor?.Command, task.HealthCheck?.Command, task.Check?.Command?.Command }
-            .SelectMany(command => command?.Environment ?? []));
+            .SelectMany(command => command?.Environment ?? []))
+        .Concat((task.Setup?.Secrets ?? []).Select(alias => new SecretReference(alias.Value!)));
 
     public static IEnumerable<SecretReference> InVariables(IEnumerable<EnvironmentVariable> variables) =>
         variables.Select(Of).OfType<SecretReference>();

@@ -9,10 +9,13 @@ internal sealed record DeploymentAnswer(
     ActionAnswer[] CurrentActions, int CurrentStep, int TotalSteps,
     string? State = null, string? Message = null, bool? AwaitsPromotion = null, DateTimeOffset? Deadline = null,
     DateTimeOffset? EndedAt = null, string? RevertedBy = null, string? Reverts = null, ProgressAnswer[]? Progress = null,
-    string? Principal = null, string? RolledBackFor = null)
+    string? Principal = null, string? RolledBackFor = null, DeploymentJobAnswer[]? Jobs = null)
 {
     public string[] AffectedServices() => [.. AffectedApps, .. AffectedPods ?? []];
 }
+
+/// <summary>A job of a deployment. Its state is "pending" until the run has started, which <c>BlockedBy</c> may delay.</summary>
+internal sealed record DeploymentJobAnswer(string Id, int Step, string State, long? RunId, string? TaskId, long? BlockedBy);
 
 internal sealed record StepAnswer(ActionAnswer[] Actions);
 
@@ -28,10 +31,12 @@ internal sealed record ProgressAnswer(string Id, int Wanted, int Started, int He
 internal sealed record ChangeAnswer(
     DateTimeOffset? Version = null, string? DeploymentId = null, ServiceDifference[]? Changes = null, string[]? Warnings = null);
 
-internal sealed record ServiceDifference(string Id, string Action, FieldDifference[] Fields, bool? IsJob = null)
+internal sealed record ServiceDifference(string Id, string Action, FieldDifference[] Fields, bool? IsJob = null, bool? Runs = null)
 {
     public string Describe() => Action switch
     {
+        "none" when Runs is true => "run",
+        _ when Runs is true => $"{Action} and run",
         "none" => "no change",
         "replace" => "replace all copies",
         "update" => "update, keeping its copies",

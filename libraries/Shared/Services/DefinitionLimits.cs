@@ -12,6 +12,9 @@ internal sealed class DefinitionLimits
 {
     public const int MaxBytes = 1 << 20, MaxDefinitions = 10_000;
 
+    /// <summary>For all files of one service or job. In Base64 they still fit <see cref="MaxBytes"/>.</summary>
+    public const int MaxFileBytes = 512 << 10, MaxFiles = 256;
+
     /// <summary>Linux starts no program with a longer argument or variable.</summary>
     private const int MaxArgument = 128 << 10;
 
@@ -43,6 +46,7 @@ internal sealed class DefinitionLimits
     private static int MaxTextOf(string field) => field switch
     {
         "cmd" or "args" or "env" or "labels" or "value" or "shell" or "argv" or "environment" => MaxArgument,
+        "content" or "template" or "base64" => MaxBytes,
         "id" or "dependencies" or "role" or "acceptedResourceRoles" or "user" or "name" or "portName" or "timeZone" => MaxName,
         _ => MaxText,
     };
@@ -51,6 +55,8 @@ internal sealed class DefinitionLimits
     {
         "args" or "env" or "labels" or "argv" or "environment" => 4 * MaxItems,
         "constraints" or "volumes" or "uses" or "publish" or "containers" or "volumeMounts" or "endpoints" => 128,
+        "files" => MaxFiles,
+        "mounts" => 32,
         "healthChecks" => 16,
         _ => MaxItems,
     };

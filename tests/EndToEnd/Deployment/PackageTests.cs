@@ -47,7 +47,7 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
     public async Task The_dotnet_tool_runs_the_shop()
     {
         await Run("DOTNET_CLI_HOME=$PWD dotnet tool install --tool-path tools --source \"$packages\" MesosOrleans.Tool");
-        await RunsTheShop("tools/mesos", _folder.File("example.yaml", Routes.ShopTests.Shop));
+        await RunsTheShop("tools/mesos", Routes.ShopTests.FileName);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
             $"""
             export MESOS_MASTER={master}
             echo swordfish | {mesos} secret set shop-password
-            sed s/8080/{port}/ {shop} | {mesos} service run --timeout=3mins -
+            {mesos} service run --timeout=3mins --var PORT={port} {shop}
             {mesos} job start shop/report
             """);
 

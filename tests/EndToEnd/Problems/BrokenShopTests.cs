@@ -29,21 +29,21 @@ public sealed class BrokenShopTests : IAsyncDisposable
         await mesos.Run("publish allow shop --ports=8080");
         await mesos.Run("secret set shop-password", "ada", "swordfish");
         await mesos.Run("service run -", "ada", ShopTests.Shop);
-        Assert.Matches("^No problems with 1 connected agent, 2 services and 1 job", await mesos.Run("status"));
+        Assert.Matches("^No problems with 1 connected agent, 2 services and 2 jobs", await mesos.Run("status"));
 
-        await Break("GREETING: Welcome", "PGPASSWORD: wrong", "0 of 3 new copies.*password authentication failed");
+        await Break("GREETING: ${GREETING}", "PGPASSWORD: wrong", "0 of 3 new copies.*password authentication failed");
         Assert.Matches("password authentication failed", await mesos.Run("logs --previous --stderr shop/web", "ada"));
         Assert.DoesNotMatch("shop", (await mesos.Try("status --json", "bob")).Printed);
         await Break("path: /,", "path: /wrong,", "the health check of /wrong failed: the answer was 404");
         await Break("mem: 64", "container: {type: MESOS, docker: {image: 'file:///no-such-image'}}", "cause:.*no-such-image");
-        await Break("import http.server,", "cache = b'x' * 2**29; import http.server,", "cause:.*Memory limit exceeded");
+        await Break("[python3, web.py]", "[python3, -c, \"b'x' * 2**29\"]", "cause:.*Memory limit exceeded");
         await Break("mem: 64", "mem: 64000", "less than 64000 MB of mem");
         await mesos.Run("quota set shop --limit=mem:1G --force");
         await Break("mem: 64", "mem: 2000", "cause:.*quota");
 
         await mesos.Start($"agent --join={token} --work_dir={mount.Path}/agent --probe_interval=1s", small);
         disk.Fill(mount.Path, inodes: false);
-        await Break("dependencies: [db]", $"constraints: [[hostname, IS, {small.Address}]]", "shop/web is failing.*sick");
+        await Break("dependencies: [migrate]", $"constraints: [[hostname, IS, {small.Address}]]", "shop/web is failing.*sick");
         Assert.Matches("is sick\n  cause:  disk: .* is full", (await mesos.Try("status")).Printed);
         File.Delete($"{mount.Path}/filler");
         await Eventually.Holds("the machine has recovered", async () => !Regex.IsMatch((await mesos.Try("status")).Printed, "is sick"));

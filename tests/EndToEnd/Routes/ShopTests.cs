@@ -8,7 +8,11 @@ namespace MesosOrleans.Tests.EndToEnd.Routes;
 
 public sealed class ShopTests
 {
-    public static string Shop => File.ReadAllText($"{Repository.Root}/examples/shop/shop.yaml");
+    public static string FileName => $"{Repository.Root}/examples/shop/shop.yaml";
+
+    /// <summary>The shop for standard input, which has no files beside it.</summary>
+    public static string Shop =>
+        File.ReadAllText(FileName).Replace("source: ./", $"source: {Repository.Root}/examples/shop/", StringComparison.Ordinal);
 
     [Fact]
     public async Task The_shop_answers_every_request_through_updates_a_drain_crashes_and_a_restore()

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Services;
 
-/// <summary>One file for a whole application: its variables, and what it no longer has.</summary>
+/// <summary>One file for a whole application: its variables, files, templates, jobs and volumes, and what it no longer has.</summary>
 public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<LocalCluster>, IDisposable
 {
     private const string Head = """
@@ -91,6 +91,103 @@ public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<L
         await Expect(0, "service run --var STAGE=risky --prune --no-wait", _folder.File("stuck.yaml", stuck));
         var plain = await Expect(2, "service run --name=risky/db --command=true --force");
         Assert.Contains("Give it the same volumes and role", plain.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_shop_runs_as_two_stages_that_share_nothing()
+    {
+        using var http = new HttpClient();
+        var live = await Start("live", "it's #1 @ $HOME");
+        var staging = await Start("staging", "other");
+
+        (await http.PostAsync(live, null)).EnsureSuccessStatusCode();
+
+        Assert.Equal("orders: 1\n", await http.GetStringAsync(live));
+        Assert.Equal("orders: 0\n", await http.GetStringAsync(staging));
+        await Expect(0, "service stop --group --destroy_volumes live");
+        Assert.Equal("orders: 0\n", await http.GetStringAsync(staging));
+        await Expect(0, "service stop --group --destroy_volumes staging");
+
+        async Task<Uri> Start(string stage, string password)
+        {
+            // An agent does not publish a port that it offers to tasks.
+            var port = Enumerable.Range(0, 2000).Select(_ => FreePorts.Next()).First(free => free < 31000);
+            await Expect(0, $"secret set {stage}-password", _folder.File("password", password));
+            await Expect(0, $"service run --var STAGE={stage} --var PORT={port} --var COPIES=1", Routes.ShopTests.FileName);
+            return new($"http://127.0.0.1:{port}/orders");
+        }
+    }
+
+    [Fact]
+    public async Task Files_and_templates_roll_with_the_version_and_show_no_secret()
+    {
+        const string Password = "p@ss/\"{{ HOST }}";
+        var file = _folder.File("app.yaml", """
+            id: filled/app
+            cpus: 0.1
+            mem: 32
+            cmd: ./bin/show.sh; exec sleep 1000
+            secrets: {key: {source: filled-key}}
+            env:
+              URL: {template: "x://u:{{ secret.key | url }}@h:{{ MESOS_COPY_INDEX }}"}
+            files:
+              - {path: bin/show.sh, content: "#!/bin/sh\necho $URL; cat conf/a.json conf/motd", executable: true}
+              - {path: conf/a.json, template: '{"url": {{ URL | json }}, "key": {{ secret.key | json }}}'}
+              - {path: conf/motd, source: ./motd}
+            healthChecks: [{protocol: COMMAND, command: {value: 'test -n "$URL"'}, delaySeconds: 0, intervalSeconds: 1}]
+            """);
+        _folder.File("motd", "one\ntwo\n");
+        await Expect(0, "secret set filled-key", _folder.File("key", Password));
+        await Expect(0, "service run", file);
+
+        const string Url = "x://u:p%40ss%2F%22%7B%7B%20HOST%20%7D%7D@h:0";
+        Assert.Contains($$$"""{"url": "{{{Url}}}", "key": "p@ss/\"{{ HOST }}"}one""", await Output(), StringComparison.Ordinal);
+        Assert.Equal(Url, (await Mesos.Run(["exec", $"--master={cluster.Master}", "filled/app", "--", "printenv", "URL"])).Printed);
+        await Expect(1, "cat filled/app conf/a.json");
+
+        _folder.File("motd", "one\nthree\n");
+        var plan = await Expect(0, "service plan", file);
+        Assert.EndsWith("~ /files(conf/motd)/content, from line 2:\n    - two\n    + three", plan.Printed, StringComparison.Ordinal);
+        await Expect(0, "service run", file);
+        Assert.Contains("three", await Output(), StringComparison.Ordinal);
+        await Expect(0, "service rollback filled/app");
+        Assert.Contains("two", await Output(), StringComparison.Ordinal);
+
+        foreach (var line in new[] { "service status filled/app --json", "state --json", "describe task filled/app --json" })
+        {
+            Assert.DoesNotMatch("p@ss|p%40ss", (await Expect(0, line)).Printed);
+        }
+
+        async Task<string> Output() => (await Expect(0, "logs filled/app")).Printed;
+    }
+
+    [Fact]
+    public async Task A_failed_job_shows_its_output_and_leaves_its_dependants_as_they_were()
+    {
+        var file = _folder.File("gated.yaml", """
+            id: gated
+            variables: {TAG: one, STATUS: 0}
+            volumes: [{id: notes, size: 8}]
+            x-small: &small {cpus: 0.1, mem: 32, mounts: [{volume: notes, path: notes}]}
+            apps:
+              - {<<: *small, id: web, dependencies: [migrate], cmd: "echo web ${TAG} >> notes/log; cat notes/log; exec sleep 1000"}
+            jobs:
+              - {<<: *small, id: migrate, cmd: "echo migrate ${TAG} | tee -a notes/log; exit ${STATUS}"}
+            """);
+        await Expect(0, "service run", file);
+        await Expect(0, "service run", file);
+        var before = (await Expect(0, "logs gated/web")).Printed;
+
+        var failed = await Expect(1, "service run --var TAG=two --var STATUS=3", file);
+
+        Assert.Matches("(?s)migrate two.*Run 2 of job gated/migrate did not succeed", failed.Errors);
+        Assert.Equal(before, (await Expect(0, "logs gated/web")).Printed);
+        await Expect(0, "service run --var TAG=three", file);
+        var log = (await Expect(0, "logs gated/web")).Printed;
+        Assert.Matches("migrate one\n.*web one\n.*migrate two\n.*migrate three\n.*web three", log);
+        var removal = await Expect(1, "service stop --destroy_volumes gated/notes.volume");
+        Assert.Contains("is mounted by /gated/web", removal.Errors, StringComparison.Ordinal);
+        await Expect(0, "service stop --group --destroy_volumes gated");
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Cli;
 using MesosOrleans.Cli.Services;
+using MesosOrleans.Cli.Services.Compose;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
@@ -21,6 +22,36 @@ internal static class DefinitionTargets
         {"id": "db", "args": ["-v"], "networks": [{"mode": "container/bridge"}], "resourceLimits": {"cpus": "unlimited"},
          "container": {"docker": {"image": "db:1", "parameters": [{"key": "k", "value": "v"}]}, "portMappings": [{"containerPort": 80}],
          "volumes": [{"containerPath": "data", "persistent": {"size": 8}}, {"containerPath": "/d", "hostPath": "data"}]}}
+        """;
+
+    private const string WithSetup = """
+        {"id": "shop/web", "container": {"docker": {"image": "web"}}, "networks": [{"mode": "container/bridge"}], "uses": ["./db"],
+         "secrets": {"s": {"source": "key"}}, "env": {"A": {"template": "{{ secret.s | url }}@{{DB_HOST}}"}}, "allPorts": true,
+         "files": [{"path": "/d", "directory": true}, {"path": "/d/a", "template": "{{ A | json }}"}, {"path": "b", "base64": "AA=="}],
+         "mounts": [{"volume": "v", "path": "/v", "mode": "RO"}], "aliases": ["w_1"], "groupNames": true,
+         "healthChecks": [{"protocol": "COMMAND", "command": {"argv": ["a", "b"]}}]}
+        """;
+
+    private const string Compose = """
+        name: ${STAGE:-shop}
+        x-base: &base {image: a, restart: "no", environment: [A=$$b, C]}
+        services:
+          web:
+            <<: *base
+            command: sh -c 'a "b"'
+            ports: ["127.0.0.1:1-2:3-4/udp", {target: 80, published: 8080}]
+            volumes: ["data:/d:ro", /tmp, {type: tmpfs, target: /t, tmpfs: {size: 1m}}]
+            healthcheck: {test: [CMD, a], interval: 1m3s}
+            depends_on: {job: {condition: service_completed_successfully}}
+            deploy: {replicas: 2, resources: {limits: {memory: 1g, cpus: 0.5}, reservations: {devices: [{count: 1}]}}}
+            networks: {back: {aliases: [w]}}
+            configs: [{source: c, target: /c, mode: 0555}]
+            ulimits: {nofile: {soft: 1, hard: 2}}
+            x-mesos: {labels: {a: b}, everyAgent: false}
+          job: {extends: web, ports: !reset [], depends_on: !override []}
+        volumes: {data: {x-mesos: {size: 8}}}
+        networks: {back: }
+        configs: {c: {content: text}}
         """;
 
     private const string Pod = """
@@ -73,11 +104,12 @@ internal static class DefinitionTargets
 
     public static IReadOnlyList<FuzzTarget> All { get; } =
     [
-        Json("app", body => Stable(body, ReadApp), App, Container, Pod),
+        Json("app", body => Stable(body, ReadApp), App, Container, Pod, WithSetup),
         Json("job", body => Stable(body, ReadJob), Job),
         Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, prunes: true), Group, """{"scaleBy": 1.5}"""),
         new("definition-file", FuzzTarget.Bytes([Yaml, Group, WithVariables]), ReadFile),
         new("env-file", FuzzTarget.Bytes([Env]), ReadEnvFile),
+        new("compose-file", FuzzTarget.Bytes([Compose]), ReadCompose),
     ];
 
     private static FuzzTarget Json(string id, Action<JsonNode?> read, params string[] seeds) => new(id, FuzzTarget.Bytes(seeds), input =>
@@ -112,6 +144,19 @@ internal static class DefinitionTargets
         if ((RuleFailure.Catch(() => second = rewrite(JsonNode.Parse(first)).ToJsonString()) ?? second) is var again && again != first)
         {
             throw new InvalidOperationException($"the reader wrote {first}, and then made this of it: {again}");
+        }
+    }
+
+    private static bool ReadCompose(ReadOnlySpan<byte> input)
+    {
+        try
+        {
+            var text = InputText.Decode("file", input);
+            return ComposeYaml.IsCompose(text) && JsonToYaml.Write(new ComposeFile("file", text, LocalFiles.None, new()).Root).Length > 0;
+        }
+        catch (CliException)
+        {
+            return false;
         }
     }
 

@@ -27,12 +27,18 @@ internal static class DeploymentWriter
         Reverts = one.Reverts,
         Principal = one.Principal,
         RolledBackFor = one.RolledBackFor,
+        Jobs = one.Jobs.IsEmpty ? null : [.. one.Jobs.Select(Job)],
         Progress = [.. one.Actions.Select(action => find(action.ServiceId)).OfType<ServiceStatus>().Select(app => Progress(one, app))],
     };
 
     public static ChangeAnswer Receipt(Deployment one) => new(one.Version, one.Id);
 
-    public static StepAnswer[] Steps(Deployment deployment) => [.. deployment.Actions.GroupBy(action => action.Step).Select(Step)];
+    public static StepAnswer[] Steps(Deployment deployment)
+    {
+        // Marathon has no action for a job, so a step of jobs is empty.
+        var actions = deployment.Actions.ToLookup(action => action.Step);
+        return [.. Enumerable.Range(1, deployment.TotalSteps).Select(step => Step(actions[step]))];
+    }
 
     public static StepAnswer CurrentStep(Deployment deployment) => Step(CurrentActions(deployment));
 
@@ -52,11 +58,24 @@ internal static class DeploymentWriter
     {
         (JsonObject old, JsonObject next) =>
             old.Concat(next).Select(one => one.Key).Distinct().SelectMany(name => Differences($"{path}/{name}", old[name], next[name])),
+        _ when path == $"/{FileFields.Field}" => FileDifferences(from as JsonArray ?? [], to as JsonArray ?? []),
         (JsonArray old, JsonArray next) when old.Count == next.Count =>
             old.SelectMany((item, index) => Differences($"{path}({index})", item, next[index])),
         _ when JsonNode.DeepEquals(from, to) => [],
         _ => [new(path, from, to)],
     };
+
+    /// <summary>Files are matched by their paths, so that adding one does not repeat all others.</summary>
+    private static IEnumerable<FieldDifference> FileDifferences(JsonArray from, JsonArray to)
+    {
+        var old = from.ToDictionary(file => (string)file!["path"]!);
+        var next = to.ToDictionary(file => (string)file!["path"]!);
+        return old.Keys.Union(next.Keys).SelectMany(path =>
+            Differences($"/{FileFields.Field}({path})", old.GetValueOrDefault(path), next.GetValueOrDefault(path)));
+    }
+
+    private static DeploymentJobAnswer Job(DeploymentJob job) =>
+        new(job.JobId, job.Step, job.State is { } state ? Lower(state) : "pending", job.RunId, job.TaskId, job.BlockedBy);
 
     private static ProgressAnswer Progress(Deployment deployment, ServiceStatus app)
     {

@@ -66,10 +66,10 @@ public sealed class CauseTests
 
     [Theory]
     [InlineData("/shop/db", null), InlineData("/shop", null)]
-    [InlineData("/shop/databse", "no such service"), InlineData("/shop/migrate", "mesos job start shop/migrate")]
+    [InlineData("/shop/databse", "no such service"), InlineData("/shop/migrate", null)]
     public void A_dependency_that_orders_nothing_gets_a_warning(string target, string? expected)
     {
-        var warnings = DependencyWarnings.Of([("/web", target)], ["/web", "/shop/db"], ["shop/migrate"]);
+        var warnings = DependencyWarnings.Of([("/web", target)], ["/web", "/shop/db"], (_, job) => job == "/shop/migrate");
 
         if (expected is null) Assert.Empty(warnings);
         else Assert.Contains(expected, Assert.Single(warnings), StringComparison.Ordinal);

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MesosOrleans.Api;
+
+namespace MesosOrleans.Cli.Services;
+
+/// <summary>Stores the secrets of a Compose file, so that their values never become a part of the definition.</summary>
+internal sealed class ComposeSecrets(ServiceSession session, DefinitionInput input)
+{
+    /// <summary>The silos refuse a definition with a missing secret, so a plan leaves out those that are not stored yet.</summary>
+    public async Task<JsonNode> WithoutMissing()
+    {
+        if (input.Secrets.Count == 0) return input.Definition;
+
+        var stored = await session.Read<SecretAnswer[]>("secrets");
+        var copy = input.Definition.DeepClone();
+        foreach (var use in UsesIn(copy).Where(use => !stored.Any(one => one.Name == use.Name && one.Role == (use.Role ?? one.Role))))
+        {
+            use.Work["secrets"]!.AsObject().Remove(use.Alias);
+            var volumes = use.Work["container"]?["volumes"] as JsonArray;
+            volumes?.RemoveAll(volume => (volume as JsonObject)?["secret"]?.ToString() == use.Alias);
+        }
+
+        return copy;
+    }
+
+    public void Announce()
+    {
+        foreach (var name in input.Secrets.Keys)
+        {
+            ServiceSession.Report($"note: 'run' sets the secret {name}");
+        }
+    }
+
+    public async Task Store()
+    {
+        foreach (var use in UsesIn(input.Definition).DistinctBy(use => (use.Name, use.Role)))
+        {
+            var query = use.Role is null ? "" : $"?role={Uri.EscapeDataString(use.Role)}";
+            var body = JsonSerializer.SerializeToNode(new SecretRequest(input.Secrets[use.Name]), ApiJson.Of<SecretRequest>());
+            await session.Send(HttpMethod.Put, $"secrets/{ServiceSession.RouteOf(use.Name)}{query}", body);
+            ServiceSession.Report($"secret {use.Name}: set");
+        }
+    }
+
+    private List<Use> UsesIn(JsonNode root) =>
+    [
+        .. from list in new[] { root["apps"], root["jobs"] }.OfType<JsonArray>()
+           from work in list.OfType<JsonObject>()
+           from secret in work["secrets"] as JsonObject ?? []
+           let name = (secret.Value as JsonObject)?["source"]?.ToString() ?? ""
+           where input.Secrets.ContainsKey(name)
+           select new Use(work, secret.Key, name, work["role"]?.ToString()),
+    ];
+
+    private sealed record Use(JsonObject Work, string Alias, string Name, string? Role);
+}

@@ -1,0 +1,187 @@
+using System.Formats.Tar;
+using System.Globalization;
+using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.FileTrees;
+using MesosOrleans.Launcher;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.ExternalContainerizer.Host;
+
+/// <summary>
+/// Fills an empty volume from an archive of the image's directory, as Docker does for a new volume. The files are unpacked beside the
+/// data and moved in afterwards, so the next launch finishes or repeats what a crash has interrupted. A member's volume is written with
+/// the member's rights, and gets only the files that the member could read in the image.
+/// </summary>
+internal sealed class VolumeSeeder(ContainerPlan plan, VolumeSeed seed)
+{
+    private const int ExclusiveLock = 2;
+
+    private const UnixFileMode Permissions = (UnixFileMode)0x1FF;
+    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly RawName Data = RawName.Of(SharedMount.DataDirectory), Self = RawName.Of(".");
+    private static readonly RawName Partial = RawName.Of("unpacking"), Complete = RawName.Of("unpacked");
+
+    private readonly FileCredentials? _member = MemberOf(plan);
+
+    /// <summary>False is final, so a caller need not read the image.</summary>
+    public bool IsNeeded => About(() =>
+    {
+        using var volume = DirectoryHandle.Open(seed.Directory);
+        using var data = volume.OpenDirectory(Data);
+        return volume.Contains(Complete) || data?.List() is [];
+    });
+
+    /// <param name="archive">A tar whose first entry is the directory. Null if the image lacks it.</param>
+    public void Fill(Stream? archive) => About(() => _member is null ? FillAsCaller(archive) : _member.Run(() => FillAsCaller(archive)));
+
+    private static FileCredentials? MemberOf(ContainerPlan plan)
+    {
+        if (!plan.GainsNoPrivileges) return null;
+
+        var ids = Array.ConvertAll(plan.User!.Split(':'), id => uint.Parse(id, CultureInfo.InvariantCulture));
+        return new(ids[0], ids[1], []);
+    }
+
+    /// <summary>The names below the archive's top directory.</summary>
+    private static RawName[] PathOf(string name)
+    {
+        var parts = name.Split('/', StringSplitOptions.RemoveEmptyEntries).Skip(1).ToList();
+        return parts.Contains("..") ? throw new IOException($"the image has the name '{name}'") : [.. parts.Select(RawName.Of)];
+    }
+
+    /// <summary>Follows no link. Returns null if a directory on the way was left out.</summary>
+    private static DirectoryHandle? Open(DirectoryHandle top, RawName[] path)
+    {
+        var current = top.OpenDirectory(Self);
+        foreach (var name in path)
+        {
+            using var above = current;
+            current = above is not null && above.Contains(name) ? above.OpenDirectory(name) : null;
+        }
+
+        return current;
+    }
+
+    private static void MoveIn(DirectoryHandle volume, DirectoryHandle data)
+    {
+        using var source = volume.OpenDirectory(Complete) ?? throw new IOException($"'{Complete}' is not a directory");
+        foreach (var name in source.List().Where(name => !data.Contains(name)))
+        {
+            data.MoveHere(source, name, name);
+        }
+
+        data.Flush();
+        TreeEraser.Empty(source);
+        volume.TryRemoveDirectory(Complete);
+    }
+
+    private bool About(Func<bool> step)
+    {
+        try
+        {
+            return step();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            throw new ContainerizerException($"the volume at '{seed.Target}' cannot be filled from the image: {e.Message}", e);
+        }
+    }
+
+    private bool FillAsCaller(Stream? archive)
+    {
+        using var volume = DirectoryHandle.Open(seed.Directory);
+        using var data = volume.OpenDirectory(Data) ?? throw new IOException($"'{Data}' is not a directory");
+
+        // Several containers can start on one volume at once.
+        using var guard = volume.OpenFile(Self);
+        Descriptors.Checked(Native.flock(guard, ExclusiveLock), "cannot lock it");
+        if (!volume.Contains(Complete) && data.List() is [])
+        {
+            Unpack(archive, volume, data);
+        }
+
+        if (volume.Contains(Complete))
+        {
+            MoveIn(volume, data);
+        }
+
+        return true;
+    }
+
+    private void Unpack(Stream? archive, DirectoryHandle volume, DirectoryHandle data)
+    {
+        using var reader = archive is null ? null : new TarReader(archive);
+        if (reader?.GetNextEntry() is not { EntryType: TarEntryType.Directory } top || !MayRead(top))
+        {
+            return;
+        }
+
+        volume.TryCreateDirectory(Partial);
+        using var staging = volume.OpenDirectory(Partial) ?? throw new IOException($"'{Partial}' is not a directory");
+        TreeEraser.Empty(staging);
+        while (reader.GetNextEntry() is { } entry)
+        {
+            Add(staging, entry);
+        }
+
+        SetAttributes(data, Self, top);
+        volume.MoveHere(volume, Partial, Complete);
+    }
+
+    private void Add(DirectoryHandle staging, TarEntry entry)
+    {
+        var path = PathOf(entry.Name);
+        using var parent = path is [] || !MayRead(entry) ? null : Open(staging, path[..^1]);
+        if (parent is not null && Create(staging, parent, path[^1], entry))
+        {
+            SetAttributes(parent, path[^1], entry);
+        }
+    }
+
+    /// <summary>Leaves out devices, pipes and sockets.</summary>
+    private static bool Create(DirectoryHandle staging, DirectoryHandle parent, RawName name, TarEntry entry)
+    {
+        switch (entry.EntryType)
+        {
+            case TarEntryType.Directory:
+                return parent.TryCreateDirectory(name);
+            case TarEntryType.SymbolicLink:
+                parent.CreateLink(name, RawName.Of(entry.LinkName));
+                return true;
+            case TarEntryType.HardLink when PathOf(entry.LinkName) is [.. var above, var existing]:
+                using (var from = Open(staging, above))
+                {
+                    return from is not null && parent.TryCreateHardLink(name, from, existing);
+                }
+
+            case TarEntryType.RegularFile or TarEntryType.V7RegularFile:
+                using (var file = new FileStream(parent.CreateFile(name), FileAccess.Write))
+                {
+                    entry.DataStream?.CopyTo(file);
+                    file.Flush(flushToDisk: true);
+                }
+
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private bool MayRead(TarEntry entry) => _member is null || entry.Uid == _member.UserId || entry.Mode.HasFlag(UnixFileMode.OtherRead);
+
+    private void SetAttributes(DirectoryHandle parent, RawName name, TarEntry entry)
+    {
+        if (_member is null && Environment.IsPrivilegedProcess)
+        {
+            parent.SetOwner(name, (uint)entry.Uid, (uint)entry.Gid);
+        }
+
+        if (entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink) return;
+
+        var isDirectory = entry.EntryType == TarEntryType.Directory;
+        var ofMember = (entry.Mode & Permissions) | (isDirectory ? OfOwner : UnixFileMode.None);
+        parent.SetMode(name, _member is null ? entry.Mode : ofMember);
+        parent.SetTime(name, new(entry.ModificationTime.ToUnixTimeSeconds()));
+    }
+}

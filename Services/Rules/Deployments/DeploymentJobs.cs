@@ -1,0 +1,58 @@
+using MesosOrleans.Services.Jobs;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Starts and follows the runs of a deployment's jobs.</summary>
+internal sealed class DeploymentJobs(ServiceTable table)
+{
+    /// <summary>Returns the entry as it is now, and why the deployment cannot go on, if that is so.</summary>
+    public (DeploymentJob Entry, string? Failure) Follow(DeploymentJob entry)
+    {
+        var book = table.Jobs!;
+        if (book.Find(entry.JobId) is not { Deleting: false } job)
+        {
+            return (entry, $"Job {entry.JobId} was removed.");
+        }
+
+        if (entry.RunId is null)
+        {
+            return Start(entry, job);
+        }
+
+        if (job.Active.Concat(job.History).FirstOrDefault(one => one.Id == entry.RunId) is not { } run)
+        {
+            return (entry, $"Run {entry.RunId} of job {entry.JobId} has left the history, so its outcome is unknown.");
+        }
+
+        entry = entry with { State = run.State, TaskId = run.TaskId };
+        if (run.State == JobRunState.Succeeded)
+        {
+            book.SetOwesRun(entry.JobId, false, table.Turn);
+            return (entry, null);
+        }
+
+        var failure = run.EndedAt is null ? job.Failure : run.Message ?? "it has failed";
+        return (entry, failure is null ? null : $"Run {run.Id} of job {entry.JobId} did not succeed: {failure}");
+    }
+
+    /// <summary>Killing a migration halfway could do harm, so only a run that has not begun is stopped.</summary>
+    public void CallOff(Deployment deployment)
+    {
+        foreach (var entry in deployment.Jobs.Where(one => one.RunId is not null))
+        {
+            table.Jobs?.StopIfWaiting(entry.JobId, entry.RunId!.Value, $"Deployment {deployment.Id} has ended", table.Turn);
+        }
+    }
+
+    /// <summary>An active run may have an older definition, so it neither counts for the deployment nor overlaps with its run.</summary>
+    private (DeploymentJob, string?) Start(DeploymentJob entry, Job job)
+    {
+        if (job.Active is [var other, ..])
+        {
+            return (entry with { BlockedBy = other.Id }, null);
+        }
+
+        var run = table.Jobs!.StartRun(entry.JobId, table.Turn);
+        return (entry with { RunId = run.Id, State = run.State, BlockedBy = null }, null);
+    }
+}

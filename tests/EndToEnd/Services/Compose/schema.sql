@@ -1,0 +1,1 @@
+CREATE TABLE IF NOT EXISTS orders (at timestamptz DEFAULT now());
