@@ -120,7 +120,8 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, ILogger<Volum
         try
         {
             var link = links.Add(claim.Sandbox, use, user, takesOwnership);
-            return new Volume { HostPath = link, ContainerPath = link, Mode = use.IsReadOnly ? VolumeMode.Ro : VolumeMode.Rw };
+            var mode = use.IsReadOnly || use.IsReadOnlyInImage ? VolumeMode.Ro : VolumeMode.Rw;
+            return new Volume { HostPath = link, ContainerPath = link, Mode = mode };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -31,7 +31,7 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
             : UsesOf(task.Resources, task.TaskId, task.Executor?.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : "");
         if (task.Setup is not { Mounts.IsEmpty: false } setup) return uses;
 
-        // A containerizer may have to create the data's directory, and makes its own mount of that read-only.
+        // A containerizer may have to create the data's directory, so only its mounts are read-only.
         var hasImage = task.Container is { Docker: not null } or { Mesos.Image: not null };
         foreach (var (index, mount) in setup.Mounts.Index())
         {
@@ -39,6 +39,7 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
             {
                 Task = task.TaskId,
                 IsReadOnly = mount.IsReadOnly && !hasImage,
+                IsReadOnlyInImage = mount.IsReadOnly,
                 IsShared = true,
                 IsBorrowed = true,
             });

@@ -17,6 +17,9 @@ internal sealed record VolumeUse(string Id, string Directory, string Place)
 
     /// <summary>Another task holds the volume as its resource, and decides who owns it.</summary>
     public bool IsBorrowed { get; init; }
+
+    /// <summary>The container of an image cannot write, although its containerizer can.</summary>
+    public bool IsReadOnlyInImage { get; init; }
 }
 
 /// <summary>Disks or volumes cannot be used. The message says why and what to do.</summary>

@@ -100,10 +100,11 @@ internal sealed class DefinitionFlags
             return ComposeFlags.Read(values, path, text, values.Get(Name));
         }
 
+        // A Compose file that is too broken to recognize gets its syntax error here, before any word about its flags.
+        var file = new DefinitionFile(name, content, VariableFlags.Read(values), LocalFiles.Beside(path));
         if (values.IsGiven(Name)) throw Mixed(path, Name);
         if (ReadsCompose) ComposeFlags.RefuseFlags(values);
 
-        var file = new DefinitionFile(name, content, VariableFlags.Read(values), LocalFiles.Beside(path));
         ServiceSession.Warn(file.Warnings);
         return new(file.Root, field => $"{file.Locate(field)}: {field}");
     }

@@ -22,7 +22,7 @@ internal static class DefinitionText
             Amount("gpus", definition.Gpus))),
         ("constraints", Join(";", (definition.Constraints ?? []).Select(one => Join(":", one)))),
         .. from id in definition.Uses ?? []
-           let prefix = Routing.RouteLabels.PrefixOf(id)
+           let prefix = Routing.RouteLabels.PrefixOfUse(id)
            select ("uses", $"{id} at ${prefix}_HOST:${prefix}_PORT"),
         ("role", definition.Role),
         ("user", definition.User),

@@ -105,9 +105,13 @@ internal static class ServiceText
     }
 
     public static IEnumerable<string> JobProgress(DeploymentAnswer deployment) =>
-        (deployment.Jobs ?? []).Where(job => (job.RunId ?? job.BlockedBy) is not null).Select(job => job.BlockedBy is { } other
-            ? $"job {job.Id}: waits for run {other}; 'mesos job stop {job.Id} --run={other}' ends that one"
-            : $"job {job.Id}: run {job.RunId} {job.State}");
+        (deployment.Jobs ?? []).Select(job => job switch
+        {
+            { BlockedBy: { } other } => $"job {job.Id}: waits for run {other}; 'mesos job stop {job.Id} --run={other}' ends that one",
+            { AwaitedService: { } service } => $"job {job.Id}: waits until {service} is healthy",
+            { RunId: { } run } => $"job {job.Id}: run {run} {job.State}",
+            _ => null,
+        }).OfType<string>();
 
     public static string Outcome(DeploymentAnswer deployment) => deployment.State switch
     {

@@ -23,13 +23,14 @@ internal sealed class VolumeSeeder(ContainerPlan plan, VolumeSeed seed)
     private static readonly RawName Partial = RawName.Of("unpacking"), Complete = RawName.Of("unpacked");
 
     private readonly FileCredentials? _member = MemberOf(plan);
+    private readonly List<string> _mountPoints = MountPointsOf(plan);
 
     /// <summary>False is final, so a caller need not read the image.</summary>
     public bool IsNeeded => About(() =>
     {
         using var volume = DirectoryHandle.Open(seed.Directory);
         using var data = volume.OpenDirectory(Data);
-        return volume.Contains(Complete) || data?.List() is [];
+        return volume.Contains(Complete) || (data is not null && IsEmpty(data, seed.Target));
     });
 
     /// <param name="archive">A tar whose first entry is the directory. Null if the image lacks it.</param>
@@ -41,6 +42,12 @@ internal sealed class VolumeSeeder(ContainerPlan plan, VolumeSeed seed)
 
         var ids = Array.ConvertAll(plan.User!.Split(':'), id => uint.Parse(id, CultureInfo.InvariantCulture));
         return new(ids[0], ids[1], []);
+    }
+
+    private static List<string> MountPointsOf(ContainerPlan plan)
+    {
+        var paths = plan.Volumes.Select(volume => volume.Target).Concat(plan.Tmpfs.Keys).Append(plan.WorkingDirectory);
+        return [.. paths.OfType<string>().Select(path => MountPaths.Normalize(path, "/"))];
     }
 
     /// <summary>The names below the archive's top directory.</summary>
@@ -66,15 +73,39 @@ internal sealed class VolumeSeeder(ContainerPlan plan, VolumeSeed seed)
     private static void MoveIn(DirectoryHandle volume, DirectoryHandle data)
     {
         using var source = volume.OpenDirectory(Complete) ?? throw new IOException($"'{Complete}' is not a directory");
-        foreach (var name in source.List().Where(name => !data.Contains(name)))
-        {
-            data.MoveHere(source, name, name);
-        }
-
-        data.Flush();
+        Merge(source, data);
         TreeEraser.Empty(source);
         volume.TryRemoveDirectory(Complete);
     }
+
+    /// <summary>What the volume has already stays.</summary>
+    private static void Merge(DirectoryHandle source, DirectoryHandle target)
+    {
+        foreach (var name in source.List())
+        {
+            if (!target.Contains(name))
+            {
+                target.MoveHere(source, name, name);
+                continue;
+            }
+
+            using var from = source.OpenDirectory(name);
+            using var into = target.OpenDirectory(name);
+            if (from is not null && into is not null) Merge(from, into);
+        }
+
+        target.Flush();
+    }
+
+    /// <summary>The mount points of a member's container are created before this runs, and do not count as data.</summary>
+    private bool IsEmpty(DirectoryHandle directory, string pathInContainer) => directory.List().TrueForAll(name =>
+    {
+        var path = $"{pathInContainer}/{name}";
+        if (!_mountPoints.Exists(point => point == path || MountPaths.IsBelow(point, path))) return false;
+
+        using var inner = directory.OpenDirectory(name);
+        return inner is null ? _mountPoints.Contains(path) : IsEmpty(inner, path);
+    });
 
     private bool About(Func<bool> step)
     {
@@ -96,7 +127,7 @@ internal sealed class VolumeSeeder(ContainerPlan plan, VolumeSeed seed)
         // Several containers can start on one volume at once.
         using var guard = volume.OpenFile(Self);
         Descriptors.Checked(Native.flock(guard, ExclusiveLock), "cannot lock it");
-        if (!volume.Contains(Complete) && data.List() is [])
+        if (!volume.Contains(Complete) && IsEmpty(data, seed.Target))
         {
             Unpack(archive, volume, data);
         }

@@ -82,6 +82,10 @@ internal sealed record DeploymentJob([property: Id(0)] string JobId, [property: 
     [Id(5)]
     public long? BlockedBy { get; init; }
 
+    /// <summary>A service that the job depends on, and that has no healthy copy.</summary>
+    [Id(6)]
+    public string? AwaitedService { get; init; }
+
     public bool HasSucceeded => State == JobRunState.Succeeded;
 }
 

@@ -23,7 +23,7 @@ internal static class RoutingFields
             var id = ServiceIds.Resolve(name, isRelative ? ServiceIds.Parent(owner) : ServiceIds.Root);
             if (ServiceIds.Validate(id) is { } error) app.Error($"uses({index})", error);
 
-            string[] own = isRelative ? [RouteLabels.PrefixOf(id), RelativeUses.PrefixOf(name)] : [RouteLabels.PrefixOf(id)];
+            string[] own = isRelative ? [RouteLabels.PrefixOf(id), RouteLabels.PrefixOfUse(name)] : [RouteLabels.PrefixOf(id)];
             foreach (var prefix in own.Distinct())
                 app.Check(prefixes.Add(prefix), $"uses({index})", $"would set {prefix}_HOST a second time");
 

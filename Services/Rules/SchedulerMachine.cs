@@ -31,7 +31,8 @@ internal sealed class SchedulerMachine
     {
         (_settings, _recovery) = (settings, new(stored, turn));
         Services = new(stored, access, settings.Principal, _recovery, turn);
-        _workloads = [Services, Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses, Setups = Services.Setups }];
+        Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses, Setups = Services.Setups };
+        _workloads = [Services, Jobs];
         Services.Attach(Jobs);
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
         Jobs.CorrectTimes(turn);

@@ -8,6 +8,8 @@ namespace MesosOrleans.Cli.Services;
 /// <summary>The files beside a definition. Only the command line has any: a silo must never read its own disk for a user.</summary>
 internal sealed class LocalFiles
 {
+    private const int MaxLinks = 40;
+
     private readonly string? _directory;
 
     private LocalFiles(string? directory) => _directory = directory;
@@ -59,7 +61,8 @@ internal sealed class LocalFiles
 
         List<JsonObject> entries = [];
         var room = DefinitionLimits.MaxFileBytes;
-        Add(Path.Combine(NameOf(source), "."), target.TrimEnd('/'));
+        var top = Path.GetFullPath(NameOf(source)).TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar;
+        Add(top, target.TrimEnd('/'));
         return entries;
 
         void Add(string path, string place)
@@ -81,9 +84,25 @@ internal sealed class LocalFiles
             entries.Add(new() { ["path"] = place, ["directory"] = true });
             foreach (var child in Reading(() => Directory.GetFileSystemEntries(path)).Order(StringComparer.Ordinal))
             {
-                Add(child, $"{place}/{Path.GetFileName(child)}");
+                Add(FollowWithin(top, child), $"{place}/{Path.GetFileName(child)}");
             }
         }
+    }
+
+    /// <summary>A link in a project from elsewhere must not send one of the user's other files to the cluster.</summary>
+    private static string FollowWithin(string top, string path)
+    {
+        var current = path;
+        for (var hops = 0; new FileInfo(current).LinkTarget is { } target; hops++)
+        {
+            current = Path.GetFullPath(target, Path.GetDirectoryName(current)!);
+            if (hops == MaxLinks || !current.StartsWith(top, StringComparison.Ordinal) || Directory.Exists(current))
+            {
+                throw new IOException($"'{path}' is a link, and does not lead to a file in '{top}'; copy its target there");
+            }
+        }
+
+        return current;
     }
 
     private static bool IsExecutable(string path) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
 
 namespace MesosOrleans.Services;
@@ -85,11 +86,6 @@ internal sealed class ChangePlan
             .Where(job => !Change.DeleteGroups.Any(deleted => ServiceIds.IsBelow(job.Id, deleted)));
         return services.Concat(stored).Concat(Change.Jobs.Select(job => Work.Of(job.Definition!))).Where(work => work.Group == group);
     }
-
-    /// <summary>What a service and the groups above it name as their dependencies.</summary>
-    public IEnumerable<string> TargetsOf(ServiceDefinition service) => ServiceIds.Lineage(service.Id)
-        .SelectMany(group => (Remains(service.Id) ? Groups : _table.Draft.Groups).GetValueOrDefault(group)?.Dependencies ?? [])
-        .Where(target => target != service.Id).Concat(service.Dependencies);
 
     /// <summary>What keeps a service at the version in force until its step. The change must have passed <see cref="Result"/>.</summary>
     public JobHold? HoldOf(PlannedEdit edit)
@@ -266,26 +262,33 @@ internal sealed class ChangePlan
 
     private bool Remains(string id) => _edits.TryGetValue(id, out var edit) ? edit.After is not null : _table.Find(id) is not null;
 
+    /// <summary>What a service and the groups above it name as their dependencies.</summary>
+    private IEnumerable<string> TargetsOf(ServiceDefinition service) => ServiceIds.Lineage(service.Id)
+        .SelectMany(group => (Remains(service.Id) ? Groups : _table.Draft.Groups).GetValueOrDefault(group)?.Dependencies ?? [])
+        .Where(target => target != service.Id).Concat(service.Dependencies);
+
     /// <summary>The services and jobs that come before a service, or before the node of a job.</summary>
     private IEnumerable<string> DependenciesOf(string node)
     {
-        if (Jobs.FindNode(node) is { } job) return Expand(node, Work.Of(job), job.Dependencies);
+        if (Jobs.FindNode(node) is { } job)
+        {
+            return Expand(node, Work.Of(job), job.Dependencies, Jobs.JobsAmong(Work.Of(job), job.Dependencies));
+        }
 
         var definition = _edits.GetValueOrDefault(node)?.After ?? _table.Find(node)?.Definition;
         if (definition is null) return [];
 
-        var earlier = Expand(node, Work.Of(definition), [.. TargetsOf(definition)]);
+        var earlier = Expand(node, Work.Of(definition), TargetsOf(definition), Jobs.JobsOf(definition));
         return Remains(node) ? earlier.Where(other => Remains(other) || Jobs.FindNode(other) is not null) : earlier;
     }
 
     /// <summary>A volume waits for nothing, because whatever its group depends on may mount it.</summary>
-    private IEnumerable<string> Expand(string node, Work work, IReadOnlyList<string> targets)
+    private IEnumerable<string> Expand(string node, Work work, IEnumerable<string> targets, IEnumerable<JobDefinition> jobs)
     {
         if (After(node) is { } service && GroupVolumes.IsHolder(service)) return [];
 
         var services = targets.SelectMany(target => Below(target).Where(other => other != node).Append(target));
-        var jobs = Jobs.JobsAmong(work, targets).Select(JobPlan.NodeOf);
-        return services.Concat(GroupVolumes.HoldersOf(work)).Concat(jobs);
+        return services.Concat(GroupVolumes.HoldersOf(work)).Concat(jobs.Select(JobPlan.NodeOf));
     }
 
     /// <summary>A job of this change that the node depends on, directly or not.</summary>

@@ -3,7 +3,7 @@ using MesosOrleans.Services.Jobs;
 namespace MesosOrleans.Services;
 
 /// <summary>Starts and follows the runs of a deployment's jobs.</summary>
-internal sealed class DeploymentJobs(ServiceTable table)
+internal sealed class DeploymentJobs(ServiceTable table, IServiceAccess access)
 {
     /// <summary>Returns the entry as it is now, and why the deployment cannot go on, if that is so.</summary>
     public (DeploymentJob Entry, string? Failure) Follow(DeploymentJob entry)
@@ -47,12 +47,18 @@ internal sealed class DeploymentJobs(ServiceTable table)
     /// <summary>An active run may have an older definition, so it neither counts for the deployment nor overlaps with its run.</summary>
     private (DeploymentJob, string?) Start(DeploymentJob entry, Job job)
     {
-        if (job.Active is [var other, ..])
+        entry = entry with { BlockedBy = job.Active.FirstOrDefault()?.Id, AwaitedService = FindUnhealthyDependency(job.Definition) };
+        if (entry is not { BlockedBy: null, AwaitedService: null })
         {
-            return (entry with { BlockedBy = other.Id }, null);
+            return (entry, null);
         }
 
         var run = table.Jobs!.StartRun(entry.JobId, table.Turn);
-        return (entry with { RunId = run.Id, State = run.State, BlockedBy = null }, null);
+        return (entry with { RunId = run.Id, State = run.State }, null);
     }
+
+    /// <summary>A service that the deployment does not change has no step, and may be down. A suspended one will not come.</summary>
+    private string? FindUnhealthyDependency(JobDefinition job) => job.Dependencies.FirstOrDefault(id =>
+        table.Find(id) is { Wanted: > 0 } service && !service.Serving.Any()
+        && Work.Of(service.Definition).HasSameOwner(Work.Of(job), access.DefaultUser));
 }

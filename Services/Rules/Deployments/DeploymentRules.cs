@@ -15,7 +15,7 @@ internal sealed class DeploymentRules
     {
         _table = table;
         _access = access;
-        _jobs = new(table);
+        _jobs = new(table, access);
         var stored = table.Draft.Deployments.Values.OrderBy(one => (one.EndedAt, one.Version)).ToLookup(one => one.EndedAt is null);
         stored[false].ToList().ForEach(_ended.Add);
         foreach (var record in stored[true])

@@ -47,10 +47,16 @@ internal sealed class JobPlan
 
     public bool IsRun(string node) => FindNode(node) is { } job && _runs.ContainsKey(job.Id);
 
-    /// <summary>The jobs among the dependencies of a service or job. A service of the same ID comes first.</summary>
+    /// <summary>The jobs among the dependencies of a service or job. The owner's service of the same ID comes first.</summary>
     public IEnumerable<JobDefinition> JobsAmong(Work owner, IEnumerable<string> targets) =>
-        targets.Where(target => _plan.After(target) is null).Select(target => Find(target[1..])).OfType<JobDefinition>()
-            .Where(job => Work.Of(job).HasSameOwner(owner, _defaultUser));
+        from target in targets
+        where _plan.After(target) is not { } service || !Work.Of(service).HasSameOwner(owner, _defaultUser)
+        let job = Find(target[1..])
+        where job is not null && Work.Of(job).HasSameOwner(owner, _defaultUser)
+        select job;
+
+    /// <summary>The dependencies of the groups above do not count, because another owner may have written them.</summary>
+    public IEnumerable<JobDefinition> JobsOf(ServiceDefinition service) => JobsAmong(Work.Of(service), service.Dependencies);
 
     private JobDefinition? Find(string id) => _given.GetValueOrDefault(id)
         ?? (_table.Jobs?.Find(id) is { Deleting: false, Definition.IsRecovered: false } stored ? stored.Definition : null);
@@ -81,8 +87,6 @@ internal sealed class JobPlan
         _ when _table.Services[edit.Id].Record.Hold is not null => edit.After.Instances > 0,
         _ => !DefinitionComparer.HasSameConfig(edit.Before, edit.After),
     };
-
-    private IEnumerable<JobDefinition> JobsOf(ServiceDefinition service) => JobsAmong(Work.Of(service), _plan.TargetsOf(service));
 
     /// <summary>The jobs that a service depends on after the change, directly or through other jobs.</summary>
     private HashSet<string> AwaitedJobs()

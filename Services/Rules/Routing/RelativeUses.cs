@@ -9,16 +9,12 @@ internal static class RelativeUses
 {
     public static bool IsRelative(string name) => name.Split('/') is ["." or "..", _, ..];
 
-    /// <summary>DB for ./db.</summary>
-    public static string PrefixOf(string name) =>
-        RouteLabels.PrefixOf(ServiceIds.Join(name.Split('/').Where(part => part is not ("" or "." or ".."))));
-
     /// <summary>Every prefix of the task's variables, with its service.</summary>
     public static IEnumerable<Label> Prefixes(TaskTemplate task) =>
         task.Uses.Select(id => new Label(RouteLabels.PrefixOf(id), id)).Concat(ShortPrefixes(task));
 
     public static IEnumerable<Label> ShortPrefixes(TaskTemplate task) =>
-        task.RelativeUses.Select(use => new Label(PrefixOf(use.Value!), use.Key));
+        task.RelativeUses.Select(use => new Label(RouteLabels.PrefixOfUse(use.Value!), use.Key));
 
     /// <summary>Release 0.2.0 reads <c>./db</c> as <c>/db</c>. That holds for a group that has no such service and never had.</summary>
     public static TaskTemplate FallBack(TaskTemplate task, TaskTemplate? before, Func<string, bool> exists)

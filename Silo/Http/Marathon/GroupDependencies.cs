@@ -23,7 +23,7 @@ internal sealed class GroupDependencies
         .. jobs.Definitions.SelectMany(job => job.Dependencies, (job, target) => (ServiceIds.Root + job.Id, target)),
     ];
 
-    /// <summary>The IDs that anything depends on.</summary>
+    /// <summary>The IDs that a service or job depends on.</summary>
     public HashSet<string> Awaited { get; } = [];
 
     public static async Task<GroupDependencies> Read(MarathonRequest request, ServiceChange change, GroupJobs jobs)
@@ -48,7 +48,6 @@ internal sealed class GroupDependencies
             found.Awaited.UnionWith(job.Dependencies);
         }
 
-        found.Awaited.UnionWith(view.Groups.Concat(change.PutGroups).SelectMany(group => group.Dependencies));
         return found;
     }
 
@@ -58,7 +57,7 @@ internal sealed class GroupDependencies
         return DependencyWarnings.Of(_given, _services.Keys.Except(removed.ServiceNames), IsOwnJob);
 
         bool IsOwnJob(string owner, string target) => !removedJobs.Contains(target) && _jobs.TryGetValue(target, out var job)
-            && (_services.GetValueOrDefault(owner) ?? _jobs.GetValueOrDefault(owner))?.HasSameRole(job) != false;
+            && (_services.GetValueOrDefault(owner) ?? _jobs.GetValueOrDefault(owner))?.HasSameRole(job) == true;
     }
 
     private static IEnumerable<ServiceDefinition> ServicesOf(ServiceChange change) =>

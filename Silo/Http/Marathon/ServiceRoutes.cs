@@ -65,8 +65,8 @@ internal sealed class ServiceRoutes(MarathonRequest request)
             return change with { DryRun = dryRun };
         });
         var actions = result.Deployment!.Actions.ToDictionary(action => action.ServiceId);
-        var changes = result.Definitions.Select(app =>
-            DeploymentWriter.Change(before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type));
+        var changes = result.Definitions.Select(app => DeploymentWriter.Change(
+            before.GetValueOrDefault(app.Id)?.Definition, app, actions.GetValueOrDefault(app.Id)?.Type, !result.Deployment.Jobs.IsEmpty));
         var receipt = dryRun ? new() : DeploymentWriter.Receipt(result.Deployment);
         var jobChanges = await jobs.Apply(dryRun, result.Deployment);
         var removals = await removed.Apply(request, dryRun);

@@ -20,6 +20,7 @@ internal static class DeploymentText
     {
         { State: { } state } => $"run {job.RunId}, {MarathonJson.Lower(state)}",
         { BlockedBy: { } other } => $"waits for run {other} to end",
+        { AwaitedService: { } service } => $"waits until {service[1..]} is healthy",
         _ => "not started",
     };
 

@@ -34,8 +34,13 @@ public sealed class TemplateText
 
     public IEnumerable<string> Labels => _task.Labels.Select(Of);
 
-    public IEnumerable<string> Variables =>
-        _task.Env.Select(variable => variable.Name).Union(Containers.SelectMany(one => one.Task.Variables));
+    public IEnumerable<string> Variables => _task.Env.Select(variable => variable.Name)
+        .Union(_task.Templates.Select(template => template.Key))
+        .Union(Containers.SelectMany(one => one.Task.Variables));
+
+    public IEnumerable<string> Files => _task.Files.Where(file => file.Kind != TaskFileKind.Directory).Select(file => file.Path);
+
+    public IEnumerable<string> Mounts => _task.Mounts.Select(mount => $"{mount.Volume} at {mount.Path}");
 
     public IEnumerable<string> Uses => _task.Uses.Select(id => id[1..]);
 

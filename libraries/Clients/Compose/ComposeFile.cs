@@ -19,8 +19,11 @@ internal sealed class ComposeFile
         _file = new(name, 1, files);
         var loader = new ComposeLoader(options, _file, _report);
         var top = new ComposeFields(loader.Load(text), "the file", _report);
-        var group = string.Join('/', loader.Name.Split('/').Select(ComposeNames.IdOf));
-        if (group.Split('/').Contains("")) throw _file.Error("the project has no usable name: write 'name', or give --name");
+        var group = string.Join('/', loader.Name.Split('/').Select(ComposeNames.ProjectIdOf));
+        if (group.Split('/').Contains(""))
+        {
+            throw _file.Error($"the project's name '{loader.Name}' needs a letter from a to z or a digit: write a 'name', or give --name");
+        }
 
         var resources = new ComposeResources(top, loader.Variables, group);
         var services = Select(top, options.Profiles, loader.Variables);

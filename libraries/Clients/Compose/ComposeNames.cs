@@ -8,6 +8,10 @@ internal static class ComposeNames
     public static string IdOf(string name) =>
         string.Concat(name.Select(c => char.IsAsciiLetterOrDigit(c) ? char.ToLowerInvariant(c) : '-')).Trim('-');
 
+    /// <summary>Compose leaves spaces, accents and the like out of a project's name.</summary>
+    public static string ProjectIdOf(string name) =>
+        IdOf(string.Concat(name.Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')));
+
     public static JsonArray ToJson(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
 
     /// <summary>Refuses names that give no ID, or the same ID as another.</summary>

@@ -11,7 +11,8 @@ internal sealed class ComposeReport
     private readonly List<string> _warnings = [];
     private readonly HashSet<string> _seen = [];
 
-    public IReadOnlyList<string> Warnings => Shown(_warnings);
+    /// <summary>All of them, because the command goes on and the last one may be about lost data.</summary>
+    public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>The defaults that were chosen.</summary>
     public List<string> Notes { get; } = [];

@@ -8,6 +8,8 @@ internal sealed class LifecycleKeys(ComposeService service, IReadOnlyDictionary<
 {
     private const string Started = "service_started", Healthy = "service_healthy", Completed = "service_completed_successfully";
 
+    private const string MakeJob = $"let another service wait for it with 'condition: {Completed}'";
+
     /// <summary>For <c>on-failure</c> without a number, which in Compose never gives up.</summary>
     private const int DefaultRetries = 10;
 
@@ -91,7 +93,7 @@ internal sealed class LifecycleKeys(ComposeService service, IReadOnlyDictionary<
                 service.Report.Warn(place, $"'{service.Name}' is not restarted, because another service waits for its end");
                 break;
             case ["no" or "on-failure", ..] when !service.IsJob:
-                service.Report.Warn(place, $"'{service.Name}' runs as a service, which restarts after any exit");
+                service.Report.Warn(place, $"'{service.Name}' restarts after any exit; if it should end, {MakeJob}");
                 break;
             case null or ["no" or "always" or "unless-stopped" or "any"]:
                 break;
@@ -105,14 +107,16 @@ internal sealed class LifecycleKeys(ComposeService service, IReadOnlyDictionary<
     private void AddHealthCheck()
     {
         var check = _fields.Map("healthcheck");
-        check.Allow("test", "retries", "start_interval", "disable");
+        check.Allow("test", "retries", "disable");
+        check.Ignore("start_interval", "the check runs at its 'interval' from the start, and a deployment waits for it");
         var interval = Whole(check.Seconds("interval"), IntervalSeconds);
         var timeout = Whole(check.Seconds("timeout"), TimeoutSeconds);
         var grace = Whole(check.Seconds("start_period"), 0);
         if (service.IsJob || !HasCheck(service))
         {
             var isDisabled = check["test"] is not null || check.Bool("disable") is true;
-            if (HasCheck(service) || !isDisabled) _fields.Ignore("healthcheck", "only a service with a 'test' is checked");
+            var reason = service.IsJob ? $"'{service.Name}' runs as a job" : "it has no 'test', and the image's is not used";
+            if (HasCheck(service) || !isDisabled) _fields.Ignore("healthcheck", reason);
             return;
         }
 
@@ -142,7 +146,8 @@ internal sealed class LifecycleKeys(ComposeService service, IReadOnlyDictionary<
         }
         else if (Difference(condition, target) is { } difference)
         {
-            service.Report.Warn(place, $"'{service.Name}' waits until '{name}' {difference}");
+            // At the target's place, the warning shows once however many services wait.
+            service.Report.Warn(target.Fields.Node.Place, $"the services that depend on '{name}' wait until it {difference}");
         }
 
         return target;

@@ -146,7 +146,7 @@ internal sealed class MountKeys(ComposeService service, ComposeResources resourc
         var mode = mount.IsReadOnly ? "RO" : "RW";
         JsonObject json = new() { ["containerPath"] = mount.Target, ["hostPath"] = mount.Source, ["mode"] = mode };
         service.Append(service.Container, "volumes", json, mount.Place);
-        var advice = mount.IsReadOnly ? "" : $"; {UseVolume}";
+        var advice = mount.IsReadOnly || mount.Source.EndsWith(".sock", StringComparison.Ordinal) ? "" : $"; {UseVolume}";
         service.Report.Warn(mount.Place, $"{mount.Source} is a path of whichever machine runs '{service.Name}'{advice}");
         if (!mount.IsReadOnly) service.StopFirst();
     }
@@ -207,7 +207,8 @@ internal sealed class MountKeys(ComposeService service, ComposeResources resourc
             entry.Ignore("uid", "the container's user can read the file");
             entry.Ignore("gid", "the container's user can read the file");
             var isExecutable = key == "configs" && entry.Text("mode") is [.., '5' or '7', _, _];
-            if (!isExecutable) entry.Ignore("mode", "the file is read-only");
+            var isHonoured = isExecutable && entry.Text("mode") is [.., '5', '5'];
+            if (!isHonoured) entry.Ignore("mode", "the file is read-only");
             byTarget[target] = new(source, target, isExecutable, item.Place);
         }
 

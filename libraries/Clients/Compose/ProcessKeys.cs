@@ -53,11 +53,20 @@ internal sealed class ProcessKeys(ComposeService service, ComposeVariables varia
         _fields.Refuse("models", "run the model as a service");
     }
 
+    /// <summary>Whether the registry, name, tag or digest is empty.</summary>
+    private static bool LacksPart(string image) =>
+        !image.Contains("://", StringComparison.Ordinal) && image.Split('/', ':', '@').Contains("");
+
     private void AddImage()
     {
         var image = _fields.Text("image");
         if (image is not null)
         {
+            if (LacksPart(image))
+            {
+                service.Report.Refuse(_fields.PlaceOf("image"), $"the image '{image}' lacks a part; is a variable in it unset?");
+            }
+
             _fields.Ignore("build", $"the agents pull {image}, so build and push it first");
         }
         else if (_fields["build"] is { } build)

@@ -59,8 +59,12 @@ internal sealed class Interpolation(Func<string, string?> find, int maxLength, A
         return "";
     }
 
-    private string Required(ReadOnlySpan<char> name, ReadOnlySpan<char> message) =>
-        onUnset is null ? Unset(name) : throw new FormatException($"needs the variable {name}{(message.IsEmpty ? "" : ": ")}{message}");
+    private string Required(ReadOnlySpan<char> name, ReadOnlySpan<char> message)
+    {
+        if (onUnset is null) return Unset(name);
+
+        throw new FormatException($"needs the variable {name}{(message.IsEmpty ? "" : ": ")}{message}");
+    }
 
     private string Expand(ReadOnlySpan<char> text, int depth)
     {

@@ -14,8 +14,9 @@ internal sealed record DeploymentAnswer(
     public string[] AffectedServices() => [.. AffectedApps, .. AffectedPods ?? []];
 }
 
-/// <summary>A job of a deployment. Its state is "pending" until the run has started, which <c>BlockedBy</c> may delay.</summary>
-internal sealed record DeploymentJobAnswer(string Id, int Step, string State, long? RunId, string? TaskId, long? BlockedBy);
+/// <summary>A job of a deployment. Its state is "pending" until the run has started, which the last two fields may delay.</summary>
+internal sealed record DeploymentJobAnswer(
+    string Id, int Step, string State, long? RunId, string? TaskId, long? BlockedBy, string? AwaitedService);
 
 internal sealed record StepAnswer(ActionAnswer[] Actions);
 
@@ -40,6 +41,7 @@ internal sealed record ServiceDifference(string Id, string Action, FieldDifferen
         "none" => "no change",
         "replace" => "replace all copies",
         "update" => "update, keeping its copies",
+        "resume" => "finish its last deployment",
         var other => other,
     };
 }

@@ -20,6 +20,10 @@ internal static class RouteLabels
     /// <summary>SHOP_DB for /shop/db. A shell cannot read a variable that begins with a digit.</summary>
     public static string PrefixOf(string service) => (service is [_, >= '0' and <= '9', ..] ? "_" : "") + VariablePart(service[1..]);
 
+    /// <summary>The prefix for a name as <c>uses</c> has it: DB for ./db.</summary>
+    public static string PrefixOfUse(string name) =>
+        PrefixOf("/" + string.Join('/', name.Split('/').Where(part => part is not ("" or "." or ".."))));
+
     /// <summary>The ports of a used service that get a variable of their own.</summary>
     public static IEnumerable<string> NamedPorts(IReadOnlyList<string> ports) =>
         ports.Where(name => name != "" && (name != "default" || ports.Count > 1));

@@ -103,6 +103,7 @@ public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<L
         (await http.PostAsync(live, null)).EnsureSuccessStatusCode();
 
         Assert.Equal("orders: 1\n", await http.GetStringAsync(live));
+        Assert.Contains("./db at $DB_HOST:$DB_PORT", (await Expect(0, "service status live/web")).Printed, StringComparison.Ordinal);
         Assert.Equal("orders: 0\n", await http.GetStringAsync(staging));
         await Expect(0, "service stop --group --destroy_volumes live");
         Assert.Equal("orders: 0\n", await http.GetStringAsync(staging));

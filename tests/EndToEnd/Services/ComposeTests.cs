@@ -62,6 +62,8 @@ public sealed class ComposeTests
         Assert.Equal(database, await mesos.Tasks("store/db"));
         Assert.DoesNotContain("swordfish", await mesos.Run("service list --json"), StringComparison.Ordinal);
 
+        await UsesVolumeAsMember(mesos, first);
+        await UsesVolumeAsMember(mesos, second);
         await FillsVolumeAsRoot(mesos, first);
         await FillsVolumeAsRoot(mesos, second);
 
@@ -90,6 +92,27 @@ public sealed class ComposeTests
         await using var shell = TestShell.Start($"set -e; cd \"$1\"; {script}", root);
         Assert.True(await shell.Exit() == 0, shell.Output);
     }
+
+    /// <summary>The first job needs the image's files beside its own. The second fails if it can write by any path.</summary>
+    private static Task<string> UsesVolumeAsMember(Operator mesos, TestMachine machine) => mesos.Run(
+        "service run -", "ada", $$"""
+        name: member-{{machine.Address}}
+        x-mesos: {constraints: [[hostname, IS, {{machine.Address}}]]}
+        volumes: {data: {} }
+        configs: {own: {content: own} }
+        services:
+          filled:
+            image: mesos-test/store:1
+            volumes: ["data:/var"]
+            configs: [{source: own, target: /var/log/own}]
+            command: sh -ec 'test -d /var/log/nginx; test -d /var/lib/postgresql; test $$(cat /var/log/own) = own'
+          reader:
+            image: mesos-test/store:1
+            restart: "no"
+            volumes: ["data:/data:ro"]
+            command: sh -ec 'cd $$MESOS_SANDBOX/.volumes/0/files; test -d log; if touch new || touch /data/new; then exit 1; fi'
+            depends_on: {filled: {condition: service_completed_successfully} }
+        """);
 
     /// <summary>The job fails unless its user finds the image's files, with their owner and modes, and can write beside them.</summary>
     private static Task<string> FillsVolumeAsRoot(Operator mesos, TestMachine machine) => mesos.Run("service run -", input: $$"""

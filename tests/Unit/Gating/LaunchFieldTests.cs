@@ -44,6 +44,7 @@ public sealed class LaunchFieldTests
             "TaskInfo.Role", "TaskInfo.AllocatedRole", "TaskInfo.Secrets", "TaskInfo.Isolation", "TaskInfo.Grant", "ExecutorInfo.Role",
             "ExecutorInfo.AllocatedRole",
         ],
+        ["SlaveLaunches, which takes it only from the service scheduler"] = ["TaskInfo.Setup"],
         ["the masters, who judge these bytes too"] = ["ContainerInfo.Raw", "CommandContainerInfo.Raw"],
         ["the task's own container, in which a check runs"] = ["TaskInfo.HealthCheck", "TaskInfo.Check", "CommandInfo.HealthCheck"],
         ["the fetcher, which stays in the sandbox"] = ["CommandUri.OutputFile"],

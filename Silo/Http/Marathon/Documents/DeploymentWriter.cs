@@ -43,13 +43,15 @@ internal static class DeploymentWriter
     public static StepAnswer CurrentStep(Deployment deployment) => Step(CurrentActions(deployment));
 
     /// <summary>What a change does to one service, field by field.</summary>
-    public static ServiceDifference Change(ServiceDefinition? before, ServiceDefinition after, DeploymentActionType? type)
+    public static ServiceDifference Change(
+        ServiceDefinition? before, ServiceDefinition after, DeploymentActionType? type, bool runsJobs = false)
     {
         var fields = before is null ? [] : Differences("", AppWriter.WriteSettings(before), AppWriter.WriteSettings(after)).ToArray();
         var action = before is null ? "create"
             : type == DeploymentActionType.Restart ? "replace"
             : before.Instances != after.Instances ? "scale"
             : fields.Length > 0 ? "update"
+            : runsJobs && type is not null ? "resume"
             : "none";
         return new(after.Id, action, fields);
     }
@@ -74,8 +76,8 @@ internal static class DeploymentWriter
             Differences($"/{FileFields.Field}({path})", old.GetValueOrDefault(path), next.GetValueOrDefault(path)));
     }
 
-    private static DeploymentJobAnswer Job(DeploymentJob job) =>
-        new(job.JobId, job.Step, job.State is { } state ? Lower(state) : "pending", job.RunId, job.TaskId, job.BlockedBy);
+    private static DeploymentJobAnswer Job(DeploymentJob job) => new(
+        job.JobId, job.Step, job.State is { } state ? Lower(state) : "pending", job.RunId, job.TaskId, job.BlockedBy, job.AwaitedService);
 
     private static ProgressAnswer Progress(Deployment deployment, ServiceStatus app)
     {

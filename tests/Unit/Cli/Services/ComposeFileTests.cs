@@ -35,6 +35,8 @@ public sealed class ComposeFileTests : IDisposable
 
     [Theory]
     [InlineData("build: .", "c.yaml:5: 'build' is not honoured")]
+    [InlineData("healthcheck: {test: x, start_interval: 1s}", "'start_interval' is not honoured")]
+    [InlineData("restart: on-failure", "service_completed_successfully")]
     [InlineData("read_only: true", "'read_only' is not honoured")]
     [InlineData("ports: ['127.0.0.1:80:80']", "the port on 127.0.0.1 is not published")]
     [InlineData("environment: {A: $B}", "the variable B is not set")]
@@ -46,6 +48,44 @@ public sealed class ComposeFileTests : IDisposable
         Assert.Contains(warning, Assert.Single(file.Warnings), StringComparison.Ordinal);
         Assert.Null(file.Root["apps"]![0]!["publish"]);
     }
+
+    [Theory]
+    [InlineData("a.conf", true)]
+    [InlineData("../private", false)]
+    [InlineData("..", false)]
+    [InlineData("link", false)]
+    public void A_link_in_a_mounted_directory_is_followed_only_to_a_file_in_it(string target, bool isFollowed)
+    {
+        const string Mount = "volumes: ['./conf:/conf:ro']";
+        Directory.CreateDirectory($"{_folder.Path}/conf");
+        _folder.File("conf/a.conf", "a");
+        _folder.File("private", "key");
+        File.CreateSymbolicLink($"{_folder.Path}/conf/link", target);
+
+        if (isFollowed) Assert.Equal("a", (string?)Web(Mount).Root["apps"]![0]!["files"]![2]!["content"]);
+        else Assert.Contains("is a link", Assert.Throws<CliException>(() => Web(Mount)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Many_warnings_hide_none()
+    {
+        var unset = string.Concat(Enumerable.Range(0, 200).Select(number => $"${{V{number}}}"));
+        var file = Web($"environment: {{A: '{unset}'}}\n    volumes: [/data]");
+        Assert.Contains("its data ends with each copy", file.Warnings[^1], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("nginx:${TAG}")]
+    [InlineData("${REGISTRY}/shop/web:1")]
+    public void An_image_that_an_unset_variable_cuts_short_is_refused(string image)
+    {
+        var refusal = Assert.Throws<CliException>(() => Read($"name: a\nservices: {{web: {{image: '{image}'}}}}"));
+        Assert.Contains("lacks a part", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_projects_name_loses_what_Compose_leaves_out() =>
+        Assert.Equal("cafshop", (string?)Read("name: Café shop\nservices: {web: {image: a}}").Root["id"]);
 
     [Fact]
     public void The_printed_group_reads_back_the_same_and_the_silos_take_it()

@@ -145,6 +145,44 @@ public sealed class DeploymentJobTests
         Assert.Equal(ServiceRefusal.Forbidden, _world.Ask(requests => requests.Cancel(own.Deployment!.Id, revert: false, "guest")).Refusal);
     }
 
+    [Fact]
+    public void Another_owners_service_of_the_same_name_does_not_hide_a_job()
+    {
+        Deploy();
+        _world.Apply([App("{'id': 'migrate', 'cmd': 'guest', 'user': 'guest'}")], principal: "guest");
+
+        _world.Apply([Web("web2")]);
+
+        Assert.Equal("db guest migrate web1", _world.Commands);
+    }
+
+    [Fact]
+    public void A_groups_dependency_starts_no_job()
+    {
+        Deploy();
+        ServiceGroup planted = new() { Id = "/fresh", Dependencies = ["/shop/migrate"] };
+        _world.Ask(requests => requests.Change(new() { PutGroups = [planted], Principal = "guest" }));
+
+        _world.Apply([App("{'id': 'own', 'cmd': 'own'}") with { Id = "/fresh/own" }]);
+
+        Assert.Equal("db own web1", _world.Commands);
+    }
+
+    [Fact]
+    public void A_job_waits_for_an_unchanged_dependency_that_is_down()
+    {
+        Deploy();
+        _world.MakesOffers = false;
+        _world.End("db", TaskState.Failed);
+
+        var update = _world.Apply([Web("web2")]);
+        Assert.Equal((null, "/shop/db"), _world.Outcome(update).Jobs.Select(job => (job.RunId, job.AwaitedService)).Single());
+
+        _world.MakesOffers = true;
+        _world.FailOver();
+        Assert.Equal("db migrate web1", _world.Commands);
+    }
+
     private static ServiceDefinition Web(string command) => App($"{{'id': 'web', 'cmd': '{command}', 'dependencies': ['migrate']}}");
 
     private void Deploy()

@@ -25,6 +25,8 @@ internal sealed class GroupWorld : IStoredRecords, IServiceAccess
 
     public List<TaskInfo> Launches { get; } = [];
 
+    public bool MakesOffers { get; set; } = true;
+
     public string Commands => string.Join(' ', Running.Select(task => task.Command!.Value).Order());
 
     public string DefaultUser => "www";
@@ -103,7 +105,7 @@ internal sealed class GroupWorld : IStoredRecords, IServiceAccess
 
             foreach (var role in Machine.Services.WantedRoles.Concat(Machine.Jobs.WantedRoles).Distinct().ToList())
             {
-                Offer(role);
+                if (MakesOffers) Offer(role);
             }
 
             Turn(_ => { });
