@@ -113,7 +113,9 @@ public sealed class SecureClusterTests
         var files = Files();
         await mesos.Run(init + "silo");
         Assert.Equal(files, Files());
-        await mesos.Start("silo --work_dir=silo", center);
+
+        // The agent is away during many commands. Its task must not be replaced, however slow the machine is.
+        await mesos.Start("silo --work_dir=silo --max_slave_ping_timeouts=100", center);
         var join = $"agent --work_dir=agent --join=file://{mesos.Write("token", token + "\r\n")}";
         var agent = await mesos.Start(join, edge);
         await mesos.Run("service run --name=kept --command='exec sleep 1000'");
