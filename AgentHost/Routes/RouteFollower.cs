@@ -50,7 +50,9 @@ internal sealed partial class RouteFollower(
         {
             // Until the recovery has ended, the agent does not know all of its containers.
             if (agent.Session is not null) leases.Sweep(container => containers.Has(new(container)));
-            await router.Tend();
+
+            // Until then it does not know their networks either, and the router would turn those containers away.
+            await (agent.RecoveryTime is null ? router.KeepRunning() : router.Tend());
             await redirects.Tend();
             instruments.Show(router.Traffic);
             var state = (agent.Session?.MachineLine?.Epoch, router.Problems.Count, leases.Uses.Length, FailingClients().Length);

@@ -41,6 +41,9 @@ internal sealed partial class RouterSupervisor(
     /// <summary>Restarts a router that has ended, closes the links that nobody holds, and reads the traffic.</summary>
     public Task Tend() => Change(() => process.IsConnected || IsNeeded ? new([], [], null, Settings()) : null);
 
+    /// <summary>Finds or starts the router, and leaves the settings of one that runs as they are.</summary>
+    public Task KeepRunning() => Change(() => process.IsConnected || IsNeeded ? new([], []) : null);
+
     /// <summary>Returns this machine's address on the container bridges, which may be newer than the router.</summary>
     /// <param name="known">The address in the container's CNI network, if this machine has one there.</param>
     public async Task<string> OpenGateway(string? known = null)

@@ -56,12 +56,13 @@ public sealed class ComposeTests
         Assert.Equal([first.Address, first.Address], await HostsOfWeb());
         await agent.Kill9();
         await Serves("one", release: "two");
-        await mesos.StartThrough(withImages, oci);
-        await mesos.Run($"undrain {second.Address}");
+        var restart = RestartAndUndrain();
+        await Task.WhenAll(restart, ServesUntil(restart));
         await Serves("one", release: "two");
         Assert.Equal(database, await mesos.Tasks("store/db"));
         Assert.DoesNotContain("swordfish", await mesos.Run("service list --json"), StringComparison.Ordinal);
 
+        await NamesCopiesWithOldSecret(mesos);
         await UsesVolumeAsMember(mesos, first);
         await UsesVolumeAsMember(mesos, second);
         await FillsVolumeAsRoot(mesos, first);
@@ -75,6 +76,20 @@ public sealed class ComposeTests
             }
 
             Assert.Equal($"{release}\n", await http.GetStringAsync("static/release"));
+        }
+
+        async Task ServesUntil(Task end)
+        {
+            while (!end.IsCompleted)
+            {
+                await Serves("one", release: "two");
+            }
+        }
+
+        async Task RestartAndUndrain()
+        {
+            await mesos.StartThrough(withImages, oci);
+            await mesos.Run($"undrain {second.Address}");
         }
 
         async Task<string[]> HostsOfWeb() =>
@@ -91,6 +106,22 @@ public sealed class ComposeTests
         RootFilesystem.Make(root);
         await using var shell = TestShell.Start($"set -e; cd \"$1\"; {script}", root);
         Assert.True(await shell.Exit() == 0, shell.Output);
+    }
+
+    private static async Task NamesCopiesWithOldSecret(Operator mesos)
+    {
+        const string File = """
+            name: keyed
+            secrets: {key: {environment: KEY}}
+            services: {app: {image: "mesos-test/store:1", command: sleep 1000, stop_signal: SIGKILL, secrets: [key]}}
+            """;
+        await mesos.Run("service run - --var KEY=one", "ada", File);
+
+        var same = await mesos.Try("service run - --var KEY=one", "ada", File);
+        var changed = await mesos.Try("service run - --var KEY=two", "ada", File);
+
+        Assert.DoesNotContain("old value", same.Errors, StringComparison.Ordinal);
+        Assert.Contains("/keyed/app still has an old value of keyed/key", changed.Errors, StringComparison.Ordinal);
     }
 
     /// <summary>The first job needs the image's files beside its own. The second fails if it can write by any path.</summary>
