@@ -55,13 +55,9 @@ internal static class SecretCommands
         ServiceSession.Warn(SecretWarnings.Of(value));
         if (!session.Values.IsGiven(Role)) await WarnOfNamesakes(session, secret);
 
-        foreach (var id in secret.Services)
+        await foreach (var service in OldSecretUsers.Of(session, secret))
         {
-            // A copy that is still starting has not reported its versions.
-            var service = await session.Read<ServiceAnswer>($"services/{ServiceSession.RouteOf(id)}");
-            if (!service.Tasks.Any(copy => copy.Stopping is not true
-                && (copy.OldSecrets?.Contains(secret.Name) == true || (copy.StartedAt is null && copy.StagedAt < secret.Version))))
-                continue;
+            var id = service.Id;
             if (session.Values.Get(Restart)) await Roll(session, id, isPod: service.Containers is not null);
             else ServiceSession.Report($"{id} still has an old version; repeat with --restart, or run 'mesos service restart {id}'");
         }

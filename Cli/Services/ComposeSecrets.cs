@@ -1,12 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
+using MesosOrleans.Cli.Security;
 
 namespace MesosOrleans.Cli.Services;
 
 /// <summary>Stores the secrets of a Compose file, so that their values never become a part of the definition.</summary>
 internal sealed class ComposeSecrets(ServiceSession session, DefinitionInput input)
 {
+    private readonly List<SecretAnswer> _stored = [];
+
     /// <summary>The silos refuse a definition with a missing secret, so a plan leaves out those that are not stored yet.</summary>
     public async Task<JsonNode> WithoutMissing()
     {
@@ -28,7 +31,7 @@ internal sealed class ComposeSecrets(ServiceSession session, DefinitionInput inp
     {
         foreach (var name in input.Secrets.Keys)
         {
-            ServiceSession.Report($"note: 'run' sets the secret {name}");
+            ServiceSession.Report($"note: 'run' sets the secret {name}; no value can be read back, so a plan shows no change of it");
         }
     }
 
@@ -38,8 +41,21 @@ internal sealed class ComposeSecrets(ServiceSession session, DefinitionInput inp
         {
             var query = use.Role is null ? "" : $"?role={Uri.EscapeDataString(use.Role)}";
             var body = JsonSerializer.SerializeToNode(new SecretRequest(input.Secrets[use.Name]), ApiJson.Of<SecretRequest>());
-            await session.Send(HttpMethod.Put, $"secrets/{ServiceSession.RouteOf(use.Name)}{query}", body);
+            var answer = await session.Send(HttpMethod.Put, $"secrets/{ServiceSession.RouteOf(use.Name)}{query}", body);
+            _stored.Add(answer.Read<SecretAnswer>());
             ServiceSession.Report($"secret {use.Name}: set");
+        }
+    }
+
+    /// <summary>A new value alone replaces no copy.</summary>
+    public async Task WarnOfOldValues()
+    {
+        foreach (var secret in _stored)
+        {
+            await foreach (var service in OldSecretUsers.Of(session, secret))
+            {
+                ServiceSession.Warn([$"{service.Id} still has an old value of {secret.Name}; run 'mesos service restart {service.Id}'"]);
+            }
         }
     }
 

@@ -108,11 +108,12 @@ internal static class ServiceCommands
     private static async Task Run(ServiceSession session)
     {
         var input = DefinitionFlags.Service.Read(session.Values);
+        var secrets = new ComposeSecrets(session, input);
         if (input.Secrets.Count > 0)
         {
             // A file that is refused must not change the secrets of what runs.
             await DryRun(session, input);
-            await new ComposeSecrets(session, input).Store();
+            await secrets.Store();
         }
 
         var result = await Submit(session, input.Definition, input.Locate);
@@ -121,6 +122,7 @@ internal static class ServiceCommands
         ServiceSession.Warn(result.Read<ChangeAnswer>().Warnings ?? []);
         await DeploymentWatch.Show(
             session, DeploymentOf(result), changes.Where(change => change.IsJob is null).Select(change => change.Id));
+        await secrets.WarnOfOldValues();
     }
 
     private static async Task<SiloAnswer> DryRun(ServiceSession session, DefinitionInput input)

@@ -19,11 +19,21 @@ internal static class YamlErrors
             line = tab + 1;
         }
 
+        // Web pages put this character into copied text, and it looks like a space.
+        var noBreak = Array.FindIndex(lines.Take(line).ToArray(), HasNoBreakSpace);
+        if (noBreak >= 0)
+        {
+            return InputText.Error(name, noBreak + 1, "invalid YAML: the line has a no-break space (U+00A0); type a space in its place");
+        }
+
         var advice = lines.ElementAtOrDefault(line - 1)?.Contains("${", StringComparison.Ordinal) == true
             ? "Quote a value that contains ': ', or a ${NAME} within [] or {}."
             : "Indent with spaces, and quote a value that contains ': ' or starts with a sign such as '*'.";
         return InputText.Error(name, line, $"invalid YAML: {error.Message} {advice}");
     }
+
+    private static bool HasNoBreakSpace(string line) =>
+        line.TrimStart(' ', '-').StartsWith('\u00a0') || line.Contains(":\u00a0", StringComparison.Ordinal);
 
     private static bool IsValid(string yaml)
     {

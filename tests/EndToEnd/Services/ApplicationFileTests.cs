@@ -191,12 +191,26 @@ public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<L
         await Expect(0, "service stop --group --destroy_volumes gated");
     }
 
+    [Fact]
+    public async Task A_plan_says_that_a_service_behind_a_failed_job_has_yet_to_start()
+    {
+        var file = _folder.File("held.yaml", """
+            id: held
+            apps: [{id: web, cpus: 0.1, mem: 32, dependencies: [migrate], cmd: exec sleep 1000, rollout: {autoRevert: false}}]
+            jobs: [{id: migrate, cpus: 0.1, mem: 32, cmd: exit 1}]
+            """);
+        await Expect(1, "service run", file);
+
+        Assert.Contains("/held/web: finish its last deployment", (await Expect(0, "service plan", file)).Printed, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("id: a\ncmd: x", "--prune", "--prune needs a file that is one group")]
     [InlineData("id: /\napps: []", "--prune", "--prune needs a file that is one group")]
     [InlineData("id: a\nimage: b", "--json", ":2: /image: is not a known field: write container: {docker: {image: NAME}}")]
     [InlineData("id: a\ncommand: b", "--json", "write cmd for a shell command")]
     [InlineData("id: a\ncmd: b\nreplicas: 2", "--json", "write instances")]
+    [InlineData("name: [a\nservices: {a: {image: b}}", "--name=c", "invalid YAML")]
     [InlineData("id: a\ncmd: b", "--var=A", "expected NAME=VALUE")]
     [InlineData("id: a\ncmd: b", "--env_file=/dev/null", "/dev/null sets no variable")]
     public async Task A_mistake_gets_advice(string text, string flag, string advice)

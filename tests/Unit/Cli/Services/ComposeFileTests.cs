@@ -29,6 +29,7 @@ public sealed class ComposeFileTests : IDisposable
     [InlineData("network_mode: service:db", "'network_mode' is not supported")]
     [InlineData("env_file: gone.env", "there is no file")]
     [InlineData("extends: web", "circle")]
+    [InlineData("restart:\u00a0always\n    init: true", "c.yaml:5: invalid YAML: the line has a no-break space")]
     [InlineData("healthcheck: {test: x, interval: 5}", "'interval' must be a duration")]
     public void What_cannot_be_honoured_is_refused_by_name_and_line(string key, string message) =>
         Assert.Contains(message, Assert.Throws<CliException>(() => Web(key)).Message, StringComparison.Ordinal);
@@ -64,6 +65,17 @@ public sealed class ComposeFileTests : IDisposable
 
         if (isFollowed) Assert.Equal("a", (string?)Web(Mount).Root["apps"]![0]!["files"]![2]!["content"]);
         else Assert.Contains("is a link", Assert.Throws<CliException>(() => Web(Mount)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0555", 0)]
+    [InlineData("0777", 1)]
+    public void A_configs_mode_gets_a_warning_if_it_lets_others_write(string mode, int warnings)
+    {
+        var file = Web($"configs: [{{source: run, mode: {mode}}}]\nconfigs: {{run: {{content: x}}}}");
+
+        Assert.True((bool?)file.Root["apps"]![0]!["files"]![0]!["executable"]);
+        Assert.Equal(warnings, file.Warnings.Count(warning => warning.Contains("'mode' is not honoured", StringComparison.Ordinal)));
     }
 
     [Fact]
