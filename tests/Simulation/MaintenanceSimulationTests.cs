@@ -53,6 +53,11 @@ public sealed class MaintenanceSimulationTests(ITestOutputHelper output)
         Assert.Null(ClusterSimulation.Run(MaintenancePlan.Scenario(seed), new ClusterMachinery()).Violation);
     }
 
+    /// <summary>In this seed, a late copy of a subscription lists a task that has ended, and its ID is used again.</summary>
+    [Fact]
+    public void A_late_subscription_does_not_bring_an_ended_task_back() =>
+        Assert.Null(ClusterSimulation.Run(MaintenancePlan.Scenario(981), new ClusterMachinery()).Violation);
+
     [Fact, Trait("Category", "Long")]
     public void Drains_rolls_and_repair_keep_the_budgets_under_more_seeds()
     {

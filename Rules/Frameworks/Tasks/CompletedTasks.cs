@@ -47,6 +47,8 @@ internal sealed class CompletedTasks(EndLog log, Func<int> limit, Func<bool> isS
     /// <summary>The end of a task that had the ID before, which its slave has not yet heard to be acknowledged.</summary>
     public bool IsFormerEnd(StatusUpdate update) => _knownEnds.Contains((update.Status.TaskId, update.Uuid));
 
+    public bool Knows(FormerEnd end) => _knownEnds.Contains((end.TaskId, end.Uuid));
+
     public void Remember(TaskId task, Guid end, bool isNewest = true)
     {
         if (isNewest)

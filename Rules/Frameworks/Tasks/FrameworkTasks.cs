@@ -121,7 +121,11 @@ internal sealed class FrameworkTasks(FrameworkId id, CompletedTasks completed, F
             }
         }
 
-        foreach (var (task, uuid) in formerEnds)
+        if (formerEnds.IsEmpty) return;
+
+        // A subscription that was long under way repeats known ends, and must not put them after a newer one.
+        var withNews = formerEnds.Where(end => !completed.Knows(end)).Select(end => end.TaskId).ToHashSet();
+        foreach (var (task, uuid) in formerEnds.Where(end => withNews.Contains(end.TaskId)))
         {
             // The task that has the ID now may have ended while nobody was subscribed; that end is newer.
             completed.Remember(task, uuid, !IsEndUnheard(task, out _));
